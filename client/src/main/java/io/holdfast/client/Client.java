@@ -260,7 +260,12 @@ public final class Client implements Holdfast {
 
     @Override
     public <B> B offer(Class<B> contract, B participant, Fence fence) {
-        Offer offer = new Offer(Contract.of(contract), participant, fence,
+        return offer(contract, participant, fence, ParticipantAdvice.NONE);
+    }
+
+    /** As {@link #offer(Class, Object, Fence)}, with the advice of a framework. */
+    public <B> B offer(Class<B> contract, B participant, Fence fence, ParticipantAdvice advice) {
+        Offer offer = new Offer(Contract.of(contract), participant, advice, fence,
                 watchers.of(nameOf(contract), link.deliveries()));
         Offer before = offers.putIfAbsent(offer.branch(), offer);
         if (before != null) {

@@ -106,13 +106,11 @@ record Contract(Class<?> type, String name, Duration timeout, Map<Operation, Met
         return !isSaga() && forward().getReturnType() != void.class;
     }
 
-    /** Calls the method of an operation with a payload. */
-    @Nullable
-    Object invoke(Object participant, Operation operation, byte[] payload) throws Exception {
-        Method method = method(operation);
-        return invoke(participant, method, method.getParameterCount() == 0
+    /** The arguments of a method for a payload. */
+    static @Nullable Object[] arguments(Method method, byte[] payload) {
+        return method.getParameterCount() == 0
                 ? new Object[0]
-                : new @Nullable Object[]{Payloads.read(payload, Payloads.type(method.getGenericParameterTypes()[0]))});
+                : new @Nullable Object[]{Payloads.read(payload, Payloads.type(method.getGenericParameterTypes()[0]))};
     }
 
     /** Calls a method, and throws what it throws. */

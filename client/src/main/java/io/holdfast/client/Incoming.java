@@ -16,7 +16,7 @@ public final class Incoming {
      * @throws IllegalArgumentException if it is malformed or not signed: refuse the request, and do not log the value
      */
     public static Incoming of(Client client, String header) {
-        return new Incoming(OpenTransaction.joined(client, JoinHeader.parse(header, client.settings().token())));
+        return new Incoming(OpenTransaction.joined(client, JoinHeader.verified(header, client)));
     }
 
     /** The value for {@link CurrentScope} on each thread that works for the request. */

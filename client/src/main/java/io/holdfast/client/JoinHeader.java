@@ -33,6 +33,11 @@ record JoinHeader(String gid, String path, Duration remaining) {
         return token == null ? content : content + ";" + signature(content, token);
     }
 
+    /** @throws IllegalArgumentException if it is malformed, or its signature is not valid */
+    static JoinHeader verified(String text, Client client) {
+        return parse(text, client.settings().token());
+    }
+
     /** @throws IllegalArgumentException if it is malformed, or not signed with this token */
     static JoinHeader parse(String text, @Nullable String token) {
         Matcher parts = FORM.matcher(text);

@@ -13,6 +13,7 @@ import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.Passage;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
@@ -31,13 +32,14 @@ final class Offer implements Participant {
 
     private final Contract contract;
     private final Object participant;
+    private final ParticipantAdvice advice;
     private final Fence fence;
     private final Deliveries deliveries;
     private volatile @Nullable String fenceId;
     /** The mean time of the last Trys of callers in this process. */
     private volatile long usualNanos = Long.MAX_VALUE;
 
-    Offer(Contract contract, Object participant, Fence fence, Deliveries deliveries) {
+    Offer(Contract contract, Object participant, ParticipantAdvice advice, Fence fence, Deliveries deliveries) {
         if (contract.isXa() != fence.kind().equals(XA)) {
             throw new IllegalArgumentException(contract + " has the fence " + fence.kind() + "; allowed: "
                     + (contract.isXa()
@@ -46,6 +48,7 @@ final class Offer implements Participant {
         }
         this.contract = contract;
         this.participant = participant;
+        this.advice = advice;
         this.fence = fence;
         this.deliveries = deliveries;
     }
@@ -90,8 +93,7 @@ final class Offer implements Participant {
     public Answer call(BranchRequest request) {
         Operation operation = request.operation();
         try {
-            Passage passage = pass(request, () -> contract.invoke(participant, operation, request.payload()));
-            return answer(operation, passage);
+            return answer(operation, pass(request));
         } catch (OngoingException e) {
             return new Answer.Ongoing(e.askAgain());
         } catch (RejectedException e) {
@@ -122,12 +124,11 @@ final class Offer implements Participant {
         return new Answer.Done(result != FenceResult.RAN, hasResult ? Payloads.write(passage.value()) : null);
     }
 
-    /** Calls Try for a caller in this process, which gets the value itself. */
-    Passage tryHere(BranchRequest request, @Nullable Object input) throws Exception {
+    /** Calls Try for a caller in this process. Like every operation, it gets the payload as it was registered. */
+    Passage tryHere(BranchRequest request) throws Exception {
         long beganNanos = System.nanoTime();
         try {
-            return pass(request, () -> Contract.invoke(participant, contract.forward(),
-                    contract.forward().getParameterCount() == 0 ? new Object[0] : new @Nullable Object[]{input}));
+            return pass(request);
         } finally {
             long took = System.nanoTime() - beganNanos;
             long before = usualNanos;
@@ -140,13 +141,24 @@ final class Offer implements Participant {
         return usualNanos < QUICK_NANOS;
     }
 
-    private Passage pass(BranchRequest request, Callable<@Nullable Object> method) throws Exception {
+    private Passage pass(BranchRequest request) throws Exception {
         Delivery delivery = new Delivery(
                 new BranchCall(request.gid(), request.branchId(), request.operation()), request.timeout(),
                 undoing(request));
         BranchScope scope = new BranchScope(request);
+        FencedInvocation.Attempt attempt = method -> fence.pass(delivery,
+                () -> definite(scope, () -> deliveries.run(request, method)));
         return Scope.call(scope, () -> deliveries.deliver(request,
-                () -> fence.pass(delivery, () -> definite(scope, () -> deliveries.run(request, method)))));
+                () -> new FencedInvocation(branch(), request.operation(), attempt).run(gate -> invoke(request, gate))));
+    }
+
+    private @Nullable Object invoke(BranchRequest request, ParticipantAdvice.Gate gate) throws Exception {
+        Method method = contract.operations().get(request.operation());
+        if (method == null) {
+            // The database confirms and cancels an XA branch.
+            return gate.pass(() -> contract.method(request.operation()));
+        }
+        return advice.invoke(participant, method, Contract.arguments(method, request.payload()), gate);
     }
 
     /** A repeated action finds the transaction that it has begun. If that one is cancelled, it stays so: the action says no. */
@@ -178,6 +190,6 @@ final class Offer implements Participant {
         BranchRequest undo = new BranchRequest(request.gid(), request.branchId(), opposite, request.address(),
                 request.payload(), request.timeout());
         return () -> Scope.call(new BranchScope(undo),
-                () -> contract.invoke(participant, opposite, request.payload()));
+                () -> invoke(undo, Callable::call));
     }
 }

@@ -83,7 +83,7 @@ final class TryCall {
         Passage passage;
         try {
             client.surroundings().beforeWaiting();
-            passage = client.surroundings().apart(() -> offer.tryHere(request, planned.input()));
+            passage = client.surroundings().apart(() -> offer.tryHere(request));
         } catch (RejectedException | OngoingException | CancelledException e) {
             throw e;
         } catch (Exception e) {

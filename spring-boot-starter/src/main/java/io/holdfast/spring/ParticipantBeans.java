@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
+import io.holdfast.fence.Fence;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -69,8 +70,11 @@ final class ParticipantBeans implements BeanPostProcessor, Ordered, BeanFactoryA
             throw new WrongSetupException("Branch " + branch + " has two participants, the beans " + other + " and "
                     + name + ".", ONE_FOR_EACH);
         }
-        B standIn = HoldfastAutoConfiguration.client(client).offer(contract, contract.cast(bean),
-                fences.getObject().of(branch, Client.isXa(contract), AopUtils.getTargetClass(bean)));
+        Fence fence = fences.getObject().of(branch, Client.isXa(contract));
+        if (fence.kind().equals("local") && !fences.getObject().isConfigured(branch)) {
+            UndoneFields.refuse(branch, AopUtils.getTargetClass(bean), ParticipantFences.key(branch));
+        }
+        B standIn = HoldfastAutoConfiguration.client(client).offer(contract, contract.cast(bean), fence);
         ProxyFactory factory = new ProxyFactory();
         factory.setTarget(bean);
         factory.addInterface(contract);

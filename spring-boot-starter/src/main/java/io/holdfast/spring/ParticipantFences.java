@@ -49,15 +49,12 @@ final class ParticipantFences {
 
     /**
      * @param isXa whether the database has to prepare what the branch writes
-     * @throws WrongSetupException if there is none, or if it does not fit the participant
+     * @throws WrongSetupException if there is none
      */
-    Fence of(String branch, boolean isXa, Class<?> participant) {
+    Fence of(String branch, boolean isXa) {
         Fence shared = chosen(branch, isXa);
         all.add(shared);
         Fence fence = shared.within(this::transactionsOn);
-        if (fence.kind().equals("local") && settings.get(key(branch)).isEmpty()) {
-            UndoneFields.refuse(branch, participant, key(branch));
-        }
         ofBranches.put(branch, fence);
         return fence;
     }
@@ -131,7 +128,13 @@ final class ParticipantFences {
         }
     }
 
-    private static String key(String branch) {
+    /** Whether the settings name the fence of a branch. */
+    boolean isConfigured(String branch) {
+        return !settings.get(key(branch)).isEmpty();
+    }
+
+    /** The property that names the fence of a branch. */
+    static String key(String branch) {
         return "holdfast.branches." + branch + ".fence";
     }
 

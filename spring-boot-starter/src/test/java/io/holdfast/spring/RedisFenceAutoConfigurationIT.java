@@ -127,9 +127,10 @@ class RedisFenceAutoConfigurationIT {
         application.withUserConfiguration(HasADatabaseToo.class)
                 .withPropertyValues("port=" + port(), "holdfast.branches.stock.fence=redis").run(context -> {
                     ParticipantFences fences = context.getBean(ParticipantFences.class);
-                    assertThat(fences.of("stock", false, Shelf.class)).isSameAs(context.getBean(Fence.class));
-                    assertThat(fences.of("money", false, Warehouse.class).kind()).isEqualTo("local");
-                    assertThatThrownBy(() -> fences.of("money", false, Shelf.class)).hasMessageContaining("RedisFence");
+                    assertThat(fences.of("stock", false)).isSameAs(context.getBean(Fence.class));
+                    assertThat(fences.of("money", false).kind()).isEqualTo("local");
+                    assertThatThrownBy(() -> UndoneFields.refuse("money", Shelf.class, "setting"))
+                            .hasMessageContaining("RedisFence");
                 });
     }
 
