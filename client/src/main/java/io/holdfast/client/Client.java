@@ -42,6 +42,7 @@ public final class Client implements Holdfast {
     private final ConcurrentMap<String, Offer> offers = new ConcurrentHashMap<>();
     private final Watchers watchers = new Watchers();
     private final AtomicBoolean hasMessages = new AtomicBoolean();
+    private volatile boolean isTakingCalls;
     /** For branches that are called side by side. */
     private final ExecutorService callers = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "holdfast-caller-" + THREADS.incrementAndGet());
@@ -185,6 +186,11 @@ public final class Client implements Holdfast {
         return offer != null && offer.isQuick();
     }
 
+    /** Whether the Try of a branch depends on values that its caller has bound to the thread, and that no other thread can get. */
+    boolean needsCallerThread(Contract contract) {
+        return offer(contract) != null && surroundings.tenant() != null;
+    }
+
     void pause(Duration duration) throws InterruptedException {
         surroundings.beforeWaiting();
         link.pause(duration);
@@ -272,10 +278,7 @@ public final class Client implements Holdfast {
             throw new IllegalArgumentException("branch " + offer.branch() + " has two participants: "
                     + before.participantName() + " and " + offer.participantName() + ". Remove one of them");
         }
-        link.offer(offer);
-        if (surroundings.equals(Surroundings.NONE)) {
-            link.takeCalls();
-        }
+        register(offer);
         return StandIn.of(contract);
     }
 
@@ -290,11 +293,16 @@ public final class Client implements Holdfast {
         if (!hasMessages.compareAndSet(false, true)) {
             throw new IllegalStateException("messages(fence) was called before. Keep what it has returned");
         }
-        link.offer(check);
-        if (surroundings.equals(Surroundings.NONE)) {
+        register(check);
+        return check;
+    }
+
+    /** A lazy bean may bring its participant after the application has started. */
+    private void register(Participant participant) {
+        link.offer(participant);
+        if (isTakingCalls || surroundings.equals(Surroundings.NONE)) {
             link.takeCalls();
         }
-        return check;
     }
 
     /** Does some work for each item, side by side, the first on this thread. Returns what was thrown. */
@@ -335,11 +343,13 @@ public final class Client implements Holdfast {
 
     /** Takes calls for everything that was offered. A framework calls it when the application is complete. */
     public void takeCalls() {
+        isTakingCalls = true;
         link.takeCalls();
     }
 
     /** Takes no more calls, and waits for those that run. Transactions can still begin. */
     public void leave() {
+        isTakingCalls = false;
         link.leave();
     }
 
