@@ -3,6 +3,7 @@ package io.holdfast.embedded;
 import io.holdfast.api.Operation;
 import io.holdfast.client.HttpBranch;
 import io.holdfast.client.link.Answer;
+import io.holdfast.client.link.BranchName;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Participant;
 import io.holdfast.engine.Participants;
@@ -18,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /** Calls the participants of this application, each call on a thread of the executor. Thread-safe. */
 public class BranchCalls implements Participants {
 
-    private static final String SCHEME = "branch:";
     /** Does the branches of other languages. */
     private static final Participant ELSEWHERE = new Participant() {
         @Override
@@ -77,13 +77,12 @@ public class BranchCalls implements Participants {
     protected Participant at(String address) {
         return HttpBranch.isUrl(address)
                 ? ELSEWHERE
-                : address.startsWith(SCHEME) ? participants.get(nameIn(address)) : null;
+                : address.startsWith(BranchName.SCHEME) ? participants.get(nameIn(address)) : null;
     }
 
     /** The name of the branch in an address such as {@code branch:stock@4f2a}. */
     protected static String nameIn(String address) {
-        int end = address.indexOf('@');
-        return address.substring(SCHEME.length(), end < 0 ? address.length() : end);
+        return BranchName.in(address);
     }
 
     @Override

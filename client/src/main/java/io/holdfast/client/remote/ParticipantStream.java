@@ -5,6 +5,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.holdfast.api.Operation;
 import io.holdfast.client.link.Answer;
+import io.holdfast.client.link.BranchName;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Participant;
 import io.holdfast.rpc.v1.OfferedBranch;
@@ -195,8 +196,7 @@ final class ParticipantStream {
     }
 
     private @Nullable Participant participant(WorkerCall call) {
-        int end = call.getUrl().indexOf('@');
-        return participants.get(call.getUrl().substring("branch:".length(), end < 0 ? call.getUrl().length() : end));
+        return participants.get(BranchName.in(call.getUrl()));
     }
 
     private WorkerResult.Builder result(WorkerCall call) {
