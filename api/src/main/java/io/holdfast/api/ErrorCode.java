@@ -30,6 +30,8 @@ public enum ErrorCode {
     TOO_LARGE(413),
     /** Over a bound of unfinished transactions, live bytes or log space: begin later. */
     OVERLOADED(429),
+    /** The coordinator, or a node of its cluster, runs a release that does not support the request. */
+    UNSUPPORTED(501),
     /** The server is stopping. */
     DRAINING(503),
     /** The group has no leader, or this node does not know it: nothing was done. */

@@ -15,6 +15,7 @@ public final class ArchiveAnswers {
         return switch (command) {
             case Command.Begin begin -> CallerCommands.begunBefore(finished, begin);
             case Command.Register register -> CallerCommands.tooLateToRegister(finished);
+            case Command.Bind bind -> Bindings.tooLate(finished);
             case Command.Decide decide -> CallerCommands.decidedBefore(finished, decide);
             case Command.Operate operate -> OperatorCommands.finished(finished);
             case Command.Answered answered -> new Reply.Done(finished, false);

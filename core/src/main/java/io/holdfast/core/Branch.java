@@ -1,6 +1,8 @@
 package io.holdfast.core;
 
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Operation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A branch as the core knows it. Immutable. Its payloads are in the payload store; only their sizes are state.
@@ -49,11 +51,32 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
                 Progress.IDLE, Progress.IDLE, false, "", 0, 0);
     }
 
-    /** Whether it was registered as {@code spec} says; payloads are compared by size and checksum. */
+    /**
+     * Whether it was registered as {@code spec} says; payloads are compared by size and checksum. Its addresses may have been
+     * {@linkplain Command.Bind bound} since.
+     */
     public boolean sameAs(BranchSpec spec) {
-        return branchId.equals(spec.branchId()) && forwardUrl.equals(spec.forwardUrl())
-                && backwardUrl.equals(spec.backwardUrl()) && payloadBytes == spec.payload().sizeBytes()
+        return branchId.equals(spec.branchId()) && includes(forwardUrl, spec.forwardUrl())
+                && includes(backwardUrl, spec.backwardUrl()) && payloadBytes == spec.payload().sizeBytes()
                 && payloadCrc32c == spec.payload().crc32c();
+    }
+
+    private static boolean includes(String recordedUrl, String givenUrl) {
+        if (recordedUrl.equals(givenUrl)) {
+            return true;
+        }
+        BranchAddress recorded = BranchAddress.tryParse(recordedUrl);
+        BranchAddress given = BranchAddress.tryParse(givenUrl);
+        return recorded != null && given != null && recorded.includes(given);
+    }
+
+    /** Its address with this branch name, preferably that of the forward operation; null if it has none. */
+    public @Nullable BranchAddress address(String name) {
+        BranchAddress address = BranchAddress.tryParse(forwardUrl);
+        if (address == null || !address.name().equals(name)) {
+            address = BranchAddress.tryParse(backwardUrl);
+        }
+        return address != null && address.name().equals(name) ? address : null;
     }
 
     /** The progress of an operation on the forward or backward side. */
@@ -80,6 +103,11 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
 
     Branch with(Operation operation, Progress progress, long doneWallMillis) {
         return operation.isForward() ? withForward(progress, doneWallMillis) : withBackward(progress, doneWallMillis);
+    }
+
+    Branch withUrls(String newForwardUrl, String newBackwardUrl) {
+        return new Branch(branchId, newForwardUrl, newBackwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
+                backward, alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis);
     }
 
     Branch withTryResultBytes(int bytes) {

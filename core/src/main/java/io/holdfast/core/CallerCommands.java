@@ -134,16 +134,16 @@ final class CallerCommands {
         }
         Map<String, BranchSpec> fresh = new LinkedHashMap<>();
         for (BranchSpec spec : register.branches()) {
-            Branch known = branchById(transaction, spec.branchId());
+            Branch known = transaction.branch(spec.branchId());
             BranchSpec twin = known == null ? fresh.putIfAbsent(spec.branchId(), spec) : null;
-            if (known != null && !known.sameAs(spec) || twin != null && !twin.equals(spec)) {
+            if (known != null && !isRepetition(known, spec) || twin != null && !twin.equals(spec)) {
                 return Reply.refused(ErrorCode.BRANCH_CONFLICT, "branch " + spec.branchId()
                         + " is registered already, with other contents", transaction);
             }
         }
         boolean isNews = false;
         for (Command.Tried tried : register.tried()) {
-            Branch known = branchById(transaction, tried.branchId());
+            Branch known = transaction.branch(tried.branchId());
             if (known == null) {
                 return Reply.refused(ErrorCode.INVALID,
                         "tried names branch " + tried.branchId() + ", which is not registered", transaction);
@@ -170,6 +170,12 @@ final class CallerCommands {
         draft.progress();
         ledger.commit(live, draft);
         return new Reply.Done(live.now, true);
+    }
+
+    /** Older rules have no bindings, and require equal addresses. */
+    private boolean isRepetition(Branch known, BranchSpec spec) {
+        return known.sameAs(spec) && (activeVersion >= Command.Bind.SINCE_VERSION
+                || known.forwardUrl().equals(spec.forwardUrl()) && known.backwardUrl().equals(spec.backwardUrl()));
     }
 
     /** The first record of a Try counts. */
@@ -226,7 +232,7 @@ final class CallerCommands {
                     transaction);
         }
         for (Command.TryResult result : decide.tryResults()) {
-            if (branchById(transaction, result.branchId()) == null) {
+            if (transaction.branch(result.branchId()) == null) {
                 return Reply.refused(ErrorCode.INVALID,
                         "tryResults name branch " + result.branchId() + ", which is not registered",
                         transaction);
@@ -339,14 +345,5 @@ final class CallerCommands {
                 : deadlineMillis > Long.MAX_VALUE - ledger.nowMillis()
                         ? Long.MAX_VALUE
                         : ledger.nowMillis() + deadlineMillis;
-    }
-
-    private static @Nullable Branch branchById(Transaction transaction, String branchId) {
-        for (Branch branch : transaction.branches()) {
-            if (branch.branchId().equals(branchId)) {
-                return branch;
-            }
-        }
-        return null;
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 final class Changes {
 
     private final List<Live> touched = new ArrayList<>();
+    private final List<Live> rebound = new ArrayList<>();
     private List<Reply> replies = List.of();
     private List<StoredPayload> kept = List.of();
     private List<String> nudged = List.of();
@@ -33,6 +34,10 @@ final class Changes {
 
     void nudge(String gid) {
         nudged.add(gid);
+    }
+
+    void rebound(Live live) {
+        rebound.add(live);
     }
 
     void finished(Finished transaction) {
@@ -71,6 +76,8 @@ final class Changes {
             live.before = null;
         }
         touched.clear();
-        return new Outcome(replies, kept, owed, withdrawn, nudged, changed, finished, evicted, nextWakeAtMillis);
+        List<Transaction> bound = rebound.isEmpty() ? List.of() : rebound.stream().map(live -> live.now).toList();
+        rebound.clear();
+        return new Outcome(replies, kept, owed, withdrawn, bound, nudged, changed, finished, evicted, nextWakeAtMillis);
     }
 }

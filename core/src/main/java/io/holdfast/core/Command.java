@@ -1,9 +1,12 @@
 package io.holdfast.core;
 
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Decision;
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +78,33 @@ public sealed interface Command {
      * @param result what it returned, for its Confirm; null for nothing
      */
     record Tried(String branchId, @Nullable Payload result) {}
+
+    /**
+     * Records where a branch runs, before its Try or action does. Adds the parts of {@code address} that the registered address lacks, for
+     * all operations of the branch. A recorded part never changes. Natural key: gid, branch id and part.
+     */
+    record Bind(String gid, String branchId, String address) implements Command {
+
+        /** The version of the rules that supports this command. */
+        public static final int SINCE_VERSION = 4;
+
+        @Override
+        public int neededVersion() {
+            return SINCE_VERSION;
+        }
+
+        /** The reply while older rules are active. */
+        public static Reply unsupported() {
+            return Reply.refused(ErrorCode.UNSUPPORTED, "a branch cannot be bound until every node of the cluster"
+                    + " supports it: upgrade all nodes, and start those that are down", null);
+        }
+
+        /** The address that is recorded in {@code transaction}, which is the result of this command. */
+        public BranchAddress recordedIn(Transaction transaction) {
+            Branch branch = Objects.requireNonNull(transaction.branch(branchId));
+            return Objects.requireNonNull(branch.address(BranchAddress.parse(address).name()));
+        }
+    }
 
     /**
      * Confirms or cancels. Natural key: gid and decision.

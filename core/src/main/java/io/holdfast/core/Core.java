@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Core {
 
     /** The rules by which this build applies entries. */
-    public static final int VERSION = 3;
+    public static final int VERSION = 4;
 
     /** The rules of a log that activates none: those before there were others. */
     private static final int FIRST_VERSION = 1;
@@ -34,6 +34,7 @@ public final class Core {
 
     private final TransactionTable ledger = new TransactionTable();
     private final CallerCommands caller = new CallerCommands(ledger);
+    private final Bindings bindings = new Bindings(ledger);
     private final CallCommands call = new CallCommands(ledger);
     private final OperatorCommands operator = new OperatorCommands(ledger);
     private final ValueTable values = new ValueTable(ledger);
@@ -65,6 +66,7 @@ public final class Core {
         return switch (command) {
             case Command.Begin begin -> caller.begin(begin);
             case Command.Register register -> caller.register(register);
+            case Command.Bind bind -> bindings.bind(bind, activeVersion);
             case Command.Decide decide -> caller.decide(decide);
             case Command.Answered answered -> call.answered(answered);
             case Command.AttemptFailed failed -> call.attemptFailed(failed);

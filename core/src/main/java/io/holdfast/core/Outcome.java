@@ -11,6 +11,7 @@ import java.util.List;
  * @param kept              payloads to keep until their transaction finishes
  * @param owed              calls that are owed from now on
  * @param withdrawn         calls that are no longer owed: answered, abandoned or paused
+ * @param rebound           transactions in which an address has changed, in their state after the entry
  * @param nudged            gids whose back-off an operator wants to skip
  * @param changed           every transaction the entry changed, in its state after the entry, in order of first change
  * @param finished          transactions that finished, in the order of finishing, for the archive
@@ -18,14 +19,16 @@ import java.util.List;
  * @param nextWakeAtMillis  logical time of the next timer; {@link Long#MAX_VALUE} for none
  */
 public record Outcome(List<Reply> replies, List<StoredPayload> kept, List<Obligation> owed, List<Obligation> withdrawn,
-        List<String> nudged, List<Transaction> changed, List<Finished> finished, List<String> evicted,
+        List<Transaction> rebound, List<String> nudged, List<Transaction> changed, List<Finished> finished,
+        List<String> evicted,
         long nextWakeAtMillis) {
 
     /** The same outcome with the finished transactions as the archive stores them. */
     public Outcome with(List<Finished> archived) {
         return archived.equals(finished)
                 ? this
-                : new Outcome(replies, kept, owed, withdrawn, nudged, changed, archived, evicted, nextWakeAtMillis);
+                : new Outcome(replies, kept, owed, withdrawn, rebound, nudged, changed, archived, evicted,
+                        nextWakeAtMillis);
     }
 
     /** The payload or the Try result of a branch. */

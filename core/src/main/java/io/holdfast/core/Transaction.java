@@ -3,6 +3,7 @@ package io.holdfast.core;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable state of a global transaction. A change creates a new object, so other threads may read this one.
@@ -49,6 +50,16 @@ public record Transaction(TransactionSpec terms, State state, List<Branch> branc
 
     public Mode mode() {
         return terms.mode();
+    }
+
+    /** The branch with this id; null if there is none. */
+    public @Nullable Branch branch(String branchId) {
+        for (Branch branch : branches) {
+            if (branch.branchId().equals(branchId)) {
+                return branch;
+            }
+        }
+        return null;
     }
 
     public boolean isPaused() {

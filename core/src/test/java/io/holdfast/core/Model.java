@@ -224,6 +224,9 @@ final class Model {
                     facts.settled = operate.action() == Command.OperatorAction.SETTLE && !operate.reason().isEmpty();
                 }
             }
+            // BindTest has a model of its own.
+            case Command.Bind bind -> {
+            }
             case Command.ErrorNoted noted -> {
             }
             case Command.AttentionNeeded needed -> {

@@ -34,7 +34,7 @@ final class Scenario {
     final Core core = new Core();
     final List<Entry> entries = new ArrayList<>();
     final Set<Row> used = new LinkedHashSet<>();
-    Outcome last = new Outcome(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
+    Outcome last = new Outcome(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
             List.of(), 0);
     private long nowMillis;
     private long wallMillis = 1_700_000_000_000L;
@@ -267,6 +267,7 @@ final class Scenario {
             case Command.AttentionNeeded needed -> List.of();
             case Command.Heartbeat beat -> List.of();
             case Command.Boot boot -> List.of();
+            case Command.Bind bind -> List.of();
             case Command.Activate activate -> List.of();
             case Command.PutValue put -> List.of();
         };

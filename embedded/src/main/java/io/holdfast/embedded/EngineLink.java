@@ -110,6 +110,12 @@ public class EngineLink implements Link {
     }
 
     @Override
+    public String bind(String gid, String branchId, String address) {
+        Command.Bind bind = new Command.Bind(gid, branchId, address);
+        return bind.recordedIn(submit(bind).transaction()).toString();
+    }
+
+    @Override
     public TransactionStatus decide(String gid, Choice choice) {
         List<Command.TryResult> results = choice.tryResults().entrySet().stream()
                 .map(result -> new Command.TryResult(result.getKey(), Payload.of(result.getValue()))).toList();

@@ -58,6 +58,7 @@ final class ArchiveLookups {
         return switch (command) {
             case Command.Begin begin -> begin.gid();
             case Command.Register register -> register.gid();
+            case Command.Bind bind -> bind.gid();
             case Command.Decide decide -> decide.gid();
             case Command.Answered answered -> answered.gid();
             case Command.AttemptFailed failed -> failed.gid();

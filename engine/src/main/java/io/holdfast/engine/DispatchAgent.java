@@ -54,10 +54,11 @@ final class DispatchAgent implements Agent {
         // If transactions have nothing to call, most entries change nothing here, and waking the thread would cost more
         // than they do.
         if (!outcome.owed().isEmpty() || !outcome.withdrawn().isEmpty() || !outcome.nudged().isEmpty()
-                || !useless.isEmpty()) {
+                || !outcome.rebound().isEmpty() || !useless.isEmpty()) {
             tell(() -> {
                 dispatcher.withdraw(outcome.withdrawn());
                 dispatcher.owe(outcome.owed());
+                dispatcher.rebind(outcome.rebound());
                 dispatcher.nudge(outcome.nudged());
                 useless.forEach(bodies::drop);
             });

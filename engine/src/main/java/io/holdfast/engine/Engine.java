@@ -264,6 +264,9 @@ public final class Engine implements Coordinator, AutoCloseable {
     @Override
     public CompletableFuture<Reply> submit(Command command) {
         if (command.neededVersion() > coreAgent.activeVersion()) {
+            if (command instanceof Command.Bind) {
+                return CompletableFuture.completedFuture(Command.Bind.unsupported());
+            }
             return CompletableFuture.completedFuture(Reply.refused(ErrorCode.NO_LEADER,
                     "a node of this group may run an earlier release, which does not know this kind of request:"
                             + " nothing was done. Upgrade all nodes, and start those that are down",

@@ -53,6 +53,8 @@ final class Recorder {
                 yield reply -> {
                 };
             }
+            case Command.Bind bind -> reply -> {
+            };
             case Command.Answered answered -> reply -> {
             };
             case Command.AttemptFailed failed -> reply -> {

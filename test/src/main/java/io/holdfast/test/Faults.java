@@ -1,5 +1,6 @@
 package io.holdfast.test;
 
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.client.TransactionContext;
@@ -67,9 +68,7 @@ final class Faults implements Deliveries {
     }
 
     private static String branch(BranchRequest request) {
-        String address = request.address();
-        int end = address.indexOf('@');
-        return address.substring("branch:".length(), end < 0 ? address.length() : end);
+        return BranchAddress.parse(request.address()).name();
     }
 
     /** Takes the next fault of a method if it happens at this place. Each fault disturbs one of the deliveries that run side by side. */

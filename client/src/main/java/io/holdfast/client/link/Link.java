@@ -24,6 +24,16 @@ public interface Link extends AutoCloseable {
     /** Registers branches of an undecided TCC, and records Trys. */
     TransactionStatus register(String gid, Registration registration);
 
+    /**
+     * Records durably where a branch runs, before its Try or action does. Only the parts of the {@link io.holdfast.api.BranchAddress} that
+     * are missing are added, so the first call wins. They apply to all operations of the branch.
+     *
+     * @return the address that is now recorded, which may differ from {@code address}
+     * @throws RefusedException with the code {@code WRONG_STATE} and the status of the transaction once it is decided or compensating, or
+     *                          the action has completed; with {@code UNSUPPORTED} while a node of the coordinator runs an older release
+     */
+    String bind(String gid, String branchId, String address);
+
     /** Confirms or cancels. A confirm may have become a cancel: the status tells. */
     TransactionStatus decide(String gid, Choice choice);
 

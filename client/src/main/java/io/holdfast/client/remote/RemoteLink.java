@@ -22,6 +22,7 @@ import io.holdfast.client.link.RefusedException;
 import io.holdfast.client.link.Registration;
 import io.holdfast.client.link.TransactionStatus;
 import io.holdfast.rpc.v1.BeginRequest;
+import io.holdfast.rpc.v1.BindRequest;
 import io.holdfast.rpc.v1.Branch;
 import io.holdfast.rpc.v1.CoordinatorGrpc;
 import io.holdfast.rpc.v1.CoordinatorGrpc.CoordinatorBlockingStub;
@@ -134,14 +135,20 @@ final class RemoteLink implements Link {
         }
     }
 
-    /**
-     * The status with which a request is answered.
-     *
-     * @param request as it travels on the stream
-     * @param single  the same as a call of its own
-     */
     private TransactionStatus status(Duration limit, StreamRequest.Builder request,
             Function<CoordinatorBlockingStub, io.holdfast.rpc.v1.TransactionStatus> single) {
+        return status(exchange(limit, request, StreamReply::getStatus, single));
+    }
+
+    /**
+     * Sends a request and returns its response.
+     *
+     * @param request  as it travels on the stream
+     * @param response extracts the response from the reply on the stream
+     * @param single   the same as a call of its own
+     */
+    private <T> T exchange(Duration limit, StreamRequest.Builder request, Function<StreamReply, T> response,
+            Function<CoordinatorBlockingStub, T> single) {
         long beganNanos = System.nanoTime();
         boolean mayHaveArrived = false;
         RequestStream stream = stream();
@@ -153,11 +160,11 @@ final class RemoteLink implements Link {
                 Thread.currentThread().interrupt();
                 throw new NoAnswerException(true, "interrupted while waiting for the coordinator", e);
             }
-            if (reply != null && reply.hasStatus()) {
+            if (reply != null && !reply.hasError()) {
                 patience.answered();
-                return status(reply.getStatus());
+                return response.apply(reply);
             }
-            RefusedException refused = reply == null || !reply.hasError() ? null : refused(reply.getError());
+            RefusedException refused = reply == null ? null : refused(reply.getError());
             if (refused != null) {
                 throw refused;
             }
@@ -165,7 +172,7 @@ final class RemoteLink implements Link {
                     ? stream.mayHaveSent()
                     : !PASSING.contains(reply.getError().getCode());
         }
-        return status(ask(limit.minusNanos(System.nanoTime() - beganNanos), true, mayHaveArrived, single));
+        return ask(limit.minusNanos(System.nanoTime() - beganNanos), true, mayHaveArrived, single);
     }
 
     /** Null if the request has to be sent again, perhaps to another node. */
@@ -288,6 +295,10 @@ final class RemoteLink implements Link {
             return new RefusedException(ErrorCode.UNAUTHENTICATED,
                     "the coordinator asks for another token: set holdfast.token", null);
         }
+        if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED || "no_such_endpoint".equals(code(failure))) {
+            return new RefusedException(ErrorCode.UNSUPPORTED,
+                    "the coordinator runs a release that does not support this request: upgrade it", null);
+        }
         return new NoAnswerException(true, reason(failure), failure);
     }
 
@@ -360,6 +371,21 @@ final class RemoteLink implements Link {
         RegisterRequest register = request.build();
         return status(registration.limit(), StreamRequest.newBuilder().setRegister(register),
                 stub -> stub.register(register));
+    }
+
+    @Override
+    public String bind(String gid, String branchId, String address) {
+        BindRequest bind = BindRequest.newBuilder().setGid(gid).setBranchId(branchId).setAddress(address).build();
+        try {
+            return exchange(ANSWER_LIMIT, StreamRequest.newBuilder().setBind(bind), StreamReply::getBound,
+                    stub -> stub.bind(bind)).getAddress();
+        } catch (RefusedException e) {
+            if (e.code() != ErrorCode.INVALID || e.transaction() != null) {
+                throw e;
+            }
+            // On a stream, an older server rejects an unknown request as invalid. A single call tells the two apart.
+            return ask(ANSWER_LIMIT, stub -> stub.bind(bind)).getAddress();
+        }
     }
 
     @Override

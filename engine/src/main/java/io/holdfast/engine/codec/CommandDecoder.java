@@ -24,6 +24,8 @@ final class CommandDecoder {
     static Command command(LogCommand from) throws InvalidProtocolBufferException {
         return switch (from.getCommandCase()) {
             case BEGIN, REGISTER -> throw new IllegalStateException("begin and register are read by hand");
+            case BIND ->
+                new Command.Bind(from.getBind().getGid(), from.getBind().getBranchId(), from.getBind().getAddress());
             case DECIDE -> decide(from.getDecide());
             case ANSWERED -> {
                 var a = from.getAnswered();

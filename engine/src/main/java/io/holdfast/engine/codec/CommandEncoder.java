@@ -44,6 +44,8 @@ public final class CommandEncoder {
         switch (command) {
             case Command.Begin begin -> to.setBegin(begin(begin));
             case Command.Register register -> to.setRegister(register(register));
+            case Command.Bind bind -> to.setBind(io.holdfast.wire.log.v1.Bind.newBuilder().setGid(bind.gid())
+                    .setBranchId(bind.branchId()).setAddress(bind.address()));
             case Command.Decide decide -> to.setDecide(decide(decide));
             case Command.Answered answered -> to.setAnswered(io.holdfast.wire.log.v1.Answered.newBuilder()
                     .setGid(answered.gid()).setBranchIndex(answered.branchIndex())

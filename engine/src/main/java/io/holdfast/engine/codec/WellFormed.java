@@ -20,6 +20,7 @@ public final class WellFormed {
         return switch (command) {
             case Command.Begin begin -> begin(begin);
             case Command.Register register -> register(register);
+            case Command.Bind bind -> first("gid", bind.gid(), "branch id", bind.branchId(), "address", bind.address());
             case Command.Decide decide -> decide(decide);
             case Command.Answered answered -> first("gid", answered.gid(), "detail", answered.detail());
             case Command.AttemptFailed failed -> first("gid", failed.gid(), "detail", failed.detail());

@@ -1,5 +1,6 @@
 package io.holdfast.engine.dispatch;
 
+import io.holdfast.api.BranchAddress;
 import java.util.Locale;
 
 /** The parts of a URL by which calls are distributed. */
@@ -10,17 +11,25 @@ public final class Address {
 
     /**
      * Host and port, in lower case, by which targets are told apart: the part after {@code ://}, or the start of a URL
-     * without a scheme as in gRPC, up to the next slash or question mark.
+     * without a scheme as in gRPC, up to the next slash or question mark. For a branch address, its name and fence.
      */
     public static String authority(String url) {
         int start = start(url);
-        return url.substring(start, end(url, start, "/?#")).toLowerCase(Locale.ROOT);
+        return url.substring(start, end(url, start, isBranch(url) ? "~/" : "/?#")).toLowerCase(Locale.ROOT);
     }
 
     /** What follows host and port, without the query. */
     static String path(String url) {
+        if (isBranch(url)) {
+            return "";
+        }
         int start = end(url, start(url), "/?#");
         return url.substring(start, end(url, start, "?#"));
+    }
+
+    /** A gRPC address without a scheme can have a host named {@code branch}, but a port follows it. */
+    private static boolean isBranch(String url) {
+        return BranchAddress.tryParse(url) != null;
     }
 
     private static int start(String url) {

@@ -21,6 +21,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -100,13 +101,44 @@ public final class Dispatcher {
     /** Adds calls that are owed from now on. */
     public void owe(List<Obligation> obligations) {
         for (Obligation obligation : obligations) {
-            String url = obligation.branch().url(obligation.operation());
-            Target target = targets.computeIfAbsent(Address.authority(url), a -> new Target(a, options));
-            Task task = new Task(obligation, target.endpoint(Address.path(url)));
-            task.endpoint.owed();
+            Task task = newTask(obligation);
             byGid.computeIfAbsent(task.gid(), g -> new ArrayList<>(2)).add(task);
             enqueue(task);
         }
+    }
+
+    private Task newTask(Obligation obligation) {
+        String url = obligation.branch().url(obligation.operation());
+        Target target = targets.computeIfAbsent(Address.authority(url), a -> new Target(a, options));
+        Task task = new Task(obligation, target.endpoint(Address.path(url)));
+        task.endpoint.owed();
+        return task;
+    }
+
+    /** Uses the addresses of these transactions from the next attempt on. A call in flight continues, and its response counts. */
+    public void rebind(List<Transaction> transactions) {
+        for (Transaction transaction : transactions) {
+            for (Task task : List.copyOf(byGid.getOrDefault(transaction.gid(), List.of()))) {
+                task.transaction = transaction;
+                moveIfRebound(task);
+            }
+        }
+    }
+
+    /** Moves a waiting task to the target of its current address, so that its failures do not open the breaker of the old one. */
+    private void moveIfRebound(Task task) {
+        boolean waits = task.phase == Task.Phase.QUEUED || task.phase == Task.Phase.WAITING
+                || task.phase == Task.Phase.BEHIND;
+        if (!waits || Address.authority(task.url()).equals(task.target.authority)) {
+            return;
+        }
+        withdraw(task);
+        Task moved = newTask(new Obligation(task.transaction, task.branchIndex, task.operation));
+        moved.attempts = task.attempts;
+        moved.startedAtNanos = task.startedAtNanos;
+        moved.lastError = task.lastError;
+        Objects.requireNonNull(byGid.get(task.gid())).replaceAll(each -> each == task ? moved : each);
+        enqueue(moved);
     }
 
     /** Removes calls that are no longer owed. */
@@ -369,7 +401,7 @@ public final class Dispatcher {
         CallPolicy policy = task.transaction.terms().policy();
         participants.call(
                 new Participants.Call(task.gid(), task.transaction.mode(), task.branch().branchId(), task.operation,
-                        task.branch().url(task.operation), body, attributes.headers(), policy.requestTimeoutMillis(),
+                        task.url(), body, attributes.headers(), policy.requestTimeoutMillis(),
                         attributes.traceparent(), attributes.wire(),
                         bootNumber + "." + ++epochSequence),
                 result -> outbox.ended(task, result));
@@ -395,6 +427,7 @@ public final class Dispatcher {
         }
         enterRound(task.target);
         forgetIfUnused(task);
+        moveIfRebound(task);
     }
 
     /** Returns whether the target has just become reachable again. */

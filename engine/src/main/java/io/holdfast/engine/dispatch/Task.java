@@ -24,7 +24,8 @@ final class Task {
         WITHDRAWN
     }
 
-    final Transaction transaction;
+    /** Replaced when an address in it changes. */
+    Transaction transaction;
     final int branchIndex;
     final Operation operation;
     final Endpoint endpoint;
@@ -60,6 +61,10 @@ final class Task {
 
     Branch branch() {
         return transaction.branches().get(branchIndex);
+    }
+
+    String url() {
+        return branch().url(operation);
     }
 
     boolean is(Obligation obligation) {

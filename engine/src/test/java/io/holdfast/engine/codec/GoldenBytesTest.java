@@ -105,6 +105,7 @@ class GoldenBytesTest {
         meant.put("begin-labelled", new Command.Begin("g", Mode.TCC, 0, defaults, sequential, new Attributes("native",
                 "", "order-7", "", List.of(), false, List.of(new Attributes.Label("n", "v"))), List.of()));
         meant.put("put-value", new Command.PutValue("topics", "paid-é", "[1]", 300));
+        meant.put("bind", new Command.Bind("g", "01", "branch:a@f/r"));
         meant.put("remove-value", new Command.PutValue("topics", "sent", "", 1));
         return meant;
     }

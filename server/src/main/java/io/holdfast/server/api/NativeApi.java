@@ -1,5 +1,6 @@
 package io.holdfast.server.api;
 
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.BranchSpec;
@@ -90,6 +91,16 @@ public final class NativeApi {
         List<BranchSpec> specs = NewBranch.specs(branches);
         return checked(gid, specs)
                 .thenCompose(nothing -> submit(coordinator, new Command.Register(gid, specs, joined, tried)));
+    }
+
+    /** Completes with the address that is now recorded for the branch. */
+    public CompletableFuture<BranchAddress> bind(Coordinator coordinator, Command.Bind bind) {
+        Bounds.knownGid("gid", bind.gid());
+        Bounds.knownGid("branchId", bind.branchId());
+        if (BranchAddress.tryParse(bind.address()) == null) {
+            throw ApiProblem.field("address", ApiProblem.shown(bind.address()), BranchAddress.SYNTAX);
+        }
+        return submit(coordinator, bind).thenApply(done -> bind.recordedIn(done.transaction()));
     }
 
     private CompletableFuture<Void> checked(String gid, List<BranchSpec> specs) {

@@ -29,6 +29,7 @@ final class CommandText {
         return switch (command.getCommandCase()) {
             case BEGIN -> command.getBegin().getGid();
             case REGISTER -> command.getRegister().getGid();
+            case BIND -> command.getBind().getGid();
             case DECIDE -> command.getDecide().getGid();
             case ANSWERED -> command.getAnswered().getGid();
             case ATTEMPT_FAILED -> command.getAttemptFailed().getGid();
@@ -43,6 +44,7 @@ final class CommandText {
         return switch (command.getCommandCase()) {
             case BEGIN -> begin(command.getBegin());
             case REGISTER -> register(command.getRegister());
+            case BIND -> "bind branch " + command.getBind().getBranchId() + " to " + command.getBind().getAddress();
             case DECIDE -> decide(command.getDecide());
             case ANSWERED -> answered(command.getAnswered());
             case ATTEMPT_FAILED -> "attempt failed: branch " + command.getAttemptFailed().getBranchIndex()

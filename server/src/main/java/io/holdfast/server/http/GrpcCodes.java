@@ -19,6 +19,7 @@ public final class GrpcCodes {
             case WRONG_STATE, DECISION_CONFLICT -> Status.Code.FAILED_PRECONDITION;
             case MODE_CONFLICT, BUSINESS_KEY_CONFLICT, BRANCH_CONFLICT -> Status.Code.ALREADY_EXISTS;
             case OVERLOADED -> Status.Code.RESOURCE_EXHAUSTED;
+            case UNSUPPORTED -> Status.Code.UNIMPLEMENTED;
             case DRAINING, NO_LEADER -> Status.Code.UNAVAILABLE;
             // The command may have been carried out; gRPC uses this status for that case.
             case UNKNOWN_OUTCOME -> Status.Code.DEADLINE_EXCEEDED;

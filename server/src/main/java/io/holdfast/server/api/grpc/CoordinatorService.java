@@ -5,6 +5,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.rpc.v1.BeginRequest;
+import io.holdfast.rpc.v1.BindReply;
+import io.holdfast.rpc.v1.BindRequest;
 import io.holdfast.rpc.v1.ClientFrame;
 import io.holdfast.rpc.v1.CoordinatorGrpc.CoordinatorImplBase;
 import io.holdfast.rpc.v1.DecideRequest;
@@ -82,6 +84,11 @@ final class CoordinatorService extends CoordinatorImplBase {
     @Override
     public void register(RegisterRequest request, StreamObserver<TransactionStatus> observer) {
         answer(observer, coordinator -> operations.register(coordinator, request));
+    }
+
+    @Override
+    public void bind(BindRequest request, StreamObserver<BindReply> observer) {
+        answer(observer, coordinator -> operations.bind(coordinator, request));
     }
 
     @Override

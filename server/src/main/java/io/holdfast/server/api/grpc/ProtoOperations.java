@@ -1,10 +1,13 @@
 package io.holdfast.server.api.grpc;
 
 import com.google.protobuf.CodedOutputStream;
+import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.rpc.v1.BeginRequest;
+import io.holdfast.rpc.v1.BindReply;
+import io.holdfast.rpc.v1.BindRequest;
 import io.holdfast.rpc.v1.DecideRequest;
 import io.holdfast.rpc.v1.GetRequest;
 import io.holdfast.rpc.v1.HeartbeatReply;
@@ -40,6 +43,12 @@ final class ProtoOperations {
         return api.register(coordinator, ProtoRequests.known(request).getGid(),
                 ProtoRequests.branches(request.getBranchesList()), request.getJoined(), ProtoRequests.tried(request))
                 .thenApply(ProtoOperations::status);
+    }
+
+    CompletableFuture<BindReply> bind(Coordinator coordinator, BindRequest request) {
+        return api.bind(coordinator,
+                new Command.Bind(ProtoRequests.known(request).getGid(), request.getBranchId(), request.getAddress()))
+                .thenApply(address -> BindReply.newBuilder().setAddress(address.toString()).build());
     }
 
     CompletableFuture<TransactionStatus> decide(Coordinator coordinator, DecideRequest request) {

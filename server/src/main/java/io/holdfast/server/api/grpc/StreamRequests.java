@@ -55,6 +55,8 @@ final class StreamRequests implements ConnectStream.Handler {
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
             case REGISTER -> operations.register(coordinator, request.getRegister())
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
+            case BIND -> operations.bind(coordinator, request.getBind())
+                    .thenApply(bound -> StreamReply.newBuilder().setBound(bound));
             case DECIDE -> operations.decide(coordinator, request.getDecide())
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
             case HEARTBEAT -> operations.heartbeat(coordinator, request.getHeartbeat())
@@ -66,7 +68,7 @@ final class StreamRequests implements ConnectStream.Handler {
             case PING -> CompletableFuture
                     .completedFuture(StreamReply.newBuilder().setPong(Ping.getDefaultInstance()));
             case REQUEST_NOT_SET -> throw ApiProblem.field("request", "missing",
-                    "begin, register, decide, heartbeat, get, wait, ping");
+                    "begin, register, bind, decide, heartbeat, get, wait, ping");
         };
     }
 }
