@@ -32,10 +32,13 @@ final class BarrierTable implements BranchRows {
     private final Dialect dialect;
     private final String table;
     private final String insertSql;
+    private final String reasonSql;
 
     BarrierTable(Dialect dialect, String table) {
         this.dialect = dialect;
         this.table = table;
+        reasonSql = "update " + table + " set reason = ?, update_time = current_timestamp" + KEY + FIRST
+                + " and op = ?";
         insertSql = "insert into " + table + " (trans_type, gid, branch_id, op, barrier_id, reason, create_time,"
                 + " update_time) values (?, ?, ?, ?, ?, ?, current_timestamp, current_timestamp)";
     }
@@ -75,9 +78,10 @@ final class BarrierTable implements BranchRows {
     public @Nullable BranchState insert(Connection connection, BranchCall call, BranchState opening, long nowMillis)
             throws SQLException {
         Operation origin = origin(call);
-        insertRow(connection, call, origin, call.operation());
+        String reason = opening == BranchState.RUNNING ? opening.column() : call.operation().wireName();
+        insertRow(connection, call, origin, reason);
         if (call.operation() != origin) {
-            insertRow(connection, call, call.operation(), call.operation());
+            insertRow(connection, call, call.operation(), reason);
         }
         return null;
     }
@@ -94,10 +98,10 @@ final class BarrierTable implements BranchRows {
         return call.mode() == Mode.TCC ? Operation.TRY : Operation.ACTION;
     }
 
-    private void insertRow(Connection connection, BranchCall call, Operation operation, Operation reason)
+    private void insertRow(Connection connection, BranchCall call, Operation operation, String reason)
             throws SQLException {
         execute(connection, insertSql, call.mode().name().toLowerCase(Locale.ROOT), call.gid(), call.branchId(),
-                operation.wireName(), "01", reason.wireName());
+                operation.wireName(), "01", reason);
     }
 
     @Override
@@ -125,6 +129,9 @@ final class BarrierTable implements BranchRows {
         if (reason == null) {
             return null;
         }
+        if (reason.equals(BranchState.RUNNING.column())) {
+            return BranchState.RUNNING;
+        }
         if (reasons.containsKey("confirm")) {
             return BranchState.CONFIRMED;
         }
@@ -142,34 +149,44 @@ final class BarrierTable implements BranchRows {
     }
 
     @Override
-    public void update(Connection connection, BranchCall call, BranchState next, long nowMillis) throws SQLException {
-        Operation operation = call.operation();
-        Operation origin = origin(call);
-        if (next.isFinished()) {
-            insertRow(connection, call, operation, operation);
-            return;
+    public void markRunning(Connection connection, BranchCall call, long nowMillis) throws SQLException {
+        String running = BranchState.RUNNING.column();
+        if (call.operation() != origin(call)) {
+            // First, because its unique key stops a duplicate that has read the rows before this one was committed.
+            insertRow(connection, call, call.operation(), running);
         }
-        if (operation != origin) {
-            execute(connection, "delete from " + table + KEY + FIRST + " and op = ?", call.gid(), call.branchId(),
-                    operation.wireName());
-        }
-        boolean runsAgain = next == BranchState.TRYING || next == BranchState.CANCELLING;
-        execute(connection, "update " + table + " set reason = ?, update_time = current_timestamp" + KEY + FIRST
-                + " and op = ?", runsAgain ? next.column() : origin.wireName(), call.gid(), call.branchId(),
-                origin.wireName());
+        execute(connection, reasonSql, running, call.gid(), call.branchId(), origin(call).wireName());
     }
 
-    /** It needs a row of its own. */
+    /** It has to read all rows of the branch. */
     @Override
-    public boolean confirm(Connection connection, BranchCall call) {
+    public boolean beginConfirm(Connection connection, BranchCall call) {
         return false;
+    }
+
+    @Override
+    public boolean complete(Connection connection, BranchCall call, BranchState next, long nowMillis)
+            throws SQLException {
+        if (execute(connection, "update " + table + " set reason = op, update_time = current_timestamp" + KEY + FIRST
+                + " and reason = ?", call.gid(), call.branchId(), BranchState.RUNNING.column()) == 0) {
+            return false;
+        }
+        if (!next.isFinished() && call.operation() != origin(call)) {
+            execute(connection, "delete from " + table + KEY + FIRST + " and op = ?", call.gid(), call.branchId(),
+                    call.operation().wireName());
+        }
+        if (next.isUnfinished()) {
+            execute(connection, reasonSql, next.column(), call.gid(), call.branchId(), origin(call).wireName());
+        }
+        return true;
     }
 
     @Override
     public int deleteFinished(Connection connection, Duration keep, int limit) throws SQLException {
         List<String[]> finished = new ArrayList<>();
         try (PreparedStatement select = connection.prepareStatement("select gid, branch_id from " + table
-                + " where op in ('confirm', 'cancel', 'compensate') and create_time < ? order by create_time limit ?")) {
+                + " where op in ('confirm', 'cancel', 'compensate') and reason <> 'running'"
+                + " and create_time < ? order by create_time limit ?")) {
             select.setObject(1, now(connection).minus(keep));
             select.setInt(2, limit);
             try (ResultSet rows = select.executeQuery()) {
@@ -206,12 +223,12 @@ final class BarrierTable implements BranchRows {
         execute(connection, insertSql, "holdfast", "", "", "id", "", id);
     }
 
-    private static void execute(Connection connection, String sql, String... values) throws SQLException {
+    private static int execute(Connection connection, String sql, String... values) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             for (int i = 0; i < values.length; i++) {
                 statement.setString(i + 1, values[i]);
             }
-            statement.executeUpdate();
+            return statement.executeUpdate();
         }
     }
 }

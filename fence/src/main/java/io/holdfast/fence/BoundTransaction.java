@@ -14,6 +14,7 @@ final class BoundTransaction {
     private final DataSource db;
     private final Connection connection;
     private final long deadlineNanos;
+    private @Nullable Connection guarded;
     private boolean rolledBack;
     private boolean ended;
 
@@ -31,6 +32,11 @@ final class BoundTransaction {
                 long deadlineNanos = System.nanoTime() + timeout.toNanos();
                 return framework.run(timeout, connection -> during(db, connection, deadlineNanos, body));
             }
+
+            @Override
+            public void beforeCommit(LastStatement last) throws SQLException {
+                framework.beforeCommit(last);
+            }
         };
     }
 
@@ -39,7 +45,7 @@ final class BoundTransaction {
             throws Exception {
         @Nullable
         BoundTransaction outer = CURRENT.get();
-        BoundTransaction bound = new BoundTransaction(db, TimedConnection.of(connection, deadlineNanos), deadlineNanos);
+        BoundTransaction bound = new BoundTransaction(db, connection, deadlineNanos);
         CURRENT.set(bound);
         try {
             T result = body.run(connection);
@@ -65,8 +71,13 @@ final class BoundTransaction {
         return current != null && current.db.equals(db) ? current : null;
     }
 
-    Connection connection() {
-        return connection;
+    /** The connection for the business method. */
+    Connection connection() throws SQLException {
+        if (guarded == null) {
+            guarded = GuardedConnection.of(TimedConnection.of(connection, deadlineNanos), sql -> {
+            });
+        }
+        return guarded;
     }
 
     void rollBack() {

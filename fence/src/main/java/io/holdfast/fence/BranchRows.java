@@ -1,5 +1,6 @@
 package io.holdfast.fence;
 
+import io.holdfast.api.Operation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
@@ -31,11 +32,14 @@ interface BranchRows extends OwnTable {
     @Nullable
     BranchState lockState(Connection connection, BranchCall call) throws SQLException;
 
-    /** Changes the state of a row that this transaction has locked. */
-    void update(Connection connection, BranchCall call, BranchState next, long nowMillis) throws SQLException;
+    /** Changes a row that this transaction has locked to {@link BranchState#RUNNING}. */
+    void markRunning(Connection connection, BranchCall call, long nowMillis) throws SQLException;
 
-    /** Confirms a tried branch with one statement. Returns false, without a change, if another state or no row is there. */
-    boolean confirm(Connection connection, BranchCall call) throws SQLException;
+    /** Begins the Confirm of a tried branch with one statement. Returns false, without a change, if another state or no row is there. */
+    boolean beginConfirm(Connection connection, BranchCall call) throws SQLException;
+
+    /** Replaces the state {@link BranchState#RUNNING}. Returns false, without a change, if another state or no row is there. */
+    boolean complete(Connection connection, BranchCall call, BranchState next, long nowMillis) throws SQLException;
 
     /**
      * Finds the state of a branch before a call, and locks its row. Creates the row, unless the operation needs an earlier one.
@@ -45,28 +49,35 @@ interface BranchRows extends OwnTable {
      */
     default @Nullable BranchState enter(Connection connection, BranchCall call, boolean met, long nowMillis)
             throws SQLException {
-        @Nullable
-        BranchState opening = Transition.of(call.operation(), null).next();
-        if (opening == null) {
-            return lockState(connection, call);
-        }
-        // Cancel and Compensate usually find the row.
-        boolean probablyNew = !met && (opening == BranchState.TRIED || opening == BranchState.ACTED);
-        return probablyNew
-                ? insert(connection, call, opening, nowMillis)
-                : insertOrLock(connection, call, opening, nowMillis);
+        return enter(connection, call, Transition.of(call.operation(), null).next(), met, nowMillis);
     }
 
-    /** As {@link #enter}, and changes the state as the transition says. */
-    default Transition decide(Connection connection, BranchCall call, boolean met, long nowMillis)
-            throws SQLException {
-        @Nullable
-        BranchState found = enter(connection, call, met, nowMillis);
+    private @Nullable BranchState enter(Connection connection, BranchCall call, @Nullable BranchState opening,
+            boolean met, long nowMillis) throws SQLException {
+        // Cancel and Compensate usually find the row.
+        boolean probablyNew = !met && (call.operation() == Operation.TRY || call.operation() == Operation.ACTION);
+        BranchState found = opening == null
+                ? lockState(connection, call)
+                : probablyNew
+                        ? insert(connection, call, opening, nowMillis)
+                        : insertOrLock(connection, call, opening, nowMillis);
+        if (found == BranchState.RUNNING) {
+            throw CommitVerification.partiallyCommitted(call, table());
+        }
+        return found;
+    }
+
+    /** Decides a call. If its method has to run, the row is {@link BranchState#RUNNING} until {@link #complete}. */
+    default Transition begin(Connection connection, BranchCall call, boolean met, long nowMillis) throws SQLException {
+        if (call.operation() == Operation.CONFIRM && beginConfirm(connection, call)) {
+            return Transition.of(Operation.CONFIRM, BranchState.TRIED);
+        }
+        Transition first = Transition.of(call.operation(), null);
+        BranchState found = enter(connection, call,
+                first.result() == FenceResult.RAN ? BranchState.RUNNING : first.next(), met, nowMillis);
         Transition transition = Transition.of(call.operation(), found);
-        @Nullable
-        BranchState next = transition.next();
-        if (found != null && next != null && next != found) {
-            update(connection, call, next, nowMillis);
+        if (found != null && transition.result() == FenceResult.RAN) {
+            markRunning(connection, call, nowMillis);
         }
         return transition;
     }

@@ -9,6 +9,8 @@ enum BranchState {
      * {@link #CANCELLING}.
      */
     TRYING,
+    /** A method runs in the transaction that has written this state. It is committed only by mistake: see {@link CommitVerification}. */
+    RUNNING,
     /** Try ran, and the hold exists. Never deleted by age, because its Confirm or Cancel is still to come. */
     TRIED,
     CONFIRMED,
@@ -32,7 +34,7 @@ enum BranchState {
 
     /** Whether no operation can change this state. */
     boolean isFinished() {
-        return this != TRIED && this != ACTED && !isUnfinished();
+        return this != TRIED && this != ACTED && this != RUNNING && !isUnfinished();
     }
 
     /** Whether a method has begun and has to run again. */

@@ -10,7 +10,7 @@ public enum Dialect {
     POSTGRESQL,
     /** MariaDB and MySQL with InnoDB; tested with MariaDB 10.11 and MySQL 9.6. */
     MARIADB,
-    /** H2 in memory, for tests. There {@link JdbcFence} does not notice a business that commits or rolls back. */
+    /** H2 in memory, for tests. */
     H2;
 
     /**

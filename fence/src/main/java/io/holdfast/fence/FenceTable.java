@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Every decision is based on a write or a lock of the row itself, never on a plain read, so that it is correct at every isolation level:
  * the insert either creates the row, or waits for the transaction that is creating it and then locks it. The earlier state is read from the
  * row, not derived from the count of changed rows, which depends on the driver, its options, and the history that a table keeps. Only
- * {@link #change} uses that count, because it tells none from some in each case.
+ * {@link #change} and {@link #complete} use that count, because it tells none from some in each case.
  * <p>
  * Only Confirm locks a row that may be missing. InnoDB then locks the gap, and delays inserts next to it until the transaction ends. This
  * is rare, because a Confirm without a Try is an error.
@@ -30,6 +30,7 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
 
     private final String table;
     private final String changeSql;
+    private final String completeSql;
     private final String leftSql;
     private final String stateSql;
     final String insertSql;
@@ -47,6 +48,7 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
         leftSql = "select changed_at_millis - " + nowSql + " from " + table + KEY;
         stateSql = "select state from " + table + KEY;
         updateSql = "update " + table + " set state = ?, changed_at_millis = ?" + KEY;
+        completeSql = updateSql + " and state = '" + BranchState.RUNNING.column() + "'";
         lockSql = "select state, met from " + table + KEY + " for update";
         expiredSql = "select gid, branch_id from " + table
                 + " where state = ? and changed_at_millis < ? order by changed_at_millis limit ?";
@@ -124,20 +126,30 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
     }
 
     @Override
-    public final void update(Connection connection, BranchCall call, BranchState next, long nowMillis)
+    public final void markRunning(Connection connection, BranchCall call, long nowMillis) throws SQLException {
+        update(connection, updateSql, call, BranchState.RUNNING, nowMillis);
+    }
+
+    @Override
+    public final boolean beginConfirm(Connection connection, BranchCall call) throws SQLException {
+        return change(connection, call, BranchState.TRIED, BranchState.RUNNING, 0);
+    }
+
+    @Override
+    public boolean complete(Connection connection, BranchCall call, BranchState next, long nowMillis)
             throws SQLException {
-        try (PreparedStatement update = connection.prepareStatement(updateSql)) {
+        return update(connection, completeSql, call, next, nowMillis);
+    }
+
+    private boolean update(Connection connection, String sql, BranchCall call, BranchState next, long nowMillis)
+            throws SQLException {
+        try (PreparedStatement update = connection.prepareStatement(sql)) {
             update.setString(1, next.column());
             update.setLong(2, nowMillis);
             update.setString(3, column(call.gid()));
             update.setString(4, column(call.branchId()));
-            update.executeUpdate();
+            return update.executeUpdate() != 0;
         }
-    }
-
-    @Override
-    public final boolean confirm(Connection connection, BranchCall call) throws SQLException {
-        return change(connection, call, BranchState.TRIED, BranchState.CONFIRMED, 0);
     }
 
     /**

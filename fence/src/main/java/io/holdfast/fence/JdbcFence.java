@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -121,7 +122,7 @@ public final class JdbcFence {
                 }
                 throw e;
             }
-            checkTransaction(connection, call, before, transition);
+            complete(connection, call, before, transition);
             return transition.result();
         }
     }
@@ -195,7 +196,7 @@ public final class JdbcFence {
     }
 
     private Transition decide(Connection connection, BranchCall call) throws SQLException {
-        Transition transition = table.decide(connection, call, true, clock.millis());
+        Transition transition = table.begin(connection, call, true, clock.millis());
         @Nullable
         BranchState found = transition.found();
         if (found != null && found.isUnfinished()) {
@@ -205,31 +206,23 @@ public final class JdbcFence {
         return transition;
     }
 
-    /**
-     * Checks that the transaction still exists. If it has ended, the fence row is lost or was committed too early, and the caller must not
-     * commit.
-     */
-    private void checkTransaction(Connection connection, BranchCall call, Mark before, Transition transition)
+    /** Completes the row, and releases the savepoint. If the transaction has ended, the caller must not commit. */
+    private void complete(Connection connection, BranchCall call, Mark before, Transition transition)
             throws SQLException {
         try {
-            if (before.release() || table.lockState(connection, call) == transition.next()) {
-                return;
+            if (transition.result() == FenceResult.RAN) {
+                CommitVerification.verify(connection, call,
+                        same -> table.complete(same, call, Objects.requireNonNull(transition.next()), clock.millis()));
             }
+            before.release();
         } catch (SQLException e) {
-            if (!SqlErrors.isNoSuchSavepoint(e)) {
-                // After an error that the business has caught, PostgreSQL refuses all further statements.
-                OwnTransactions.undo(e, before::rollBack);
-                throw e;
+            if (SqlErrors.isNoSuchSavepoint(e)) {
+                throw CommitVerification.ended(call, e);
             }
-            throw ended(call, e);
+            // After an error that the business has caught, PostgreSQL refuses all further statements.
+            OwnTransactions.undo(e, before::rollBack);
+            throw e;
         }
-        throw ended(call, null);
-    }
-
-    private static RollbackRequiredException ended(BranchCall call, @Nullable SQLException cause) {
-        return new RollbackRequiredException("the business of " + call
-                + " ended the transaction that it was given: it committed, rolled back, ran a statement that commits, or"
-                + " went on after an error on which the database rolls back. Roll back now", cause);
     }
 
     private static void checkLimit(int limit) {

@@ -7,9 +7,9 @@ import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A savepoint that shows whether its transaction still exists: it ends together with the transaction.
+ * The savepoint to which {@link JdbcFence} returns if the business fails.
  * <p>
- * It is set, checked and released by SQL statements. JDBC's method for the release does nothing in MySQL's driver, and pools refuse JDBC's
+ * It is set and released by SQL statements. JDBC's method for the release does nothing in MySQL's driver, and pools refuse JDBC's
  * methods within a JTA transaction, although the database itself allows savepoints there. They are only used if a firewall in the pool
  * refuses the SQL.
  */
@@ -56,19 +56,13 @@ final class Mark implements AutoCloseable {
         }
     }
 
-    /**
-     * Checks whether the transaction of this savepoint still exists.
-     *
-     * @return true if it exists; false if only the fence row can tell
-     * @throws SQLException of {@link SqlErrors#isNoSuchSavepoint} if the transaction has ended
-     */
-    boolean release() throws SQLException {
+    /** @throws SQLException of {@link SqlErrors#isNoSuchSavepoint} if the transaction has ended */
+    void release() throws SQLException {
         if (savepoint == null) {
             execute("release savepoint ");
-            return true;
+        } else {
+            connection.releaseSavepoint(savepoint);
         }
-        connection.releaseSavepoint(savepoint);
-        return false;
     }
 
     /** Does nothing in the database. */

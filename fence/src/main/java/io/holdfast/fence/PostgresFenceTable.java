@@ -16,11 +16,15 @@ import org.jspecify.annotations.Nullable;
 final class PostgresFenceTable extends FenceTable {
     private final String createSql;
     private final String upsertSql;
+    private final String completeSql;
 
     PostgresFenceTable(String table) {
         super(table, "cast(extract(epoch from clock_timestamp()) * 1000 as bigint)");
         upsertSql = "insert into " + table + " as f " + COLUMNS + " values (?, ?, ?, 0, ?)"
                 + " on conflict (gid, branch_id) do update set met = f.met + 1 returning met, state";
+        completeSql = "insert into " + table + " as f " + COLUMNS + " values (?, ?, ?, 0, ?)"
+                + " on conflict (gid, branch_id) do update set state = ?, changed_at_millis = excluded.changed_at_millis"
+                + " where f.state = excluded.state returning state";
         createSql = createSql(table);
     }
 
@@ -57,6 +61,22 @@ final class PostgresFenceTable extends FenceTable {
     @Override
     List<String> statements() {
         return List.of(upsertSql, lockSql, updateSql, expiredSql, deleteSql);
+    }
+
+    /**
+     * An upsert, because an update takes a predicate lock on an index page at SERIALIZABLE, and unrelated Trys would then abort each other.
+     * If the row is missing, the inserted one is rolled back with the transaction.
+     */
+    @Override
+    public boolean complete(Connection connection, BranchCall call, BranchState next, long nowMillis)
+            throws SQLException {
+        try (PreparedStatement upsert = connection.prepareStatement(completeSql)) {
+            bindRow(upsert, call, BranchState.RUNNING, nowMillis);
+            upsert.setString(5, next.column());
+            try (ResultSet row = upsert.executeQuery()) {
+                return row.next() && row.getString(1).equals(next.column());
+            }
+        }
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.holdfast.fence;
 
 import io.holdfast.api.OngoingException;
-import io.holdfast.api.Operation;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -30,17 +30,18 @@ final class TransactionalFence extends InDatabase<BranchRows> implements Fence {
         BranchCall call = delivery.call();
         AtomicBoolean begun = new AtomicBoolean();
         Committed committed = Attempts.run(transactions, delivery.timeout(), begun::get, (connection, met) -> {
-            Transition transition = decide(rows, connection, call, met);
+            Transition transition = rows.begin(connection, call, met, System.currentTimeMillis());
             if (transition.result() != FenceResult.RAN) {
                 return new Committed(new Passage(transition.result(), null), null);
             }
             begun.set(true);
-            try {
-                return new Committed(new Passage(FenceResult.RAN, method.call()), null);
-            } catch (OngoingException e) {
-                rows.update(connection, call, Transition.ongoing(call.operation()), System.currentTimeMillis());
-                return new Committed(new Passage(FenceResult.RAN, null), e);
-            }
+            Committed result = run(method);
+            BranchState next = result.ongoing() == null
+                    ? Objects.requireNonNull(transition.next())
+                    : Transition.ongoing(call.operation());
+            CommitVerification.beforeCommit(transactions, connection, call,
+                    same -> rows.complete(same, call, next, System.currentTimeMillis()));
+            return result;
         });
         if (committed.ongoing() != null) {
             throw committed.ongoing();
@@ -48,21 +49,28 @@ final class TransactionalFence extends InDatabase<BranchRows> implements Fence {
         return committed.passage();
     }
 
-    @Override
-    public boolean enter(BranchCall call, Connection transaction) throws SQLException {
-        FenceResult result = decide(database.rows(), transaction, call, false).result();
-        if (!result.isSuccess()) {
-            throw new IllegalStateException(call.gid() + " was cancelled before");
+    private static Committed run(Callable<?> method) throws Exception {
+        try {
+            return new Committed(new Passage(FenceResult.RAN, method.call()), null);
+        } catch (OngoingException e) {
+            return new Committed(new Passage(FenceResult.RAN, null), e);
         }
-        return result == FenceResult.RAN;
     }
 
-    private static Transition decide(BranchRows rows, Connection connection, BranchCall call, boolean met)
-            throws SQLException {
-        if (call.operation() == Operation.CONFIRM && rows.confirm(connection, call)) {
-            return Transition.of(Operation.CONFIRM, BranchState.TRIED);
+    @Override
+    public boolean enter(BranchCall call, Connection transaction) throws SQLException {
+        BranchRows rows = database.rows();
+        long nowMillis = System.currentTimeMillis();
+        BranchState found = rows.enter(transaction, call, false, nowMillis);
+        Transition transition = Transition.of(call.operation(), found);
+        if (!transition.result().isSuccess()) {
+            throw new IllegalStateException(call.gid() + " was cancelled before");
         }
-        return rows.decide(connection, call, met, System.currentTimeMillis());
+        if (found != null && transition.result() == FenceResult.RAN) {
+            rows.markRunning(transaction, call, nowMillis);
+            rows.complete(transaction, call, Objects.requireNonNull(transition.next()), nowMillis);
+        }
+        return transition.result() == FenceResult.RAN;
     }
 
     @Override

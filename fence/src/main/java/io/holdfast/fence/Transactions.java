@@ -1,6 +1,7 @@
 package io.holdfast.fence;
 
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import javax.sql.DataSource;
 
@@ -26,6 +27,21 @@ public interface Transactions {
      * @throws Exception that of the body, unchanged, after the roll-back; or that of the database
      */
     <T> T run(Duration timeout, Body<T> body) throws Exception;
+
+    /** The statement with which a fence verifies that its transaction has survived. */
+    @FunctionalInterface
+    interface LastStatement {
+
+        void run() throws SQLException;
+    }
+
+    /**
+     * Called at the end of a body. Runs the statement after all others of the transaction, and rolls back if it throws. A framework that
+     * runs callbacks before the commit overrides this method to run the statement after them.
+     */
+    default void beforeCommit(LastStatement last) throws SQLException {
+        last.run();
+    }
 
     /** Transactions on connections of a data source. {@link Fence#joining} hands out the same connection to the body. */
     static Transactions of(DataSource db) {

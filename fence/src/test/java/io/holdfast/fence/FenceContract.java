@@ -381,7 +381,7 @@ abstract class FenceContract {
     }
 
     @Test
-    void aFrameworkOpensTheTransactionsAndTheFenceAddsOneStatement() throws Exception {
+    void aFrameworkOpensTheTransactionsAndTheFenceAddsTwoStatements() throws Exception {
         fence("local").id();
         List<String> statements = new ArrayList<>();
         Transactions own = Transactions.of(db);
@@ -395,9 +395,9 @@ abstract class FenceContract {
         }));
         assertThat(deliver(fence, gid, TRY)).isEqualTo(RAN);
         assertThat(deliver(fence, gid, CONFIRM)).isEqualTo(RAN);
-        assertThat(statements).hasSize(4);
+        assertThat(statements).hasSize(6);
         assertThat(statements.get(1)).startsWith("insert into holdfast_fence");
-        assertThat(statements.get(3)).startsWith("update holdfast_fence");
+        assertThat(statements.get(4)).startsWith("update holdfast_fence");
     }
 
     private static Connection listening(Connection connection, List<String> statements) {
@@ -428,6 +428,84 @@ abstract class FenceContract {
         })).isInstanceOf(IllegalStateException.class).hasMessageContaining("rolled back");
         assertThat(effects(gid)).isEmpty();
         assertThat(deliver(fence, gid, TRY)).isEqualTo(RAN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"local", "dtm"})
+    void aCaughtSqlErrorIsReportedAsSuccessOnlyIfTheWritesAreCommitted(String kind) throws Exception {
+        Fence fence = fence(kind);
+        for (Operation operation : List.of(TRY, CONFIRM)) {
+            BranchCall call = call(gid, operation);
+            Callable<Passage> catching = () -> fence.pass(delivery(call), () -> {
+                write(call);
+                assertThatThrownBy(() -> inBranch("insert into effect (gid, op) values (null, null)"))
+                        .isInstanceOf(SQLException.class);
+                return null;
+            });
+            if (Dialect.of(db) == Dialect.POSTGRESQL) {
+                assertThatThrownBy(catching::call).hasMessageContaining("caught an SQL error");
+                assertThat(deliver(fence, gid, operation)).isEqualTo(RAN);
+            } else {
+                assertThat(catching.call().result()).isEqualTo(RAN);
+            }
+        }
+        assertThat(effects(gid)).containsExactlyInAnyOrder("try", "confirm");
+    }
+
+    /** A deadlock victim on MariaDB is in the same position: its statements continue in a new transaction. */
+    @ParameterizedTest
+    @ValueSource(strings = {"local", "dtm"})
+    void aMethodThatContinuesAfterARollbackLeavesNothing(String kind) throws Exception {
+        Fence fence = fence(kind);
+        for (Operation operation : List.of(ACTION, COMPENSATE)) {
+            BranchCall call = call(gid, operation);
+            assertThatThrownBy(() -> fence.pass(delivery(call), () -> {
+                inBranch("rollback");
+                return write(call);
+            })).isInstanceOf(RollbackRequiredException.class);
+            assertThat(deliver(fence, gid, operation)).isEqualTo(RAN);
+        }
+        assertThat(effects(gid)).containsExactlyInAnyOrder("action", "compensate");
+    }
+
+    @Test
+    void aStatementThatCommitsIsRefusedBeforeItRuns() throws Exception {
+        Fence fence = fence("local");
+        BranchCall call = call(gid, ACTION);
+        for (String sql : Dialect.of(db) == Dialect.POSTGRESQL
+                ? List.of("COMMIT")
+                : List.of("COMMIT", " /* empty it */ truncate table effect", "create table later (id integer)")) {
+            assertThatThrownBy(() -> fence.pass(delivery(call), () -> {
+                write(call);
+                return inBranch(sql);
+            })).isInstanceOf(IllegalStateException.class).hasMessageContaining("would commit");
+        }
+        assertThat(effects(gid)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"local", "dtm"})
+    void aPartialCommitNeverCountsAsDone(String kind) throws Exception {
+        Fence fence = fence(kind);
+        BranchCall call = call(gid, ACTION);
+        assertThatThrownBy(() -> fence.pass(delivery(call), () -> {
+            write(call);
+            try (Connection connection = joining.getConnection(); Statement statement = connection.createStatement()) {
+                // As a stored procedure may: no check of the statements can see it.
+                statement.getConnection().commit();
+            }
+            throw new IllegalArgumentException("the second half fails");
+        })).isInstanceOf(IllegalArgumentException.class);
+        for (Operation operation : List.of(ACTION, COMPENSATE)) {
+            assertThatThrownBy(() -> deliver(fence, gid, operation)).hasMessageContaining("manual review");
+        }
+        assertThat(effects(gid)).containsExactly("action");
+    }
+
+    private boolean inBranch(String sql) throws SQLException {
+        try (Connection connection = joining.getConnection(); Statement statement = connection.createStatement()) {
+            return statement.execute(sql);
+        }
     }
 
     @Test

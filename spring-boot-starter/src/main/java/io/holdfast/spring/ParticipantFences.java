@@ -109,7 +109,7 @@ final class ParticipantFences {
     private Transactions transactionsOn(DataSource database) {
         return ClassUtils.isPresent("org.springframework.jdbc.datasource.DataSourceTransactionManager",
                 ParticipantFences.class.getClassLoader())
-                        ? SpringTransactions.on(database, beans)
+                        ? new VerifiedTransactions(SpringTransactions.on(database, beans), database)
                         : Transactions.of(database);
     }
 
