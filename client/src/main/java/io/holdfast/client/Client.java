@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Ids;
 import io.holdfast.api.NoTransactionException;
@@ -42,6 +43,7 @@ public final class Client implements Holdfast {
     private final ConcurrentMap<String, Offer> offers = new ConcurrentHashMap<>();
     private final Watchers watchers = new Watchers();
     private final AtomicBoolean hasMessages = new AtomicBoolean();
+    private final Tenants tenants = new Tenants();
     private volatile boolean isTakingCalls;
     /** For branches that are called side by side. */
     private final ExecutorService callers = Executors.newCachedThreadPool(task -> {
@@ -165,8 +167,9 @@ public final class Client implements Holdfast {
         if (url != null) {
             return url;
         }
-        String fence = offer == null ? "" : offer.fence();
-        return "branch:" + contract.name() + (fence.isEmpty() ? "" : "@" + fence);
+        return (offer == null
+                ? new BranchAddress(contract.name(), "")
+                : offer.access().addressFromCaller(contract.isSaga())).toString();
     }
 
     /** The participant of this process; null if another service does the branch. */
@@ -188,7 +191,8 @@ public final class Client implements Holdfast {
 
     /** Whether the Try of a branch depends on values that its caller has bound to the thread, and that no other thread can get. */
     boolean needsCallerThread(Contract contract) {
-        return offer(contract) != null && surroundings.tenant() != null;
+        Offer offer = offer(contract);
+        return offer != null && (offer.access().isRouted() || surroundings.tenant() != null);
     }
 
     void pause(Duration duration) throws InterruptedException {
@@ -272,6 +276,7 @@ public final class Client implements Holdfast {
     /** As {@link #offer(Class, Object, Fence)}, with the advice of a framework. */
     public <B> B offer(Class<B> contract, B participant, Fence fence, ParticipantAdvice advice) {
         Offer offer = new Offer(Contract.of(contract), participant, advice, fence,
+                access(nameOf(contract), fence),
                 watchers.of(nameOf(contract), link.deliveries()));
         Offer before = offers.putIfAbsent(offer.branch(), offer);
         if (before != null) {
@@ -295,6 +300,15 @@ public final class Client implements Holdfast {
         }
         register(check);
         return check;
+    }
+
+    FenceAccess access(String branch, Fence fence) {
+        return new FenceAccess(branch, fence, link, tenants);
+    }
+
+    /** Lets calls from the coordinator run for the tenant of their transaction. */
+    public void useTenants(TenantSource source) {
+        tenants.use(source);
     }
 
     /** A lazy bean may bring its participant after the application has started. */

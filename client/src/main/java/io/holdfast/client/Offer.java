@@ -35,11 +35,12 @@ final class Offer implements Participant {
     private final ParticipantAdvice advice;
     private final Fence fence;
     private final Deliveries deliveries;
-    private volatile @Nullable String fenceId;
+    private final FenceAccess access;
     /** The mean time of the last Trys of callers in this process. */
     private volatile long usualNanos = Long.MAX_VALUE;
 
-    Offer(Contract contract, Object participant, ParticipantAdvice advice, Fence fence, Deliveries deliveries) {
+    Offer(Contract contract, Object participant, ParticipantAdvice advice, Fence fence, FenceAccess access,
+            Deliveries deliveries) {
         if (contract.isXa() != fence.kind().equals(XA)) {
             throw new IllegalArgumentException(contract + " has the fence " + fence.kind() + "; allowed: "
                     + (contract.isXa()
@@ -50,6 +51,7 @@ final class Offer implements Participant {
         this.participant = participant;
         this.advice = advice;
         this.fence = fence;
+        this.access = access;
         this.deliveries = deliveries;
     }
 
@@ -60,16 +62,11 @@ final class Offer implements Participant {
 
     @Override
     public String fence() {
-        String known = fenceId;
-        if (known == null) {
-            try {
-                known = fence.id();
-                fenceId = known;
-            } catch (Exception e) {
-                throw new IllegalStateException("branch " + contract.name() + " has no fence: " + e.getMessage(), e);
-            }
-        }
-        return known;
+        return access.address().fence();
+    }
+
+    FenceAccess access() {
+        return access;
     }
 
     @Override
@@ -146,9 +143,9 @@ final class Offer implements Participant {
                 new BranchCall(request.gid(), request.branchId(), request.operation()), request.timeout(),
                 undoing(request));
         BranchScope scope = new BranchScope(request);
-        FencedInvocation.Attempt attempt = method -> fence.pass(delivery,
-                () -> definite(scope, () -> deliveries.run(request, method)));
-        return Scope.call(scope, () -> deliveries.deliver(request,
+        FencedInvocation.Attempt attempt = (Callable<@Nullable Object> method) -> access.onRoute(request, scope,
+                () -> fence.pass(delivery, () -> definite(scope, () -> deliveries.run(request, method))));
+        return access.inScope(scope, () -> deliveries.deliver(request,
                 () -> new FencedInvocation(branch(), request.operation(), attempt).run(gate -> invoke(request, gate))));
     }
 

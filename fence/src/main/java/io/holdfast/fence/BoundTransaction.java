@@ -37,6 +37,16 @@ final class BoundTransaction {
             public void beforeCommit(LastStatement last) throws SQLException {
                 framework.beforeCommit(last);
             }
+
+            @Override
+            public @Nullable Connection currentConnection() throws SQLException {
+                return framework.currentConnection();
+            }
+
+            @Override
+            public boolean selectsDatabase() {
+                return framework.selectsDatabase();
+            }
         };
     }
 

@@ -25,13 +25,23 @@ public enum Dialect {
         }
     }
 
+    /** The database has no dialect. */
+    static final class UnsupportedException extends IllegalArgumentException {
+
+        private static final long serialVersionUID = 1L;
+
+        UnsupportedException(String message) {
+            super(message);
+        }
+    }
+
     static Dialect of(Connection connection) throws SQLException {
         String product = connection.getMetaData().getDatabaseProductName();
         return switch (product) {
             case "PostgreSQL" -> POSTGRESQL;
             case "MariaDB", "MySQL" -> MARIADB;
             case "H2" -> H2;
-            default -> throw new IllegalArgumentException("the database " + product
+            default -> throw new UnsupportedException("the database " + product
                     + " has no fence; allowed: PostgreSQL, MariaDB, MySQL, and H2 for tests");
         };
     }

@@ -6,6 +6,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -16,13 +18,17 @@ final class FenceDatabase<R extends OwnTable> {
     private static final Duration CLEAN_TIMEOUT = Duration.ofMinutes(1);
 
     private final DataSource db;
+    private final boolean isFixed;
     private final FenceSettings settings;
     private final Function<Dialect, R> layout;
+    private final Map<Dialect, R> layouts = new ConcurrentHashMap<>();
     private final ReentrantLock preparing = new ReentrantLock();
     private volatile @Nullable R rows;
+    private volatile @Nullable String defaultId;
 
     FenceDatabase(DataSource db, FenceSettings settings, Function<Dialect, R> layout) {
         this.db = db;
+        this.isFixed = FixedDataSources.isFixed(db);
         this.settings = settings;
         this.layout = layout;
     }
@@ -31,7 +37,16 @@ final class FenceDatabase<R extends OwnTable> {
         return db;
     }
 
-    /** @throws MissingFenceTableException if there is no table, and none may be created */
+    /** Whether all connections lead to the same database. */
+    boolean isFixed() {
+        return isFixed;
+    }
+
+    /**
+     * The table. Behind a routing data source all databases with branches are of one kind, and {@link Routes} creates their tables.
+     *
+     * @throws MissingFenceTableException if there is no table, and none may be created
+     */
     R rows() throws SQLException {
         R known = rows;
         if (known != null) {
@@ -41,7 +56,7 @@ final class FenceDatabase<R extends OwnTable> {
         try {
             known = rows;
             if (known == null) {
-                known = alone(this::prepare);
+                known = prepare(this::alone);
                 rows = known;
             }
             return known;
@@ -50,10 +65,14 @@ final class FenceDatabase<R extends OwnTable> {
         }
     }
 
-    private R prepare(Connection connection) throws SQLException {
-        Dialect dialect = Dialect.of(connection);
-        R found = layout.apply(dialect);
-        if (exists(connection, found)) {
+    R layoutOf(Connection connection) throws SQLException {
+        return layouts.computeIfAbsent(Dialect.of(connection), layout);
+    }
+
+    private R prepare(Session session) throws SQLException {
+        Dialect dialect = session.run(Dialect::of);
+        R found = layouts.computeIfAbsent(dialect, layout);
+        if (exists(session, found)) {
             return found;
         }
         boolean allowed = switch (settings.create()) {
@@ -64,53 +83,106 @@ final class FenceDatabase<R extends OwnTable> {
         if (!allowed) {
             throw new MissingFenceTableException(found.table(), found.createSql(), null);
         }
-        try (Statement statement = connection.createStatement()) {
+        try {
             for (String sql : found.createSql()) {
-                statement.execute(sql);
+                session.run(connection -> execute(connection, sql));
             }
         } catch (SQLException e) {
             // Another process may have created it at the same time.
-            if (!exists(connection, found)) {
+            if (!exists(session, found)) {
                 throw new MissingFenceTableException(found.table(), found.createSql(), e);
             }
         }
         return found;
     }
 
-    private static boolean exists(Connection connection, OwnTable rows) throws SQLException {
+    private boolean exists(Session session, OwnTable table) throws SQLException {
+        return find(session,
+                connection -> execute(connection, "select 1 from " + table.table() + " where 1 = 0")) != null;
+    }
+
+    private static boolean execute(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.executeQuery("select 1 from " + rows.table() + " where 1 = 0").close();
-            return true;
+            return statement.execute(sql);
+        }
+    }
+
+    /** The result of a query on the table; null if there is no table. */
+    <T> @Nullable T find(Session session, Use<@Nullable T> query) throws SQLException {
+        try {
+            return session.run(query);
         } catch (SQLException e) {
             if (SqlErrors.isMissingTable(e)) {
-                return false;
+                return null;
             }
             throw e;
         }
     }
 
-    /** The id of this table. Processes that ask for the first time at once get the same. */
+    /**
+     * The id of this table, the same for every thread and instance. Behind a routing data source it is that of the default database, and
+     * empty if there is none.
+     */
     String id() throws SQLException {
-        R table = rows();
-        return alone(connection -> {
-            @Nullable
-            String found = table.findId(connection);
-            if (found != null) {
-                return found;
-            }
+        if (isFixed) {
+            return idOf(rows(), this::alone);
+        }
+        String known = defaultId;
+        if (known == null) {
             try {
-                table.insertId(connection, HexFormat.of().toHexDigits(new SecureRandom().nextLong()));
-            } catch (SQLException e) {
-                if (!SqlErrors.isDuplicate(e)) {
+                known = CleanThread.call(() -> idOf(rows(), this::alone));
+            } catch (RuntimeException e) {
+                if (!isMissingTarget(e)) {
                     throw e;
                 }
+                known = "";
             }
-            found = table.findId(connection);
-            if (found == null) {
-                throw new IllegalStateException("the id that was just written to " + table.table() + " is missing");
+            defaultId = known;
+        }
+        return known;
+    }
+
+    /** Whether a data source has no target for a thread. A pool that cannot connect has an {@link SQLException} as its cause. */
+    static boolean isMissingTarget(RuntimeException thrown) {
+        for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SQLException || cause instanceof MissingFenceTableException
+                    || cause instanceof Dialect.UnsupportedException) {
+                return false;
             }
+        }
+        return true;
+    }
+
+    /** The id of the table in the database of a session. Creates both if necessary. */
+    String idIn(Session session) throws SQLException {
+        R table = prepare(session);
+        if (rows == null) {
+            rows = table;
+        }
+        return idOf(table, session);
+    }
+
+    /** Processes that ask for the first time at once get the same id. */
+    private String idOf(R table, Session session) throws SQLException {
+        String found = session.<@Nullable String>run(table::findId);
+        if (found != null) {
             return found;
-        });
+        }
+        try {
+            session.run(connection -> {
+                table.insertId(connection, HexFormat.of().toHexDigits(new SecureRandom().nextLong()));
+                return true;
+            });
+        } catch (SQLException e) {
+            if (!SqlErrors.isDuplicate(e)) {
+                throw e;
+            }
+        }
+        found = session.<@Nullable String>run(table::findId);
+        if (found == null) {
+            throw new IllegalStateException("the id that was just written to " + table.table() + " is missing");
+        }
+        return found;
     }
 
     int clean() throws Exception {
@@ -119,20 +191,36 @@ final class FenceDatabase<R extends OwnTable> {
                 connection -> table.deleteFinished(connection, settings.keep(), FenceSettings.CLEAN_ROWS));
     }
 
-    interface Use<T> {
+    interface Use<T extends @Nullable Object> {
+
         T with(Connection connection) throws SQLException;
     }
 
+    /** Lends connections to one database. What a use has written is committed when it returns. */
+    interface Session {
+
+        <T extends @Nullable Object> T run(Use<T> use) throws SQLException;
+    }
+
     /** Each statement is a transaction of its own. */
-    <T> T alone(Use<T> use) throws SQLException {
-        try (Connection connection = db.getConnection()) {
-            boolean autoCommit = connection.getAutoCommit();
-            connection.setAutoCommit(true);
-            try {
-                return use.with(connection);
-            } finally {
-                connection.setAutoCommit(autoCommit);
+    <T extends @Nullable Object> T alone(Use<T> use) throws SQLException {
+        return sessionOn(db).run(use);
+    }
+
+    static Session sessionOn(DataSource source) {
+        return new Session() {
+            @Override
+            public <T extends @Nullable Object> T run(Use<T> use) throws SQLException {
+                try (Connection connection = source.getConnection()) {
+                    boolean autoCommit = connection.getAutoCommit();
+                    connection.setAutoCommit(true);
+                    try {
+                        return use.with(connection);
+                    } finally {
+                        connection.setAutoCommit(autoCommit);
+                    }
+                }
             }
-        }
+        };
     }
 }

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /** Transactions on connections of a data source, each bound to its thread for {@link JoiningDataSource}. Immutable. */
 final class OwnTransactions implements Transactions {
@@ -20,6 +21,12 @@ final class OwnTransactions implements Transactions {
             return OwnTransactions.<T, Exception>commit(connection,
                     same -> BoundTransaction.during(db, same, deadlineNanos, body));
         }
+    }
+
+    @Override
+    public @Nullable Connection currentConnection() throws SQLException {
+        BoundTransaction open = BoundTransaction.on(db);
+        return open == null ? null : open.connection();
     }
 
     /** @param <X> an exception besides {@link SQLException} */

@@ -82,6 +82,11 @@ final class TransactionalFence extends InDatabase<BranchRows> implements Fence {
         return new TransactionalFence(kind, database, BoundTransaction.within(source, framework.apply(source)));
     }
 
+    @Nullable
+    Routes routes() {
+        return Routes.of(database, transactions);
+    }
+
     @Override
     public String kind() {
         return kind;

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens the database transaction that holds the row of a branch and everything that its method writes. A framework implements it with its
@@ -41,6 +42,16 @@ public interface Transactions {
      */
     default void beforeCommit(LastStatement last) throws SQLException {
         last.run();
+    }
+
+    /** The connection of the transaction that is open on the calling thread; null if there is none, or if that is not known. */
+    default @Nullable Connection currentConnection() throws SQLException {
+        return null;
+    }
+
+    /** Whether the framework itself chooses a database or schema for each transaction, as Hibernate does for tenants. */
+    default boolean selectsDatabase() {
+        return false;
     }
 
     /** Transactions on connections of a data source. {@link Fence#joining} hands out the same connection to the body. */

@@ -109,7 +109,7 @@ final class ParticipantFences {
     private Transactions transactionsOn(DataSource database) {
         return ClassUtils.isPresent("org.springframework.jdbc.datasource.DataSourceTransactionManager",
                 ParticipantFences.class.getClassLoader())
-                        ? new VerifiedTransactions(SpringTransactions.on(database, beans), database)
+                        ? new VerifiedTransactions(SpringTransactions.on(database, beans), database, beans)
                         : Transactions.of(database);
     }
 

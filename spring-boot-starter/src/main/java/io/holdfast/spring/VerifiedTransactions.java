@@ -1,13 +1,17 @@
 package io.holdfast.spring;
 
 import io.holdfast.fence.GuardedConnection;
+import io.holdfast.fence.RoutingDataSource;
 import io.holdfast.fence.Transactions;
+import jakarta.persistence.EntityManagerFactory;
 import java.lang.reflect.Field;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -28,6 +32,8 @@ final class VerifiedTransactions implements Transactions {
     private static final Field CONNECTION = Objects
             .requireNonNull(ReflectionUtils.findField(ConnectionHolder.class, "currentConnection"));
 
+    private static final String TENANT_CONNECTIONS = "hibernate.multi_tenant_connection_provider";
+
     static {
         ReflectionUtils.makeAccessible(CONNECTION);
     }
@@ -35,7 +41,11 @@ final class VerifiedTransactions implements Transactions {
     private final Transactions transactions;
     private final DataSource database;
 
-    VerifiedTransactions(Transactions transactions, DataSource database) {
+    private final ListableBeanFactory beans;
+    private volatile @Nullable Boolean hasTenantConnections;
+
+    VerifiedTransactions(Transactions transactions, DataSource database, ListableBeanFactory beans) {
+        this.beans = beans;
         this.transactions = transactions;
         this.database = database;
     }
@@ -51,8 +61,9 @@ final class VerifiedTransactions implements Transactions {
                 return body.run(connection);
             }
             Connection bound = holder.getConnection();
-            ReflectionUtils.setField(CONNECTION, holder, GuardedConnection.of(bound, sql -> {
-            }));
+            ReflectionUtils.setField(CONNECTION, holder, GuardedConnection.of(bound,
+                    database instanceof RoutingDataSource router ? new RouteSwitchCheck(router, bound) : sql -> {
+                    }));
             try {
                 return body.run(connection);
             } finally {
@@ -81,6 +92,25 @@ final class VerifiedTransactions implements Transactions {
                 }
             }
         });
+    }
+
+    @Override
+    public @Nullable Connection currentConnection() {
+        return TransactionSynchronizationManager.isActualTransactionActive()
+                && TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder
+                        ? holder.getConnection()
+                        : null;
+    }
+
+    @Override
+    public boolean selectsDatabase() {
+        Boolean known = hasTenantConnections;
+        if (known == null) {
+            known = HAS_JPA && beans.getBeanProvider(EntityManagerFactory.class).stream()
+                    .anyMatch(factory -> factory.getProperties().containsKey(TENANT_CONNECTIONS));
+            hasTenantConnections = known;
+        }
+        return known;
     }
 
     private static void flushEntities() {

@@ -1,0 +1,170 @@
+package io.holdfast.client;
+
+import io.holdfast.api.BranchAddress;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Operation;
+import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.link.Link;
+import io.holdfast.client.link.RefusedException;
+import io.holdfast.fence.CleanThread;
+import io.holdfast.fence.Fence;
+import io.holdfast.fence.MissingFenceTableException;
+import io.holdfast.fence.Routes;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps all operations of a branch on one database when its data source may route. The coordinator records the route before the Try or
+ * action runs, and every later call selects that route or fails. Thread-safe.
+ */
+final class BranchRouting {
+
+    /** The origin of a caller whose database has no fence table. No target has this route. */
+    private static final String UNFENCED = "unfenced";
+    private static final int MAX_REMEMBERED = 10_000;
+
+    private final Routes routes;
+    private final Link link;
+    private final Tenants tenants;
+    private final Set<TenantRoute> reachable = ConcurrentHashMap.newKeySet();
+
+    private record TenantRoute(@Nullable String tenant, String route) {}
+
+    private BranchRouting(Routes routes, Link link, Tenants tenants) {
+        this.routes = routes;
+        this.link = link;
+        this.tenants = tenants;
+    }
+
+    /** Null if the fence has one database only. */
+    static @Nullable BranchRouting of(Fence fence, Link link, Tenants tenants) {
+        Routes routes = Routes.of(fence);
+        return routes == null ? null : new BranchRouting(routes, link, tenants);
+    }
+
+    /**
+     * The address of a new call from this thread. An action runs later on another thread, so it takes the caller's route along.
+     *
+     * @throws IllegalStateException if calls from the coordinator could not reach the caller's database
+     */
+    BranchAddress fromCaller(BranchAddress address, boolean isAction) {
+        if (!isAction && routes.isSelectable()) {
+            return address;
+        }
+        try {
+            String origin = routes.isOnReplica() ? null : routes.current();
+            if (origin != null) {
+                requireReachable(origin);
+            }
+            return origin == null || !isAction ? address : address.withOrigin(origin);
+        } catch (MissingFenceTableException e) {
+            // The participant may select a database of its own.
+            return isAction ? address.withOrigin(UNFENCED) : address;
+        } catch (SQLException e) {
+            throw new IllegalStateException("the database of " + address + " cannot be reached: " + e.getMessage(), e);
+        }
+    }
+
+    /** The address of a branch whose row is written in an open transaction. */
+    BranchAddress within(BranchAddress address, Connection transaction) throws SQLException {
+        String route = routes.routeOf(transaction);
+        requireReachable(route);
+        return address.withRoute(route);
+    }
+
+    private void requireReachable(String route) throws SQLException {
+        if (routes.isSelectable()) {
+            return;
+        }
+        String tenant = tenants.ofCaller();
+        TenantRoute known = new TenantRoute(tenant, route);
+        if (reachable.contains(known)) {
+            return;
+        }
+        BranchScope scope = new BranchScope(new BranchRequest((tenant == null ? "" : tenant + ":") + "probe", "probe",
+                Operation.CANCEL, "", new byte[0], Duration.ofSeconds(1)));
+        if (!route.equals(CleanThread.call(() -> Scope.call(scope, () -> tenants.callAs(tenant, routes::current))))) {
+            throw new IllegalStateException("this thread has selected a database that calls from the coordinator cannot"
+                    + " reach, so a Confirm or Cancel would miss it. Declare a TenantSource bean that implements callAs,"
+                    + " or use a bean of Spring's AbstractRoutingDataSource");
+        }
+        if (reachable.size() < MAX_REMEMBERED) {
+            reachable.add(known);
+        }
+    }
+
+    /** Runs a delivery on the database of its branch. Called inside the participant's advice, which may have selected one. */
+    <T extends @Nullable Object> T run(BranchRequest request, @Nullable String tenant, Callable<T> delivery)
+            throws Exception {
+        BranchAddress address = BranchAddress.tryParse(request.address());
+        if (address != null && !address.route().isEmpty()) {
+            return routes.select(address.route(), delivery);
+        }
+        boolean isFirstPhase = request.operation() == Operation.TRY || request.operation() == Operation.ACTION;
+        String origin = address == null ? "" : address.origin();
+        // Without a recorded route phase 2 has nothing to undo, unless an earlier release has run the Try.
+        String route = choose(origin.equals(UNFENCED) && !isFirstPhase ? "" : origin, tenant, isFirstPhase);
+        return routes.select(isFirstPhase && address != null ? record(request, address, route) : route, delivery);
+    }
+
+    private String choose(String origin, @Nullable String tenant, boolean isFirstPhase) throws SQLException {
+        boolean isTenantMissing = tenant != null && !tenants.isCurrent(tenant);
+        String route = routes.isSelectable() ? null : routes.current();
+        if (route != null && (route.equals(origin) || origin.isEmpty() && !isTenantMissing)) {
+            return route;
+        }
+        if (!routes.hasSelection()) {
+            if (origin.equals(UNFENCED)) {
+                throw new IllegalStateException("the caller of this action had selected a database without a fence"
+                        + " table. Create the table there, or let the participant select its database");
+            }
+            if (!origin.isEmpty()) {
+                return origin;
+            }
+            if (tenant != null && isTenantMissing) {
+                String ofTenant = routes.withKey(tenant);
+                if (ofTenant != null) {
+                    return ofTenant;
+                }
+                if (isFirstPhase && tenants.areConfigured() && !routes.isSingleDatabase()) {
+                    throw new IllegalStateException("no database is selected for the tenant " + tenant
+                            + ", so this call would reach the default one. Implement TenantSource.callAs");
+                }
+            }
+        }
+        route = routes.current();
+        if (route == null) {
+            throw new IllegalStateException("the routing data source has no target for this call. Select one with an"
+                    + " annotation on the participant, or with TenantSource.callAs");
+        }
+        return route;
+    }
+
+    /** Returns the route that counts: an earlier attempt may have recorded another one. */
+    private String record(BranchRequest request, BranchAddress address, String route) throws SQLException {
+        try {
+            String recorded = BranchAddress
+                    .parse(link.bind(request.gid(), request.branchId(), address.withRoute(route).toString())).route();
+            if (recorded.isEmpty()) {
+                throw new IllegalStateException("branch " + request.branchId() + " belongs to another service");
+            }
+            return recorded;
+        } catch (RefusedException e) {
+            if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.INVALID) {
+                // The call came over HTTP or from a test. It has no caller's thread, so each operation chooses alike.
+                return route;
+            }
+            // During an upgrade of the coordinator, the default database still needs no record.
+            if (e.code() == ErrorCode.UNSUPPORTED && Objects.equals(route, CleanThread.call(routes::current))) {
+                return route;
+            }
+            throw e;
+        }
+    }
+}

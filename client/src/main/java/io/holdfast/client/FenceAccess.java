@@ -1,0 +1,84 @@
+package io.holdfast.client;
+
+import io.holdfast.api.BranchAddress;
+import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.link.Link;
+import io.holdfast.fence.Fence;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the calls of one branch reach its fence: the address that callers register, and the tenant and database on which a delivery runs.
+ * The database is first asked when it is needed, because it may be down while the application starts. Thread-safe.
+ */
+final class FenceAccess {
+
+    private final String branch;
+    private final Fence fence;
+    private final Link link;
+    private final Tenants tenants;
+    private volatile @Nullable BranchAddress address;
+    private volatile @Nullable Optional<BranchRouting> routing;
+
+    FenceAccess(String branch, Fence fence, Link link, Tenants tenants) {
+        this.branch = branch;
+        this.fence = fence;
+        this.link = link;
+        this.tenants = tenants;
+    }
+
+    /** The name of the branch with the id of its fence. */
+    BranchAddress address() {
+        BranchAddress known = address;
+        if (known == null) {
+            try {
+                known = new BranchAddress(branch, fence.id());
+                address = known;
+            } catch (Exception e) {
+                throw new IllegalStateException("branch " + branch + " has no fence: " + e.getMessage(), e);
+            }
+        }
+        return known;
+    }
+
+    /** The address of a new call from this thread. */
+    BranchAddress addressFromCaller(boolean isAction) {
+        BranchRouting routes = routing();
+        return routes == null ? address() : routes.fromCaller(address(), isAction);
+    }
+
+    /** The address of a call whose row is written in an open transaction. */
+    BranchAddress addressWithin(Connection transaction) throws SQLException {
+        BranchRouting routes = routing();
+        return routes == null ? address() : routes.within(address(), transaction);
+    }
+
+    /** Whether the database may depend on the calling thread. */
+    boolean isRouted() {
+        return routing() != null;
+    }
+
+    /** Runs a delivery, with the participant's advice, in its scope and for its tenant. */
+    <T extends @Nullable Object> T inScope(BranchScope scope, Callable<T> delivery) throws Exception {
+        return Scope.call(scope, () -> tenants.callAs(scope.tenant(), delivery));
+    }
+
+    /** Passes the fence on the database of the branch. */
+    <T extends @Nullable Object> T onRoute(BranchRequest request, BranchScope scope, Callable<T> passage)
+            throws Exception {
+        BranchRouting routes = routing();
+        return routes == null ? passage.call() : routes.run(request, scope.tenant(), passage);
+    }
+
+    private @Nullable BranchRouting routing() {
+        Optional<BranchRouting> known = routing;
+        if (known == null) {
+            known = Optional.ofNullable(BranchRouting.of(fence, link, tenants));
+            routing = known;
+        }
+        return known.orElse(null);
+    }
+}

@@ -1,0 +1,275 @@
+package io.holdfast.fence;
+
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The databases behind a fence whose data source may route, for example by tenant or by annotation. A route names one of them: the id of its
+ * fence table, and a hash of its lookup key or schema, because databases that are cloned from a template have the same id. Routes are stored
+ * by the coordinator. For Holdfast's own modules. Thread-safe.
+ */
+public final class Routes {
+
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
+    private static final int HASH_CHARS = 8;
+
+    private final FenceDatabase<?> database;
+    private final Transactions transactions;
+    private final @Nullable RoutingDataSource router;
+    /** Of the targets of the router, which leads to one database each. */
+    private final Map<DataSource, String> ids = new ConcurrentHashMap<>();
+
+    private Routes(FenceDatabase<?> database, Transactions transactions) {
+        this.database = database;
+        this.transactions = transactions;
+        router = database.source() instanceof RoutingDataSource routing && !transactions.selectsDatabase()
+                ? routing
+                : null;
+    }
+
+    /** Null if all calls reach the same database. */
+    public static @Nullable Routes of(Fence fence) {
+        return fence instanceof TransactionalFence transactional ? transactional.routes() : null;
+    }
+
+    /** Null if all calls reach the same database. */
+    static @Nullable Routes of(FenceDatabase<?> database, Transactions transactions) {
+        return database.isFixed() && !transactions.selectsDatabase() ? null : new Routes(database, transactions);
+    }
+
+    /**
+     * The route of the calling thread. Creates the fence table there if it is missing and the settings allow it.
+     *
+     * @return null if the data source has no target for this thread
+     */
+    public @Nullable String current() throws SQLException {
+        if (router != null) {
+            DataSource target = router.currentRoutingTarget();
+            return target == null ? null : route(target);
+        }
+        try {
+            return probe();
+        } catch (RuntimeException e) {
+            if (FenceDatabase.isMissingTarget(e)) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    private String probe() throws SQLException {
+        Connection open = transactions.currentConnection();
+        if (open != null) {
+            return routeOf(open);
+        }
+        FenceDatabase.Session session = transactions.selectsDatabase() ? this::inTransaction : database::alone;
+        String route = database.find(session, this::findRoute);
+        if (route == null) {
+            database.idIn(session);
+            route = session.run(this::findRoute);
+        }
+        return Objects.requireNonNull(route);
+    }
+
+    private <T extends @Nullable Object> T inTransaction(FenceDatabase.Use<T> use) throws SQLException {
+        try {
+            return transactions.run(PROBE_TIMEOUT, use::with);
+        } catch (SQLException | RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new SQLException(e);
+        }
+    }
+
+    /** The route of the database on which a transaction is open. It may differ from {@link #current}. */
+    public String routeOf(Connection transaction) throws SQLException {
+        DataSource target = router == null ? null : router.currentRoutingTarget();
+        String id = database.layoutOf(transaction).findId(transaction);
+        if (id == null) {
+            database.idIn(database::alone);
+            id = database.layoutOf(transaction).findId(transaction);
+        }
+        if (id == null) {
+            throw new IllegalStateException("the fence table of this database is new, and the open transaction cannot"
+                    + " see its id yet. Retry the transaction");
+        }
+        if (router == null) {
+            return route(id, schemaOf(transaction));
+        }
+        DataSource opened = target != null && id.equals(idOf(target)) ? target : onlyTargetWith(id);
+        if (opened == null) {
+            throw new IllegalStateException("the routing data source was switched after this database transaction"
+                    + " began. Select the database before the transaction begins");
+        }
+        return route(opened);
+    }
+
+    private @Nullable String findRoute(Connection connection) throws SQLException {
+        String id = database.layoutOf(connection).findId(connection);
+        return id == null ? null : route(id, schemaOf(connection));
+    }
+
+    private static String schemaOf(Connection connection) throws SQLException {
+        return connection.getCatalog() + "/" + connection.getSchema();
+    }
+
+    private String route(DataSource target) throws SQLException {
+        return route(idOf(target), targets().entrySet().stream().filter(entry -> entry.getValue().equals(target))
+                .map(Map.Entry::getKey).sorted().findFirst().orElse(""));
+    }
+
+    private static String route(String id, String name) {
+        return id + "-" + hash(name);
+    }
+
+    private static String hash(String name) {
+        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString().substring(0, HASH_CHARS);
+    }
+
+    private Map<String, DataSource> targets() {
+        return router == null ? Map.of() : router.routingTargets();
+    }
+
+    private String idOf(DataSource target) throws SQLException {
+        String id = ids.get(target);
+        if (id == null) {
+            id = database.idIn(FenceDatabase.sessionOn(target));
+            // Targets come and go with tenants.
+            ids.keySet().retainAll(targets().values());
+            ids.put(target, id);
+        }
+        return id;
+    }
+
+    /** Creates nothing: a target may be a replica, or have nothing to do with branches. */
+    private @Nullable String findIdOf(DataSource target) throws SQLException {
+        String id = ids.get(target);
+        return id != null
+                ? id
+                : database.find(FenceDatabase.sessionOn(target),
+                        connection -> database.layoutOf(connection).findId(connection));
+    }
+
+    /** Whether {@link #select} can choose among the databases. Otherwise only the application can. */
+    public boolean isSelectable() {
+        return router != null;
+    }
+
+    /** Whether the application has selected a database on the calling thread. */
+    public boolean hasSelection() throws SQLException {
+        return router != null
+                ? router.hasRoutingSelection()
+                : !Objects.equals(current(), CleanThread.call(this::current));
+    }
+
+    /** Whether the calling thread has selected a read-only replica, on which no branch can run. */
+    public boolean isOnReplica() throws SQLException {
+        DataSource target = router == null || !router.hasRoutingSelection() ? null : router.currentRoutingTarget();
+        return target != null && database.id().equals(findIdOf(target)) && transactions.currentConnection() == null
+                && FenceDatabase.sessionOn(target).run(Routes::isReadOnly);
+    }
+
+    private static boolean isReadOnly(Connection connection) throws SQLException {
+        String query = switch (Dialect.of(connection)) {
+            case POSTGRESQL -> "select pg_is_in_recovery()";
+            case MARIADB -> "select @@read_only";
+            case H2 -> "select readonly()";
+        };
+        try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(query)) {
+            return connection.isReadOnly() || row.next() && row.getBoolean(1);
+        }
+    }
+
+    /** The route of the target with this lookup key; null if there is none. */
+    public @Nullable String withKey(String key) throws SQLException {
+        DataSource target = targets().get(key);
+        return target == null ? null : route(target);
+    }
+
+    /** Whether the data source is known to lead to one database only, as one that splits reads from writes does. */
+    public boolean isSingleDatabase() throws SQLException {
+        for (DataSource target : targets().values()) {
+            if (!database.id().equals(findIdOf(target)) || !target.equals(defaultTarget())
+                    && !FenceDatabase.sessionOn(target).run(Routes::isReadOnly)) {
+                return false;
+            }
+        }
+        return router != null;
+    }
+
+    private @Nullable DataSource defaultTarget() throws SQLException {
+        return router == null ? null : CleanThread.call(router::currentRoutingTarget);
+    }
+
+    /**
+     * Runs work on a route.
+     *
+     * @throws IllegalStateException if the route cannot be reached from the calling thread; the work has not run then
+     */
+    public <T extends @Nullable Object> T select(String route, Callable<T> work) throws Exception {
+        if (router == null) {
+            if (route.equals(current())) {
+                return work.call();
+            }
+        } else {
+            DataSource target = targetOf(route);
+            if (target != null) {
+                return router.withRoutingTarget(target, work);
+            }
+        }
+        throw new IllegalStateException("this call belongs to the database " + route
+                + ", which the data source does not"
+                + " reach here. " + (router == null
+                        ? "Select the same database for all methods of the participant, by an annotation on its class"
+                                + " or with TenantSource.callAs"
+                        : "Add that database to the routing data source, with its fence table"));
+    }
+
+    private @Nullable DataSource targetOf(String route) throws SQLException {
+        int dash = route.lastIndexOf('-');
+        if (dash < 0) {
+            return null;
+        }
+        String id = route.substring(0, dash);
+        for (Map.Entry<String, DataSource> entry : targets().entrySet()) {
+            if (route.endsWith(hash(entry.getKey())) && id.equals(findIdOf(entry.getValue()))) {
+                return entry.getValue();
+            }
+        }
+        // The default target may have no key, and a key may have been renamed.
+        DataSource keyless = route.endsWith(hash("")) ? defaultTarget() : null;
+        return keyless != null && id.equals(findIdOf(keyless)) ? keyless : onlyTargetWith(id);
+    }
+
+    private @Nullable DataSource onlyTargetWith(String id) throws SQLException {
+        List<DataSource> found = new ArrayList<>();
+        for (DataSource target : targets().values().stream().distinct().toList()) {
+            if (id.equals(findIdOf(target))) {
+                found.add(target);
+            }
+        }
+        return found.size() == 1 ? found.get(0) : null;
+    }
+
+    /** Tasks that run the work on each target that has a fence table and takes writes. */
+    public List<Callable<?>> onEachTarget(Callable<?> work) {
+        return targets().values().stream().distinct().<Callable<?>>map(target -> () -> findIdOf(target) == null
+                || FenceDatabase.sessionOn(target).run(Routes::isReadOnly)
+                        ? null
+                        : Objects.requireNonNull(router).withRoutingTarget(target, work))
+                .toList();
+    }
+}

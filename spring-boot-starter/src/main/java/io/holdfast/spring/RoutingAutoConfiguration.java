@@ -1,0 +1,31 @@
+package io.holdfast.spring;
+
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.TenantSource;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Takes the calls of a branch to the tenant and the database on which it began. */
+@AutoConfiguration(after = HoldfastAutoConfiguration.class)
+public class RoutingAutoConfiguration {
+
+    @Bean
+    SmartInitializingSingleton holdfastTenants(ObjectProvider<Holdfast> client, ObjectProvider<TenantSource> tenants) {
+        return () -> tenants.ifAvailable(source -> HoldfastAutoConfiguration.client(client).useTenants(source));
+    }
+
+    /** Where the application may have a routing data source. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource")
+    static class WithJdbc {
+
+        @Bean
+        static RoutingDataSources holdfastRoutingDataSources() {
+            return new RoutingDataSources();
+        }
+    }
+}

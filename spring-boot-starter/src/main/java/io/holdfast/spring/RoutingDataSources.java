@@ -1,0 +1,39 @@
+package io.holdfast.spring;
+
+import io.holdfast.fence.RoutingDataSource;
+import java.lang.reflect.Modifier;
+import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultIntroductionAdvisor;
+import org.springframework.aop.support.DelegatingIntroductionInterceptor;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+
+/**
+ * Lets Holdfast select the target of a routing data source, so that a Confirm reaches the database of its Try although the application's
+ * thread-local is gone. Outside a branch the proxy only delegates.
+ */
+final class RoutingDataSources implements BeanPostProcessor {
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        TargetRouter router = bean instanceof DataSource && !(bean instanceof RoutingDataSource)
+                && !AopUtils.isJdkDynamicProxy(bean) && !Modifier.isFinal(bean.getClass().getModifiers())
+                        ? TargetRouter.of(bean)
+                        : null;
+        if (router == null || !router.listsItsTargets()) {
+            return bean;
+        }
+        ProxyFactory factory = new ProxyFactory(bean);
+        factory.setProxyTargetClass(true);
+        factory.addAdvisor(new DefaultIntroductionAdvisor(new DelegatingIntroductionInterceptor(router),
+                RoutingDataSource.class));
+        factory.addAdvice((MethodInterceptor) invocation -> {
+            DataSource selected = invocation.getMethod().getName().equals("getConnection")
+                    && invocation.getArguments().length == 0 ? router.selected() : null;
+            return selected == null ? invocation.proceed() : selected.getConnection();
+        });
+        return factory.getProxy(bean.getClass().getClassLoader());
+    }
+}

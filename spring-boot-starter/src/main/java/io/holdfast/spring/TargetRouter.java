@@ -1,0 +1,150 @@
+package io.holdfast.spring;
+
+import io.holdfast.fence.CleanThread;
+import io.holdfast.fence.RoutingDataSource;
+import java.lang.reflect.Method;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Selects the targets of Spring's {@link AbstractRoutingDataSource}, or of baomidou's dynamic-datasource. Thread-safe. */
+final class TargetRouter implements RoutingDataSource {
+
+    private static final String DYNAMIC = "com.baomidou.dynamic.datasource.DynamicRoutingDataSource";
+    private static final String DYNAMIC_KEY = "com.baomidou.dynamic.datasource.toolkit.DynamicDataSourceContextHolder";
+    /** Shared, because a router and its lazy proxy may both be beans. */
+    private static final ThreadLocal<@Nullable Selection> SELECTION = new ThreadLocal<>();
+
+    /** @param key the application's lookup key when Holdfast selected the target */
+    private record Selection(Object router, DataSource target, @Nullable Object key, @Nullable Selection outer) {}
+
+    private final Object router;
+    private final Supplier<@Nullable Object> targets;
+    private final Supplier<@Nullable Object> target;
+    private final Supplier<@Nullable Object> key;
+    private volatile @Nullable Optional<Object> defaultKey;
+
+    private TargetRouter(Object router, String targets, String target, Supplier<@Nullable Object> key) {
+        this.router = router;
+        this.targets = getter(router.getClass(), router, targets);
+        this.target = getter(router.getClass(), router, target);
+        this.key = key;
+    }
+
+    /** Null if the data source is no router of a known kind. */
+    static @Nullable TargetRouter of(Object bean) {
+        Object advised = AopProxyUtils.getSingletonTarget(bean);
+        if (advised != null) {
+            return of(advised);
+        }
+        if (bean instanceof LazyConnectionDataSourceProxy lazy && lazy.getTargetDataSource() != null) {
+            return of(Objects.requireNonNull(lazy.getTargetDataSource()));
+        }
+        if (bean instanceof AbstractRoutingDataSource) {
+            return new TargetRouter(bean, "getResolvedDataSources", "determineTargetDataSource",
+                    getter(bean.getClass(), bean, "determineCurrentLookupKey"));
+        }
+        ClassLoader loader = bean.getClass().getClassLoader();
+        if (ClassUtils.isPresent(DYNAMIC, loader) && ClassUtils.resolveClassName(DYNAMIC, loader).isInstance(bean)) {
+            return new TargetRouter(bean, "getDataSources", "determineDataSource",
+                    getter(ClassUtils.resolveClassName(DYNAMIC_KEY, loader), null, "peek"));
+        }
+        return null;
+    }
+
+    private static Supplier<@Nullable Object> getter(Class<?> type, @Nullable Object instance, String name) {
+        Method method = Objects.requireNonNull(ReflectionUtils.findMethod(type, name), name);
+        ReflectionUtils.makeAccessible(method);
+        return () -> {
+            try {
+                return ReflectionUtils.invokeMethod(method, instance);
+            } catch (RuntimeException e) {
+                // That is how a router reports a thread without a tenant or a target.
+                return null;
+            }
+        };
+    }
+
+    /** Whether the router chooses among its listed targets only. A subclass that creates them on demand does not. */
+    boolean listsItsTargets() {
+        return !(router instanceof AbstractRoutingDataSource) || isInherited("determineTargetDataSource")
+                && isInherited("getConnection");
+    }
+
+    private boolean isInherited(String name) {
+        return Objects.requireNonNull(ReflectionUtils.findMethod(router.getClass(), name))
+                .getDeclaringClass() == AbstractRoutingDataSource.class;
+    }
+
+    @Override
+    public Map<String, DataSource> routingTargets() {
+        Map<String, DataSource> byKey = new HashMap<>();
+        if (targets.get() instanceof Map<?, ?> all) {
+            all.forEach((name, value) -> byKey.put(String.valueOf(name), (DataSource) value));
+        }
+        return byKey;
+    }
+
+    @Override
+    public @Nullable DataSource currentRoutingTarget() {
+        DataSource selected = selected();
+        return selected != null ? selected : (DataSource) target.get();
+    }
+
+    /** The target that Holdfast has selected; null if there is none, or the application has selected another one since. */
+    @Nullable
+    @SuppressWarnings("ReferenceEquality") // routers are compared by identity
+    DataSource selected() {
+        for (Selection selection = SELECTION.get(); selection != null; selection = selection.outer()) {
+            if (selection.router() == router) {
+                return Objects.equals(selection.key(), key.get()) ? selection.target() : null;
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public boolean hasRoutingSelection() {
+        Object current = key.get();
+        return selected() != null || current != null && !current.equals(defaultKey().orElse(null));
+    }
+
+    private Optional<Object> defaultKey() {
+        Optional<Object> known = defaultKey;
+        if (known == null) {
+            try {
+                known = Optional.ofNullable(CleanThread.call(key::get));
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
+            }
+            defaultKey = known;
+        }
+        return known;
+    }
+
+    @Override
+    public <T extends @Nullable Object> T withRoutingTarget(DataSource chosen, Callable<T> work) throws Exception {
+        Selection outer = SELECTION.get();
+        SELECTION.set(new Selection(router, chosen, key.get(), outer));
+        try {
+            return work.call();
+        } finally {
+            if (outer == null) {
+                SELECTION.remove();
+            } else {
+                SELECTION.set(outer);
+            }
+        }
+    }
+}
