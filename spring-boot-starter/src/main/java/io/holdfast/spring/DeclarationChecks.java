@@ -4,6 +4,7 @@ import io.holdfast.processor.LoadedClasses;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.core.NativeDetector;
 import org.springframework.util.ClassUtils;
@@ -31,6 +32,11 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
                 && ClassUtils.isPresent("javax.lang.model.element.Element", DeclarationChecks.class.getClassLoader())
                 && ClassUtils.isPresent("io.holdfast.processor.LoadedClasses",
                         DeclarationChecks.class.getClassLoader());
+    }
+
+    /** Whether the application has switched off all checks. */
+    static boolean areOff(BeanFactory beans) {
+        return beans.getBean(HoldfastSettings.class).get(SETTING).equals("off");
     }
 
     @Override

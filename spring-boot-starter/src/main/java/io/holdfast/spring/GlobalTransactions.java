@@ -2,37 +2,63 @@ package io.holdfast.spring;
 
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.GlobalTransaction;
+import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Tcc;
 import java.lang.reflect.Method;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
- * Runs the methods with {@link GlobalTransaction}. It is the innermost advice of its method, so that a retry around it repeats the whole
- * transaction.
+ * Runs the methods with {@link GlobalTransaction}. Its advice stands inside aspects, security and retries, so that a retry repeats the whole
+ * transaction. It is added right after those, before listener containers and schedulers take their reference to the bean.
  */
 final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPostProcessor {
 
     private static final long serialVersionUID = 1L;
 
+    /** The beans that were advised early, because of a circular reference. */
+    private final Set<String> early = ConcurrentHashMap.newKeySet();
+
     GlobalTransactions(ObjectProvider<Holdfast> client) {
         setProxyTargetClass(true);
         setBeforeExistingAdvisors(false);
+        setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
         this.advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, GlobalTransaction.class, true),
                 new Advice(client));
     }
 
+    @Override
+    public Object getEarlyBeanReference(Object bean, String name) {
+        early.add(name);
+        return super.postProcessAfterInitialization(bean, name);
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        return early.remove(name) ? bean : super.postProcessAfterInitialization(bean, name);
+    }
+
+    /** An attempt whose outcome was unknown, and what its method has returned. */
+    private record Undecided(String gid, @Nullable Object value) {}
+
     private static final class Advice implements MethodInterceptor {
+        private static final String ATTEMPT = Undecided.class.getName();
+
         private final ObjectProvider<Holdfast> client;
 
         Advice(ObjectProvider<Holdfast> client) {
@@ -41,15 +67,26 @@ final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPostProce
 
         @Override
         public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+            // All attempts of a retry share these attributes. The previous one may still be confirmed.
+            ProxyMethodInvocation attempts = (ProxyMethodInvocation) invocation;
+            if (attempts.getUserAttribute(ATTEMPT) instanceof Undecided previous && isConfirmed(previous.gid())) {
+                return previous.value();
+            }
             Tcc plan = client.getObject().tcc();
             String deadline = deadline(invocation);
             if (!deadline.isEmpty()) {
                 plan.deadline(Client.span("deadline", deadline));
             }
+            AtomicReference<@Nullable Object> value = new AtomicReference<>();
             // An action that is repeated finds the transaction that it has begun, but not the value of its body.
             Outcome<?> outcome = invocation.getMethod().getReturnType() == void.class
                     ? plan.run(() -> Advice.<RuntimeException>run(invocation))
-                    : plan.call(() -> proceed(invocation));
+                    : plan.call(() -> {
+                        value.set(proceed(invocation));
+                        return value.get();
+                    });
+            attempts.setUserAttribute(ATTEMPT,
+                    outcome instanceof Outcome.Pending<?> ? new Undecided(outcome.gid(), value.get()) : null);
             if (outcome instanceof Outcome.Cancelled<?> cancelled) {
                 Throwable cause = cancelled.cause();
                 throw cause == null
@@ -57,6 +94,20 @@ final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPostProce
                         : cause;
             }
             return outcome.get();
+        }
+
+        /**
+         * Cancels the transaction unless it is decided.
+         *
+         * @throws UnknownOutcomeException if its outcome is still unknown
+         */
+        private boolean isConfirmed(String gid) {
+            Outcome<Void> outcome = client.getObject().cancel(gid);
+            if (outcome instanceof Outcome.Cancelled<?>) {
+                return false;
+            }
+            outcome.get();
+            return true;
         }
 
         private static @Nullable Object proceed(MethodInvocation invocation) throws Exception {

@@ -92,6 +92,11 @@ public class HoldfastAutoConfiguration {
         return new ParticipantBeans(client, fences);
     }
 
+    @Bean
+    static EagerParticipants holdfastEagerParticipants() {
+        return new EagerParticipants();
+    }
+
     /** Does nothing where it cannot. */
     @Bean
     static InstantiationAwareBeanPostProcessor holdfastChecks(Environment environment) {

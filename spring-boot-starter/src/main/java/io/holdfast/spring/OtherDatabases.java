@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -25,17 +27,25 @@ final class OtherDatabases implements TransactionSynchronization, AutoCloseable 
     private final DataSource fenced;
     private final List<ReadingConnection> connections = new ArrayList<>();
     private final Map<DataSource, ConnectionHolder> holders = new LinkedHashMap<>();
+    private final boolean requiresAtomicity;
+    private boolean isSuspended;
+    private boolean isClosed;
 
-    private OtherDatabases(DataSource fenced) {
+    private OtherDatabases(DataSource fenced, boolean requiresAtomicity) {
         this.fenced = fenced;
+        this.requiresAtomicity = requiresAtomicity;
     }
 
-    /** Refuses writes to the others until it is closed. Call it in the transaction of the fence. */
-    static OtherDatabases closed(DataSource fenced, List<DataSource> others) {
-        OtherDatabases closed = new OtherDatabases(fenced);
+    /**
+     * Refuses writes to the others until it is closed. Call it in the transaction of the fence.
+     *
+     * @param requiresAtomicity whether to refuse a second writing transaction on the database of the fence too
+     */
+    static OtherDatabases closed(DataSource fenced, List<DataSource> others, boolean requiresAtomicity) {
+        OtherDatabases closed = new OtherDatabases(fenced, requiresAtomicity);
         for (DataSource other : others) {
             if (!TransactionSynchronizationManager.hasResource(other)) {
-                ReadingConnection connection = new ReadingConnection(other, OtherDatabases::refusal);
+                ReadingConnection connection = new ReadingConnection(other::getConnection, OtherDatabases::refusal);
                 closed.connections.add(connection);
                 ConnectionHolder holder = new ConnectionHolder(connection.handle());
                 // A transaction that reads then takes a connection of its own instead of this one.
@@ -57,6 +67,38 @@ final class OtherDatabases implements TransactionSynchronization, AutoCloseable 
             DataSource database = TransactionGuard.databaseOf(manager);
             if (database != null && !isSame(database, closed.fenced)) {
                 throw refusal();
+            }
+            if (closed.isSuspended && closed.requiresAtomicity) {
+                throw new IllegalStateException("branch " + TransactionContext.current().branch() + " begins a second"
+                        + " writing transaction, which would remain when the operation fails. Use the propagation"
+                        + " REQUIRED, or name the fence in holdfast.branches.NAME.fence if these writes may remain");
+            }
+        }
+    }
+
+    /** Runs an operation that may not write to the database of its fence either. The transaction itself has to write the fence row. */
+    static <T extends @Nullable Object> T readOnly(Callable<T> operation) throws Exception {
+        if (!(TransactionSynchronizationManager.getResource(OtherDatabases.class) instanceof OtherDatabases closed
+                && TransactionSynchronizationManager.getResource(closed.fenced) instanceof ConnectionHolder writing)) {
+            return operation.call();
+        }
+        ConnectionHolder reading = new ConnectionHolder(new ReadingConnection(writing::getConnection,
+                () -> new IllegalStateException("branch " + TransactionContext.current().branch() + " writes in an"
+                        + " operation that is @Transactional(readOnly = true). Remove readOnly from it"))
+                .handle(), true);
+        reading.setSynchronizedWithTransaction(true);
+        if (writing.hasTimeout()) {
+            reading.setTimeoutInMillis(writing.getTimeToLiveInMillis());
+        }
+        TransactionSynchronizationManager.unbindResource(closed.fenced);
+        TransactionSynchronizationManager.bindResource(closed.fenced, reading);
+        try {
+            return operation.call();
+        } finally {
+            TransactionSynchronizationManager.unbindResource(closed.fenced);
+            TransactionSynchronizationManager.bindResource(closed.fenced, writing);
+            if (reading.isRollbackOnly()) {
+                writing.setRollbackOnly();
             }
         }
     }
@@ -84,17 +126,30 @@ final class OtherDatabases implements TransactionSynchronization, AutoCloseable 
     /** Another transaction begins within the branch. It reads, and has connections of its own. */
     @Override
     public void suspend() {
+        isSuspended = true;
         holders.keySet().forEach(TransactionSynchronizationManager::unbindResourceIfPossible);
     }
 
     @Override
     public void resume() {
+        isSuspended = false;
         holders.forEach(TransactionSynchronizationManager::bindResource);
+    }
+
+    /** Callbacks before the commit belong to the operation. Those after it do not. */
+    @Override
+    public void beforeCompletion() {
+        close();
     }
 
     @Override
     public void close() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
         suspend();
+        holders.clear();
         TransactionSynchronizationManager.unbindResource(OtherDatabases.class);
         for (ReadingConnection connection : connections) {
             try {

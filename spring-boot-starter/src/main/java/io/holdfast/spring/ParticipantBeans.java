@@ -3,45 +3,75 @@ package io.holdfast.spring;
 import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.fence.Fence;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.aopalliance.intercept.MethodInterceptor;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
+import org.springframework.beans.factory.support.AbstractBeanFactory;
 import org.springframework.core.Ordered;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.util.ClassUtils;
 
 /**
- * Offers each participant to the coordinator, and puts its stand-in in its place: whoever gets the bean calls the branch in the transaction
- * of the thread. The participant stays the target of the Spring proxy, so that spies work.
+ * Registers each participant with the coordinator and replaces its bean with a {@link ParticipantProxy}. It is registered first, so that it
+ * misses no bean, and runs last, so that all advice belongs to the participant and none to the proxy that callers use.
  */
-final class ParticipantBeans implements BeanPostProcessor, Ordered, BeanFactoryAware {
+final class ParticipantBeans
+        implements
+            SmartInstantiationAwareBeanPostProcessor,
+            SmartInitializingSingleton,
+            PriorityOrdered,
+            BeanFactoryAware {
 
     /** What to do about two beans for one branch. */
     static final String ONE_FOR_EACH = "A branch has one participant. Remove @Component or @Bean from the others.";
 
     private final Map<String, String> names = new ConcurrentHashMap<>();
+    /** The participants that were injected before they were initialized, because of a circular reference. */
+    private final Map<String, Object> early = new ConcurrentHashMap<>();
+    private final List<AdvisedParticipant> unverified = new CopyOnWriteArrayList<>();
     private final ObjectProvider<Holdfast> client;
     private final ObjectProvider<ParticipantFences> fences;
     private @Nullable ConfigurableListableBeanFactory beans;
+    private volatile boolean isStarted;
 
     ParticipantBeans(ObjectProvider<Holdfast> client, ObjectProvider<ParticipantFences> fences) {
         this.client = client;
         this.fences = fences;
     }
 
-    /** After Spring's proxies for {@code @Transactional} and other advice: they belong to the participant, not to its stand-in. */
+    /** The contracts that a type implements, also through other interfaces. */
+    static Set<Class<?>> contractsOf(Class<?> type) {
+        Set<Class<?>> contracts = new LinkedHashSet<>();
+        for (Class<?> implemented : ClassUtils.getAllInterfacesForClass(type)) {
+            if (Client.isContract(implemented)) {
+                contracts.add(implemented);
+            } else {
+                for (Class<?> extended : implemented.getInterfaces()) {
+                    contracts.addAll(contractsOf(extended));
+                }
+            }
+        }
+        return contracts;
+    }
+
     @Override
     public int getOrder() {
-        return 0;
+        return Ordered.LOWEST_PRECEDENCE;
     }
 
     @Override
@@ -49,21 +79,68 @@ final class ParticipantBeans implements BeanPostProcessor, Ordered, BeanFactoryA
         beans = (ConfigurableListableBeanFactory) factory;
     }
 
+    /** No order value places a post-processor behind those that have none. Adding it again does. */
     @Override
-    public Object postProcessAfterInitialization(Object bean, String name) {
-        // Another service does the branch of a stand-in. A bean with @RefreshScope has a proxy, which is the participant.
-        if (bean instanceof ReplacedParticipant || Client.isStandIn(bean) || ScopedProxyUtils.isScopedTarget(name)) {
+    public @Nullable Object postProcessBeforeInstantiation(Class<?> type, String name) {
+        if (beans instanceof AbstractBeanFactory factory) {
+            List<BeanPostProcessor> processors = factory.getBeanPostProcessors();
+            if (!(processors.get(processors.size() - 1) instanceof ParticipantBeans)) {
+                factory.addBeanPostProcessor(this);
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public Object getEarlyBeanReference(Object bean, String name) {
+        Class<?> contract = contractOf(bean, name);
+        if (contract == null) {
             return bean;
         }
-        for (Class<?> type : ClassUtils.getAllInterfacesForClass(bean.getClass())) {
-            if (Client.isContract(type)) {
-                return replaced(type, bean, name);
-            }
+        early.put(name, AdviceChain.singletonTarget(bean));
+        return register(contract, bean, name);
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // Spring uses the early reference if it gets the same instance back
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        Object injected = early.remove(name);
+        if (injected == null) {
+            Class<?> contract = contractOf(bean, name);
+            return contract == null ? bean : register(contract, bean, name);
+        }
+        if (injected != bean) {
+            throw new WrongSetupException("The participant " + name + " is part of a circular reference, and was"
+                    + " injected before Spring added advice to it.",
+                    "Break the cycle, for example with @Lazy on one of its injection points.");
         }
         return bean;
     }
 
-    private <B> Object replaced(Class<B> contract, Object bean, String name) {
+    @Override
+    public void afterSingletonsInstantiated() {
+        isStarted = true;
+        unverified.forEach(AdvisedParticipant::verify);
+        unverified.clear();
+    }
+
+    private static @Nullable Class<?> contractOf(Object bean, String name) {
+        // A stand-in calls another service. With @RefreshScope the scoped proxy is the participant.
+        if (bean instanceof ReplacedParticipant || Client.isStandIn(AdviceChain.singletonTarget(bean))
+                || ScopedProxyUtils.isScopedTarget(name)) {
+            return null;
+        }
+        Set<Class<?>> contracts = contractsOf(bean.getClass());
+        if (contracts.size() > 1) {
+            throw new WrongSetupException("The bean " + name + " implements several branches: "
+                    + String.join(", ", contracts.stream().map(Client::nameOf).toList()) + ".",
+                    "Write one participant class for each branch.");
+        }
+        return contracts.isEmpty() ? null : contracts.iterator().next();
+    }
+
+    private <B> Object register(Class<B> contract, Object bean, String name) {
+        ConfigurableListableBeanFactory factory = Objects.requireNonNull(beans);
         String branch = Client.nameOf(contract);
         String other = names.putIfAbsent(branch, name);
         if (other != null) {
@@ -71,28 +148,22 @@ final class ParticipantBeans implements BeanPostProcessor, Ordered, BeanFactoryA
                     + name + ".", ONE_FOR_EACH);
         }
         Fence fence = fences.getObject().of(branch, Client.isXa(contract));
-        if (fence.kind().equals("local") && !fences.getObject().isConfigured(branch)) {
-            UndoneFields.refuse(branch, AopUtils.getTargetClass(bean), ParticipantFences.key(branch));
+        ParticipantDefinition definition = new ParticipantDefinition(contract, FenceStyle.of(fence), fence.kind(),
+                fences.getObject().isConfigured(branch), factory);
+        Client holdfast = HoldfastAutoConfiguration.client(client);
+        Object proxy = ParticipantProxy.of(definition, bean, holdfast.branch(contract));
+        AdvisedParticipant advice = new AdvisedParticipant(definition, bean, proxy);
+        if (isStarted) {
+            advice.verify();
+        } else {
+            unverified.add(advice);
         }
-        B standIn = HoldfastAutoConfiguration.client(client).offer(contract, contract.cast(bean), fence);
-        ProxyFactory factory = new ProxyFactory();
-        factory.setTarget(bean);
-        factory.addInterface(contract);
-        factory.addInterface(ReplacedParticipant.class);
-        factory.addAdvice((MethodInterceptor) invocation -> {
-            if (invocation.getMethod().getDeclaringClass() == Object.class) {
-                return invocation.proceed();
-            }
-            return AopUtils.invokeJoinpointUsingReflection(standIn, invocation.getMethod(), invocation.getArguments());
-        });
-        rememberClass(name, AopUtils.getTargetClass(bean));
-        return factory.getProxy(contract.getClassLoader());
-    }
-
-    /** Spring then finds {@code @EventListener} and {@code @Scheduled} on the participant, and says that they cannot work. */
-    private void rememberClass(String name, Class<?> type) {
-        if (beans != null && beans.containsBeanDefinition(name)) {
-            beans.getMergedBeanDefinition(name).setAttribute(AutoProxyUtils.ORIGINAL_TARGET_CLASS_ATTRIBUTE, type);
+        holdfast.offer(contract, contract.cast(bean), fence, advice);
+        if (factory.containsBeanDefinition(name)) {
+            // Spring looks for @EventListener methods in this class.
+            factory.getMergedBeanDefinition(name).setAttribute(AutoProxyUtils.ORIGINAL_TARGET_CLASS_ATTRIBUTE,
+                    AopProxyUtils.ultimateTargetClass(bean));
         }
+        return proxy;
     }
 }

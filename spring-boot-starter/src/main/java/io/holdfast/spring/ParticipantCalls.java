@@ -39,7 +39,7 @@ final class ParticipantCalls implements SmartLifecycle {
     @Override
     public void start() {
         isRunning = true;
-        // A participant is offered when its bean is made. A lazy one would miss the calls that are owed to it.
+        // A factory bean creates its participant, such as a scoped proxy, only on demand.
         for (String name : beans.getBeanNamesForAnnotation(Branch.class)) {
             if (beans.isSingleton(name)) {
                 beans.getBean(name);

@@ -8,9 +8,8 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.analyzer.AbstractInjectionFailureAnalyzer;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
-import org.springframework.util.ClassUtils;
 
-/** Explains a participant that is injected by its class. Goes before the analyzer of Spring Boot, which cannot name the interface. */
+/** Explains a participant that is injected by a class that cannot be proxied. Goes before the analyzer of Spring Boot, which cannot name the interface. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class ParticipantClassFailureAnalyzer extends AbstractInjectionFailureAnalyzer<BeanNotOfRequiredTypeException> {
 
@@ -18,8 +17,8 @@ final class ParticipantClassFailureAnalyzer extends AbstractInjectionFailureAnal
     protected @Nullable FailureAnalysis analyze(Throwable failure, BeanNotOfRequiredTypeException cause,
             @Nullable String place) {
         Class<?> wanted = cause.getRequiredType();
-        for (Class<?> contract : ClassUtils.getAllInterfacesForClass(wanted)) {
-            if (Client.isContract(contract) && ReplacedParticipant.class.isAssignableFrom(cause.getActualType())) {
+        for (Class<?> contract : ParticipantBeans.contractsOf(wanted)) {
+            if (ReplacedParticipant.class.isAssignableFrom(cause.getActualType())) {
                 String name = contract.getSimpleName();
                 return new FailureAnalysis((place == null ? "A bean" : place) + " needs " + wanted.getName()
                         + ", which does branch " + Client.nameOf(contract)

@@ -10,7 +10,6 @@ import java.sql.Statement;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** A connection that reads and refuses to write. It is opened when it is needed first. Belongs to one thread. */
@@ -20,12 +19,17 @@ final class ReadingConnection implements InvocationHandler {
             + "(?:(?:select|values|show|explain|describe|table)\\b.*"
             + "|with\\b(?!.*\\b(?:insert|update|delete|merge)\\b).*)");
 
-    private final DataSource database;
+    /** Opens the connection that does the reading. */
+    interface Source {
+        Connection getConnection() throws SQLException;
+    }
+
+    private final Source database;
     private final Supplier<RuntimeException> refusal;
     private @Nullable Connection opened;
 
     /** @param refusal is thrown instead of a write */
-    ReadingConnection(DataSource database, Supplier<RuntimeException> refusal) {
+    ReadingConnection(Source database, Supplier<RuntimeException> refusal) {
         this.database = database;
         this.refusal = refusal;
     }
@@ -59,7 +63,7 @@ final class ReadingConnection implements InvocationHandler {
             case "hashCode" :
                 return System.identityHashCode(proxy);
             case "toString" :
-                return "reading " + database;
+                return "read-only connection";
             case "prepareCall" :
                 throw refusal.get();
             case "prepareStatement" :

@@ -3,11 +3,17 @@ package io.holdfast.spring;
 import io.holdfast.fence.PreparingDataSource;
 import io.holdfast.fence.Transactions;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.InfrastructureProxy;
@@ -17,13 +23,17 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
 /** Opens the transactions of participants with the manager of the application, so that JdbcTemplate, JPA and MyBatis join them. */
 final class SpringTransactions implements Transactions {
 
+    private static final Logger LOG = LoggerFactory.getLogger(SpringTransactions.class);
     private static final boolean HAS_JPA = ClassUtils.isPresent("org.springframework.orm.jpa.EntityManagerHolder",
             SpringTransactions.class.getClassLoader())
             && ClassUtils.isPresent("jakarta.persistence.EntityManager", SpringTransactions.class.getClassLoader());
@@ -31,9 +41,13 @@ final class SpringTransactions implements Transactions {
     private final PlatformTransactionManager manager;
     private final DataSource database;
     private final ListableBeanFactory beans;
+    /** Whether the database prepares the transactions instead of committing them. */
+    private final boolean isPrepared;
     private @Nullable List<DataSource> others;
 
-    private SpringTransactions(PlatformTransactionManager manager, DataSource database, ListableBeanFactory beans) {
+    private SpringTransactions(PlatformTransactionManager manager, DataSource database, ListableBeanFactory beans,
+            boolean isPrepared) {
+        this.isPrepared = isPrepared;
         this.manager = manager;
         this.database = database;
         this.beans = beans;
@@ -43,7 +57,7 @@ final class SpringTransactions implements Transactions {
     static Transactions on(DataSource database, ListableBeanFactory beans) {
         if (database instanceof PreparingDataSource preparing) {
             Transactions prepared = new SpringTransactions(
-                    new DataSourceTransactionManager(new JoinedByTarget(preparing)), preparing.target(), beans);
+                    new DataSourceTransactionManager(new JoinedByTarget(preparing)), preparing.target(), beans, true);
             return HAS_JPA ? new WithoutEntities(prepared, preparing.target(), beans) : prepared;
         }
         DataSourceTransactionManager own = new DataSourceTransactionManager(database);
@@ -53,7 +67,7 @@ final class SpringTransactions implements Transactions {
         return new SpringTransactions(usual != null && fits
                 ? usual
                 : managers.orderedStream().filter(manager -> isOn(own, manager)).findFirst().orElse(own), database,
-                beans);
+                beans, false);
     }
 
     /** Connections that JdbcTemplate and MyBatis find under the data source that they know. */
@@ -92,29 +106,84 @@ final class SpringTransactions implements Transactions {
     @Override
     @SuppressWarnings("try") // the other databases stay closed while the body runs
     public <T> T run(Duration timeout, Body<T> body) throws Exception {
-        DefaultTransactionDefinition definition = new DefaultTransactionDefinition(
-                TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-        definition.setTimeout((int) Math.max(1, Math.min(Integer.MAX_VALUE, timeout.plusMillis(999).toSeconds())));
-        TransactionStatus transaction = manager.getTransaction(definition);
-        T result;
-        try {
+        DeclaredTransaction declared = DeclaredTransaction.opening();
+        declared.requireManagersOn(database);
+        PlatformTransactionManager chosen = isPrepared
+                ? manager
+                : Objects.requireNonNullElse(declared.manager(), manager);
+        TransactionStatus transaction = chosen.getTransaction(definition(declared.attributes(), timeout));
+        try (OtherDatabases closed = OtherDatabases.closed(database, others(), declared.requiresAtomicity())) {
             Connection connection = DataSourceUtils.getConnection(database);
-            try (OtherDatabases closed = OtherDatabases.closed(database, others())) {
+            T result;
+            try {
+                if (isPrepared) {
+                    isolate(connection, declared.attributes().getIsolationLevel());
+                }
                 result = body.run(connection);
             } finally {
                 DataSourceUtils.releaseConnection(connection, database);
             }
+            commit(chosen, transaction);
+            return result;
         } catch (Exception | Error e) {
-            rollBack(transaction, e);
+            rollBack(chosen, transaction, e);
             throw e;
         }
-        manager.commit(transaction);
-        return result;
     }
 
-    private void rollBack(TransactionStatus transaction, Throwable why) {
+    private TransactionDefinition definition(TransactionDefinition declared, Duration timeout) {
+        DefaultTransactionDefinition definition = new DefaultTransactionDefinition(
+                TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+        int limit = declared.getTimeout() < 0 ? Integer.MAX_VALUE : declared.getTimeout();
+        definition.setTimeout((int) Math.max(1, Math.min(limit, timeout.plusMillis(999).toSeconds())));
+        if (!isPrepared) {
+            definition.setIsolationLevel(declared.getIsolationLevel());
+        }
+        return definition;
+    }
+
+    /** An XA transaction has begun when Spring gets its connection. Only PostgreSQL can still change its isolation level. */
+    private static void isolate(Connection connection, int level) throws SQLException {
+        if (level == TransactionDefinition.ISOLATION_DEFAULT || level == connection.getTransactionIsolation()) {
+            return;
+        }
+        String name = Stream.of(Isolation.values()).filter(isolation -> isolation.value() == level).findFirst()
+                .orElseThrow().name();
+        if (!connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
+            throw new IllegalStateException("this database cannot change the isolation level of an XA transaction to "
+                    + name + ". Set the level on the connection pool, or remove it from @Transactional");
+        }
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("set transaction isolation level " + name.replace('_', ' '));
+        }
+    }
+
+    /** An exception from an after-commit callback does not undo the commit, so it is no failure of the operation. */
+    private static void commit(PlatformTransactionManager manager, TransactionStatus transaction) {
+        AtomicBoolean isCommitted = new AtomicBoolean();
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    isCommitted.set(status == STATUS_COMMITTED);
+                }
+            });
+        }
         try {
-            manager.rollback(transaction);
+            manager.commit(transaction);
+        } catch (RuntimeException e) {
+            if (!isCommitted.get()) {
+                throw e;
+            }
+            LOG.error("A callback failed after the transaction of a branch had committed. It is not retried", e);
+        }
+    }
+
+    private static void rollBack(PlatformTransactionManager manager, TransactionStatus transaction, Throwable why) {
+        try {
+            if (!transaction.isCompleted()) {
+                manager.rollback(transaction);
+            }
         } catch (RuntimeException e) {
             why.addSuppressed(e);
         }

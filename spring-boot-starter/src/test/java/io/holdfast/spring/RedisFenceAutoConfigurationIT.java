@@ -129,7 +129,7 @@ class RedisFenceAutoConfigurationIT {
                     ParticipantFences fences = context.getBean(ParticipantFences.class);
                     assertThat(fences.of("stock", false)).isSameAs(context.getBean(Fence.class));
                     assertThat(fences.of("money", false).kind()).isEqualTo("local");
-                    assertThatThrownBy(() -> UndoneFields.refuse("money", Shelf.class, "setting"))
+                    assertThatThrownBy(() -> NonTransactionalClientCheck.verifyFields("money", "local", Shelf.class))
                             .hasMessageContaining("RedisFence");
                 });
     }

@@ -133,6 +133,12 @@ class StartFailuresTest {
                 """);
     }
 
+    static final class Depot extends Warehouse {
+        Depot(DataSource db) {
+            super(db);
+        }
+    }
+
     @Configuration(proxyBeanMethods = false)
     static class InjectsTheClass {
         @Bean
@@ -141,12 +147,12 @@ class StartFailuresTest {
         }
 
         @Bean
-        Warehouse warehouse(DataSource db) {
-            return new Warehouse(db);
+        Depot warehouse(DataSource db) {
+            return new Depot(db);
         }
 
         @Bean
-        Orders orders(Warehouse warehouse) {
+        Orders orders(Depot warehouse) {
             return new Orders(warehouse);
         }
     }
@@ -154,7 +160,7 @@ class StartFailuresTest {
     @Configuration(proxyBeanMethods = false)
     static class InjectsTheClassEarly {
         @Bean
-        Orders orders(Warehouse warehouse) {
+        Orders orders(Depot warehouse) {
             return new Orders(warehouse);
         }
 
@@ -164,18 +170,18 @@ class StartFailuresTest {
         }
 
         @Bean
-        Warehouse warehouse(DataSource db) {
-            return new Warehouse(db);
+        Depot warehouse(DataSource db) {
+            return new Depot(db);
         }
     }
 
     @Test
-    void aParticipantThatIsInjectedByItsClassIsShownWithItsInterface() {
+    void aFinalParticipantThatIsInjectedByItsClassIsShownWithItsInterface() {
         for (Class<?> application : new Class<?>[]{InjectsTheClass.class, InjectsTheClassEarly.class}) {
             FailureAnalysis analysis = analysis(application);
             assertThat(analysis.getDescription())
-                    .contains("needs io.holdfast.spring.Warehouse, which does branch stock");
-            assertThat(analysis.getAction()).isEqualTo("Inject the interface instead of Warehouse:\n\n    Stock stock");
+                    .contains("needs io.holdfast.spring.StartFailuresTest$Depot, which does branch stock");
+            assertThat(analysis.getAction()).isEqualTo("Inject the interface instead of Depot:\n\n    Stock stock");
         }
     }
 

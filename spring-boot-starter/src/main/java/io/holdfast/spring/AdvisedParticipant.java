@@ -1,0 +1,93 @@
+package io.holdfast.spring;
+
+import io.holdfast.client.ParticipantAdvice;
+import java.lang.reflect.Method;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopContext;
+import org.springframework.util.ReflectionUtils;
+
+/** Invokes the operations of a participant bean through its Spring advice. Thread-safe. */
+final class AdvisedParticipant implements ParticipantAdvice {
+
+    /** The operations of one instance. A scoped participant has a new instance after each refresh. */
+    private record Instance(AdviceChain chain, boolean isFixed, boolean exposesProxy,
+            Map<Method, AdvisedOperation> operations) {}
+
+    private final ParticipantDefinition definition;
+    private final Object bean;
+    private final Object proxy;
+    private volatile @Nullable Instance instance;
+
+    /**
+     * @param bean  the participant with its advice
+     * @param proxy what the application sees in its place
+     */
+    AdvisedParticipant(ParticipantDefinition definition, Object bean, Object proxy) {
+        this.definition = definition;
+        this.bean = bean;
+        this.proxy = proxy;
+    }
+
+    /** @throws WrongSetupException if the participant cannot work as it is declared */
+    void verify() {
+        try {
+            current();
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException("the participant of branch " + definition.branch() + " cannot be created",
+                    e);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a refresh replaces the instance
+    private Instance current() throws Exception {
+        Instance known = instance;
+        if (known != null && known.isFixed()) {
+            return known;
+        }
+        AdviceChain chain = AdviceChain.of(bean);
+        if (known != null && known.chain().target() == chain.target()) {
+            return known;
+        }
+        DataSourceSelectors selectors = new DataSourceSelectors(definition.beans());
+        Map<Method, AdvisedOperation> operations = new HashMap<>();
+        for (Method operation : definition.operations()) {
+            operations.put(operation, new AdvisedOperation(definition, chain, operation, selectors));
+        }
+        if (known == null) {
+            new SelfCallCheck(definition, chain.targetClass()).verifyAnnotatedMethods();
+            CollaboratorCheck.verify(definition, chain.target());
+        }
+        Instance created = new Instance(chain, chain.hasFixedTarget(), chain.exposesProxy(), operations);
+        instance = created;
+        return created;
+    }
+
+    @Override
+    public @Nullable Object invoke(Object participant, Method method, @Nullable Object[] arguments, Gate gate)
+            throws Exception {
+        Instance current = current();
+        AdvisedOperation operation = Objects.requireNonNull(current.operations().get(method));
+        if (!current.exposesProxy()) {
+            return operation.invoke(arguments, gate);
+        }
+        Object previous = expose(proxy);
+        try {
+            return operation.invoke(arguments, gate);
+        } finally {
+            expose(previous);
+        }
+    }
+
+    /** Sets {@link AopContext#currentProxy}, which has no public setter, and returns its previous value. */
+    private static @Nullable Object expose(@Nullable Object proxy) {
+        Method setter = Objects
+                .requireNonNull(ReflectionUtils.findMethod(AopContext.class, "setCurrentProxy", Object.class));
+        ReflectionUtils.makeAccessible(setter);
+        return ReflectionUtils.invokeMethod(setter, null, new @Nullable Object[]{proxy});
+    }
+}

@@ -1,0 +1,193 @@
+package io.holdfast.spring;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.asm.ClassReader;
+import org.springframework.asm.ClassVisitor;
+import org.springframework.asm.Handle;
+import org.springframework.asm.MethodVisitor;
+import org.springframework.asm.Opcodes;
+import org.springframework.asm.SpringAsmInfo;
+import org.springframework.asm.Type;
+import org.springframework.util.ClassUtils;
+
+/** Reads from class files which methods and fields a method uses. A class without a class file has no methods. For one thread. */
+final class ClassCode {
+
+    /** A field or method that an instruction names; {@code signature} is the name, followed by the descriptor for a method. */
+    record Member(String owner, String signature, boolean isStatic) {}
+
+    /**
+     * The body of a method.
+     *
+     * @param obtained the classes of its parameters, of the fields that it reads, and of what it casts or gets from calls
+     */
+    record Body(Set<Member> calls, Set<Member> fields, Set<String> created, Set<String> obtained) {}
+
+    private final @Nullable ClassLoader loader;
+    private final Map<Class<?>, Map<String, Body>> classes = new HashMap<>();
+    private final Map<String, Optional<Class<?>>> loaded = new HashMap<>();
+
+    ClassCode(@Nullable ClassLoader loader) {
+        this.loader = loader;
+    }
+
+    static String signature(Method method) {
+        return method.getName() + Type.getMethodDescriptor(method);
+    }
+
+    static void read(Class<?> type, int options, ClassVisitor visitor) {
+        try (InputStream file = type.getResourceAsStream(ClassUtils.getClassFileName(type))) {
+            if (file != null) {
+                new ClassReader(file).accept(visitor, options);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("the class file of " + type.getName() + " cannot be read", e);
+        }
+    }
+
+    /** The class with this name; null if it is not on the class path. */
+    @Nullable
+    Class<?> load(String name) {
+        return loaded.computeIfAbsent(name, missing -> {
+            try {
+                return Optional.of(Class.forName(name, false, loader));
+            } catch (ClassNotFoundException | LinkageError e) {
+                return Optional.empty();
+            }
+        }).orElse(null);
+    }
+
+    /** The methods that a class declares, by signature. */
+    Map<String, Body> methods(Class<?> type) {
+        return classes.computeIfAbsent(type, ClassCode::parse);
+    }
+
+    /** Whether a call may have an instance of this class, or the class itself, as its receiver. */
+    boolean isOwn(Member call, Class<?> type) {
+        Class<?> owner = load(call.owner());
+        return owner != null && !owner.isInterface() && owner.isAssignableFrom(type);
+    }
+
+    /** These methods of a class, and the methods, lambdas and inner classes of the same class that they use. */
+    List<Body> closure(Class<?> type, Collection<String> signatures) {
+        List<Body> bodies = new ArrayList<>();
+        Set<String> seen = new LinkedHashSet<>(signatures);
+        Deque<Body> open = new ArrayDeque<>();
+        signatures.forEach(signature -> open.addAll(implementations(type, signature)));
+        while (!open.isEmpty()) {
+            Body body = open.remove();
+            bodies.add(body);
+            for (Member call : body.calls()) {
+                if (isOwn(call, type) && seen.add(call.signature())) {
+                    open.addAll(implementations(type, call.signature()));
+                }
+            }
+            for (String created : body.created()) {
+                Class<?> inner = created.contains("$") && seen.add(created) ? load(created) : null;
+                if (inner != null && (inner.isAnonymousClass() || inner.isLocalClass())) {
+                    open.addAll(methods(inner).values());
+                }
+            }
+        }
+        return bodies;
+    }
+
+    /** Includes overridden methods, which the overriding one may call. */
+    private List<Body> implementations(Class<?> type, String signature) {
+        List<Class<?>> levels = new ArrayList<>(ClassUtils.getAllInterfacesForClassAsSet(type));
+        for (Class<?> level = type; level != null; level = level.getSuperclass()) {
+            levels.add(level);
+        }
+        List<Body> bodies = new ArrayList<>();
+        for (Class<?> level : levels) {
+            Body body = level.getName().startsWith("java.") ? null : methods(level).get(signature);
+            if (body != null) {
+                bodies.add(body);
+            }
+        }
+        return bodies;
+    }
+
+    private static Map<String, Body> parse(Class<?> type) {
+        Map<String, Body> methods = new LinkedHashMap<>();
+        read(type, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES, new ClassVisitor(SpringAsmInfo.ASM_VERSION) {
+            @Override
+            public MethodVisitor visitMethod(int access, String name, String descriptor, String generics,
+                    String[] exceptions) {
+                Body body = new Body(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>(),
+                        new LinkedHashSet<>());
+                for (Type parameter : Type.getArgumentTypes(descriptor)) {
+                    body.obtained().add(parameter.getClassName());
+                }
+                methods.put(name + descriptor, body);
+                return new Instructions(body);
+            }
+        });
+        return methods;
+    }
+
+    private static final class Instructions extends MethodVisitor {
+
+        private final Body body;
+
+        Instructions(Body body) {
+            super(SpringAsmInfo.ASM_VERSION);
+            this.body = body;
+        }
+
+        private static String className(String internalName) {
+            return internalName.replace('/', '.');
+        }
+
+        @Override
+        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            if (!name.equals("<init>")) {
+                body.calls().add(new Member(className(owner), name + descriptor, opcode == Opcodes.INVOKESTATIC));
+                body.obtained().add(Type.getReturnType(descriptor).getClassName());
+            }
+        }
+
+        @Override
+        public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
+            for (Object argument : arguments) {
+                if (argument instanceof Handle target && target.getTag() >= Opcodes.H_INVOKEVIRTUAL) {
+                    body.calls().add(new Member(className(target.getOwner()), target.getName() + target.getDesc(),
+                            target.getTag() == Opcodes.H_INVOKESTATIC));
+                }
+            }
+        }
+
+        @Override
+        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+            body.fields().add(new Member(className(owner), name,
+                    opcode == Opcodes.GETSTATIC || opcode == Opcodes.PUTSTATIC));
+            if (!name.startsWith("this$")) {
+                body.obtained().add(Type.getType(descriptor).getClassName());
+            }
+        }
+
+        @Override
+        public void visitTypeInsn(int opcode, String type) {
+            if (opcode == Opcodes.NEW) {
+                body.created().add(className(type));
+            } else if (opcode == Opcodes.CHECKCAST) {
+                body.obtained().add(className(type));
+            }
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.holdfast.spring;
+
+import io.holdfast.api.Try;
+import io.holdfast.spring.ReachableCode.Call;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.Advised;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.util.ClassUtils;
+
+/** Refuses participants whose operations call other beans in a way that the fence cannot cover. */
+final class CollaboratorCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CollaboratorCheck.class);
+    private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
+            "org.springframework.transaction.annotation.AnnotationTransactionAttributeSource",
+            CollaboratorCheck.class.getClassLoader());
+
+    private CollaboratorCheck() {
+    }
+
+    /** @throws WrongSetupException for the first such call */
+    static void verify(ParticipantDefinition definition, Object participant) {
+        if (definition.requiresAtomicity()) {
+            NonTransactionalClientCheck.verifyFields(definition.branch(), definition.fenceKind(),
+                    ClassUtils.getUserClass(participant));
+        }
+        ReachableCode code = new ReachableCode(definition.beans(), participant);
+        for (Method operation : definition.operations()) {
+            try {
+                verify(definition, operation, code.from(operation));
+            } catch (LinkageError | TypeNotPresentException e) {
+                LOG.warn(
+                        "The beans that {} of branch {} calls cannot be checked, because they refer to missing classes",
+                        operation.getName(), definition.branch(), e);
+            }
+        }
+    }
+
+    private static void verify(ParticipantDefinition definition, Method operation, List<Call> calls) {
+        boolean hasNoUser = !operation.isAnnotationPresent(Try.class) && !DeclarationChecks.areOff(definition.beans())
+                && calls.stream().noneMatch(CollaboratorCheck::setsAuthentication);
+        for (Call call : calls) {
+            if (definition.requiresAtomicity()) {
+                NonTransactionalClientCheck.verifyCall(definition.branch(), definition.fenceKind(), call);
+                if (HAS_TRANSACTIONS && mayHave(AdviceKind.TRANSACTION, call)) {
+                    call.method().ifPresent(method -> requireSameTransaction(definition, call, method));
+                }
+            }
+            if (hasNoUser && mayHave(AdviceKind.SECURITY, call)
+                    && call.method().filter(method -> MethodSecurity.restricts(method, call.type())).isPresent()) {
+                throw new WrongSetupException(describe(definition, call) + ", which has method security. The"
+                        + " coordinator calls " + operation.getName() + " without a user, so it could never succeed.",
+                        "Call a method without security, or set an authentication in SecurityContextHolder around the"
+                                + " call.");
+            }
+        }
+    }
+
+    private static boolean setsAuthentication(Call call) {
+        return call.type().getName().startsWith("org.springframework.security.")
+                && (call.methodName().startsWith("set") || call.type().getSimpleName().startsWith("Delegating"));
+    }
+
+    /** A bean that does not exist yet is judged by its annotations alone. */
+    private static boolean mayHave(AdviceKind kind, Call call) {
+        return call.receiver() == null
+                ? !call.type().getName().startsWith("java.")
+                : call.receiver() instanceof Advised proxy && Stream.of(proxy.getAdvisors())
+                        .anyMatch(advisor -> AdviceKind.of(advisor) == kind);
+    }
+
+    private static void requireSameTransaction(ParticipantDefinition definition, Call call, Method method) {
+        TransactionAttribute attribute = new AnnotationTransactionAttributeSource(false).getTransactionAttribute(method,
+                call.type());
+        if (attribute != null && !attribute.isReadOnly() && DeclaredTransaction.leavesTransaction(attribute)) {
+            throw new WrongSetupException(describe(definition, call) + ", which has the propagation REQUIRES_NEW or"
+                    + " NOT_SUPPORTED. Its writes would remain when the operation fails, and be repeated by a retry.",
+                    "Write plain @Transactional there, or readOnly = true if it only reads. If its writes may remain,"
+                            + " as those of an audit log:\n\n" + ParticipantFences.key(definition.branch()) + "="
+                            + definition.fenceKind());
+        }
+    }
+
+    private static String describe(ParticipantDefinition definition, Call call) {
+        return "Branch " + definition.branch() + ": " + call.path() + " calls " + ClassUtils.getShortName(call.type())
+                + "." + call.methodName();
+    }
+}

@@ -1,0 +1,159 @@
+package io.holdfast.spring;
+
+import io.holdfast.api.OngoingException;
+import io.holdfast.client.ParticipantAdvice.Gate;
+import java.lang.reflect.Method;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
+import org.springframework.core.Ordered;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.interceptor.BeanFactoryTransactionAttributeSourceAdvisor;
+import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
+import org.springframework.transaction.interceptor.RollbackRuleAttribute;
+import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.util.StringUtils;
+
+/**
+ * The {@code @Transactional} attributes of an operation, for the transaction that its fence opens. Spring's interceptor only joins that
+ * transaction, and would ignore them.
+ *
+ * @param manager           the one that the operation names; null for the default
+ * @param namedManagers     those that any operation of the participant names, by qualifier
+ * @param requiresAtomicity whether other writing transactions are refused while the operation runs
+ */
+record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
+        @Nullable PlatformTransactionManager manager, Map<String, PlatformTransactionManager> namedManagers,
+        boolean requiresAtomicity) {
+
+    private static final DeclaredTransaction NONE = new DeclaredTransaction(TransactionDefinition.withDefaults(),
+            false, null, Map.of(), false);
+    private static final ThreadLocal<DeclaredTransaction> OPENING = new ThreadLocal<>();
+
+    /** @throws WrongSetupException if the attributes would separate the operation's writes from the fence row */
+    static DeclaredTransaction of(ParticipantDefinition definition, AdviceChain chain, Method operation) {
+        Map<String, PlatformTransactionManager> managers = new LinkedHashMap<>();
+        for (Method other : definition.operations()) {
+            TransactionAttribute attribute = attribute(chain, other);
+            String qualifier = attribute == null ? null : attribute.getQualifier();
+            if (qualifier != null && StringUtils.hasText(qualifier)) {
+                managers.put(qualifier, manager(definition, chain, other, qualifier));
+            }
+        }
+        TransactionAttribute attribute = attribute(chain, operation);
+        if (attribute == null) {
+            return new DeclaredTransaction(NONE.attributes, false, null, managers, definition.requiresAtomicity());
+        }
+        verify(definition, chain, operation, attribute);
+        return new DeclaredTransaction(attribute,
+                attribute.isReadOnly() && !ParticipantDefinition.isPhaseTwo(operation),
+                managers.get(attribute.getQualifier()), managers, definition.requiresAtomicity());
+    }
+
+    private static @Nullable TransactionAttribute attribute(AdviceChain chain, Method operation) {
+        Method method = chain.advisedMethod(operation);
+        for (AdviceChain.Link link : chain.links(method)) {
+            if (link.advisor().getAdvice() instanceof TransactionInterceptor interceptor) {
+                TransactionAttributeSource source = interceptor.getTransactionAttributeSource();
+                return source == null ? null : source.getTransactionAttribute(method, chain.targetClass());
+            }
+        }
+        return null;
+    }
+
+    private static PlatformTransactionManager manager(ParticipantDefinition definition, AdviceChain chain,
+            Method operation, String qualifier) {
+        TransactionManager named = BeanFactoryAnnotationUtils.qualifiedBeanOfType(definition.beans(),
+                TransactionManager.class, qualifier);
+        if (named instanceof PlatformTransactionManager manager
+                && (!(named instanceof ResourceTransactionManager) || TransactionGuard.databaseOf(named) != null)) {
+            return manager;
+        }
+        throw definition.refusal(chain.targetClass(), operation,
+                "names the transaction manager " + qualifier + ", which does not manage the database of the fence.",
+                "Remove the qualifier, or write:\n\n" + ParticipantFences.key(definition.branch()) + "=intent");
+    }
+
+    private static void verify(ParticipantDefinition definition, AdviceChain chain, Method operation,
+            TransactionAttribute attribute) {
+        if (leavesTransaction(attribute)
+                || attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NEVER) {
+            throw definition.refusal(chain.targetClass(), operation,
+                    "has the propagation REQUIRES_NEW, NOT_SUPPORTED or NEVER, so it would commit separately from the"
+                            + " fence.",
+                    "Write plain @Transactional, or none. Each call already runs in a new transaction.");
+        }
+        if (attribute instanceof RuleBasedTransactionAttribute rules) {
+            for (RollbackRuleAttribute rule : rules.getRollbackRules()) {
+                if (rule instanceof NoRollbackRuleAttribute
+                        && !rule.getExceptionName().endsWith(OngoingException.class.getSimpleName())) {
+                    throw definition.refusal(chain.targetClass(), operation, "has noRollbackFor "
+                            + rule.getExceptionName() + ". A failed operation is always rolled back, because nothing"
+                            + " would release what it has written.",
+                            "Remove noRollbackFor. Catch the exception if the operation has succeeded, or record the"
+                                    + " failure in a @TransactionalEventListener(phase = AFTER_ROLLBACK).");
+                }
+            }
+        }
+    }
+
+    /** Whether a method suspends the transaction of its caller. */
+    static boolean leavesTransaction(TransactionDefinition attributes) {
+        return attributes.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                || attributes.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
+    }
+
+    /** The order of the application's {@code @Transactional} advice. */
+    static int adviceOrder(ListableBeanFactory beans) {
+        return beans.getBeanProvider(BeanFactoryTransactionAttributeSourceAdvisor.class, false).stream()
+                .mapToInt(Ordered::getOrder).min().orElse(Ordered.LOWEST_PRECEDENCE);
+    }
+
+    /** Whether the {@code @Transactional} method that runs on this thread will be rolled back. */
+    static boolean isRollbackOnly() {
+        return TransactionAspectSupport.currentTransactionStatus().isRollbackOnly();
+    }
+
+    /** The attributes for the transaction that a fence is about to open on this thread. */
+    static DeclaredTransaction opening() {
+        DeclaredTransaction declared = OPENING.get();
+        return declared == null ? NONE : declared;
+    }
+
+    /** Passes the fence, which opens its transaction with these attributes. */
+    @Nullable
+    Object pass(Gate gate, Callable<@Nullable Object> remainder) throws Exception {
+        OPENING.set(this);
+        try {
+            return gate.pass(() -> {
+                OPENING.remove();
+                return isReadOnly ? OtherDatabases.readOnly(remainder) : remainder.call();
+            });
+        } finally {
+            OPENING.remove();
+        }
+    }
+
+    /** Checks the managers of all operations, so that no Try succeeds whose Confirm could not. */
+    void requireManagersOn(DataSource database) {
+        namedManagers.forEach((qualifier, named) -> {
+            DataSource managed = TransactionGuard.databaseOf(named);
+            if (managed != null && !OtherDatabases.isSame(managed, database)) {
+                throw new IllegalStateException("the participant names the transaction manager " + qualifier
+                        + ", which manages another database than that of its fence. Declare a Fence bean on that"
+                        + " database, and name it in holdfast.branches.NAME.fence");
+            }
+        });
+    }
+}

@@ -1,0 +1,185 @@
+package io.holdfast.spring;
+
+import io.holdfast.client.Client;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Follows the calls of an operation through the application's objects. The receivers of a call are the values of the fields that the caller
+ * reads, or else the beans of the called type. It creates no bean, and does not enter libraries or other branches. For one thread.
+ */
+final class ReachableCode {
+
+    private static final int MAX_METHODS = 5_000;
+    private static final int MAX_ELEMENTS = 32;
+    private static final List<String> LIBRARIES = List.of("java.", "javax.", "jakarta.", "jdk.", "sun.", "com.sun.",
+            "kotlin.", "org.springframework.", "org.hibernate.", "org.apache.", "org.mybatis.", "com.baomidou.",
+            "org.jooq.", "org.slf4j.", "ch.qos.", "io.micrometer.", "io.opentelemetry.", "io.sentry.",
+            "com.fasterxml.", "tools.jackson.", "com.google.common.", "io.holdfast.api.", "io.holdfast.client.",
+            "io.holdfast.fence.");
+
+    /**
+     * A call that an operation can make.
+     *
+     * @param path     the methods that lead to it, for messages
+     * @param type     the class of the receiver, or the called type if the receiver is unknown
+     * @param receiver possibly a proxy; null if it is unknown or does not exist yet
+     */
+    record Call(String path, Class<?> type, @Nullable Object receiver, String signature) {
+
+        String methodName() {
+            return signature.substring(0, signature.indexOf('('));
+        }
+
+        Optional<Method> method() {
+            return Stream.of(ReflectionUtils.getUniqueDeclaredMethods(type))
+                    .filter(method -> ClassCode.signature(method).equals(signature)).findFirst();
+        }
+    }
+
+    private final ConfigurableListableBeanFactory beans;
+    private final ClassCode code;
+    private final String rootPackage;
+    private final Map<Class<?>, String[]> beanNames = new HashMap<>();
+    private final Object participant;
+
+    ReachableCode(ConfigurableListableBeanFactory beans, Object participant) {
+        this.beans = beans;
+        this.participant = participant;
+        this.code = new ClassCode(participant.getClass().getClassLoader());
+        this.rootPackage = participant.getClass().getPackageName().replaceFirst("^([^.]+\\.[^.]+)\\..*", "$1");
+    }
+
+    /** The calls that leave an object, nearest first. */
+    List<Call> from(Method operation) {
+        List<Call> found = new ArrayList<>();
+        Map<Object, Set<String>> entered = new IdentityHashMap<>();
+        Deque<Call> open = new ArrayDeque<>(List.of(callOn("", participant, ClassCode.signature(operation))));
+        for (int count = 0; count < MAX_METHODS && !open.isEmpty(); count++) {
+            for (Call call : callsOf(open.remove())) {
+                Object identity = call.receiver() == null ? call.type() : call.receiver();
+                if (entered.computeIfAbsent(identity, key -> new HashSet<>()).add(call.signature())) {
+                    found.add(call);
+                    if (isApplicationCode(call)) {
+                        open.add(call);
+                    }
+                }
+            }
+        }
+        return found;
+    }
+
+    private boolean isApplicationCode(Call call) {
+        return !isLibrary(call.type()) && !DataSource.class.isAssignableFrom(call.type())
+                && (call.receiver() != null || call.type().getName().startsWith(rootPackage)
+                        || beanNamesOf(call.type()).length > 0);
+    }
+
+    private static boolean isLibrary(Class<?> type) {
+        return LIBRARIES.stream().anyMatch(type.getName()::startsWith);
+    }
+
+    private List<Call> callsOf(Call caller) {
+        String path = (caller.path().isEmpty() ? "" : caller.path() + " -> ") + ClassUtils.getShortName(caller.type())
+                + "." + caller.methodName();
+        Object self = caller.receiver() == null ? null : AdviceChain.singletonTarget(caller.receiver());
+        List<Call> calls = new ArrayList<>();
+        if (self != null && self.getClass().isHidden()) {
+            // A lambda has no class file. It may use whatever it has captured.
+            for (Field field : self.getClass().getDeclaredFields()) {
+                values(field, self).forEach(value -> calls.add(callOn(path, value, caller.signature())));
+            }
+            return calls;
+        }
+        List<ClassCode.Body> bodies = code.closure(caller.type(), List.of(caller.signature()));
+        List<Object> values = bodies.stream().flatMap(body -> body.fields().stream()).distinct()
+                .flatMap(field -> values(field, self)).toList();
+        bodies.stream().flatMap(body -> body.calls().stream()).distinct().forEach(member -> {
+            Class<?> owner = code.load(member.owner());
+            if (owner != null && owner != Object.class && !Client.isContract(owner)) {
+                List<Call> onValues = values.stream().filter(value -> !member.isStatic() && owner.isInstance(value))
+                        .map(value -> callOn(path, value, member.signature())).toList();
+                calls.addAll(onValues);
+                if (onValues.isEmpty() && !code.isOwn(member, caller.type())) {
+                    calls.addAll(callsOnBeans(path, owner, member));
+                }
+            }
+        });
+        return calls;
+    }
+
+    private List<Call> callsOnBeans(String path, Class<?> owner, ClassCode.Member member) {
+        List<Call> calls = new ArrayList<>();
+        for (String name : member.isStatic() || isLibrary(owner) ? new String[0] : beanNamesOf(owner)) {
+            Object bean = beans.getSingleton(name);
+            Class<?> type = beans.getType(name, false);
+            if (bean != null && owner.isInstance(bean) && !hasChangingTarget(bean)) {
+                calls.add(callOn(path, bean, member.signature()));
+            } else if (type != null) {
+                calls.add(new Call(path, ClassUtils.getUserClass(type), null, member.signature()));
+            }
+        }
+        return calls.isEmpty() ? List.of(new Call(path, owner, null, member.signature())) : calls;
+    }
+
+    private String[] beanNamesOf(Class<?> type) {
+        return beanNames.computeIfAbsent(type, missing -> beans.getBeanNamesForType(type, true, false));
+    }
+
+    private static Call callOn(String path, Object receiver, String signature) {
+        return new Call(path, ClassUtils.getUserClass(AdviceChain.singletonTarget(receiver)), receiver, signature);
+    }
+
+    private Stream<Object> values(ClassCode.Member member, @Nullable Object self) {
+        Class<?> owner = code.load(member.owner());
+        // Reading a static field could initialize its class.
+        Field field = owner == null || self == null || !owner.isInstance(self)
+                ? null
+                : ReflectionUtils.findField(owner, member.signature());
+        return field == null || self == null ? Stream.empty() : values(field, self);
+    }
+
+    /** The value of a field, and its elements if it is a container of the JDK. */
+    private static Stream<Object> values(Field field, Object self) {
+        Object value = field.getType().isPrimitive() || !field.trySetAccessible()
+                ? null
+                : ReflectionUtils.getField(field, Modifier.isStatic(field.getModifiers()) ? null : self);
+        if (value == null) {
+            return Stream.empty();
+        }
+        Object container = value instanceof Map<?, ?> map && isOfJdk(value) ? map.values() : value;
+        Stream<?> elements = container instanceof Collection<?> collection && isOfJdk(container)
+                ? Stream.of(collection.toArray())
+                : container instanceof Optional<?> optional ? optional.stream() : Stream.empty();
+        return Stream.<Object>concat(Stream.of(value), elements.limit(MAX_ELEMENTS))
+                .filter(one -> one != null && !hasChangingTarget(one));
+    }
+
+    private static boolean isOfJdk(Object value) {
+        return value.getClass().getName().startsWith("java.util.");
+    }
+
+    /** As a {@code @Lazy} or scoped proxy has. */
+    private static boolean hasChangingTarget(Object value) {
+        return value instanceof Advised proxy && !proxy.getTargetSource().isStatic();
+    }
+}

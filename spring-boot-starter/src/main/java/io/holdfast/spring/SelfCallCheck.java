@@ -1,0 +1,65 @@
+package io.holdfast.spring;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Refuses methods of a participant that invoke one of its operations on {@code this}, which bypasses the fence. Operations may invoke each
+ * other, because they already run behind it. For one thread.
+ */
+final class SelfCallCheck {
+
+    /** These annotations do not cause a call while the application serves requests. */
+    private static final Set<String> HARMLESS = Set.of("PostConstruct", "PreDestroy", "Transactional", "Deprecated");
+
+    private final ParticipantDefinition definition;
+    private final Class<?> type;
+    private final ClassCode code;
+    private final Map<String, Method> operations = new HashMap<>();
+
+    SelfCallCheck(ParticipantDefinition definition, Class<?> type) {
+        this.definition = definition;
+        this.type = type;
+        this.code = new ClassCode(type.getClassLoader());
+        for (Method operation : definition.operations()) {
+            operations.put(ClassCode.signature(operation), operation);
+            operations.put(ClassCode.signature(ParticipantDefinition.implementation(operation, type)), operation);
+        }
+    }
+
+    /** Checks listeners, scheduled methods and the like at start-up: some of them are not invoked through the proxy. */
+    void verifyAnnotatedMethods() {
+        for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
+            if (!Modifier.isStatic(method.getModifiers()) && !operations.containsKey(ClassCode.signature(method))
+                    && Stream.of(method.getAnnotations())
+                            .anyMatch(annotation -> !HARMLESS.contains(annotation.annotationType().getSimpleName()))) {
+                verifyCall(method);
+            }
+        }
+    }
+
+    /** @throws WrongSetupException if the method invokes an operation directly */
+    void verifyCall(Method method) {
+        if (DeclarationChecks.areOff(definition.beans())) {
+            return;
+        }
+        for (ClassCode.Body body : code.closure(type, List.of(ClassCode.signature(method)))) {
+            for (ClassCode.Member call : body.calls()) {
+                Method operation = operations.get(call.signature());
+                // A method that obtains another reference of this class calls through an injected proxy.
+                if (operation != null && code.isOwn(call, type) && !body.obtained().contains(call.owner())) {
+                    throw definition.refusal(type, method, "invokes " + operation.getName()
+                            + " directly, which bypasses the fence and the global transaction.",
+                            "Call it on holdfast.branch(" + definition.contract().getSimpleName() + ".class). To share"
+                                    + " code without a transaction, move that code to a private method.");
+                }
+            }
+        }
+    }
+}
