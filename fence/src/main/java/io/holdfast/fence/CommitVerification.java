@@ -38,6 +38,7 @@ final class CommitVerification {
             if (!completion.complete(connection)) {
                 throw ended(call, null);
             }
+            ShardedConnections.requireAtomic(connection, call);
         } catch (SQLException e) {
             if (ABORTED_TRANSACTION.equals(e.getSQLState())) {
                 throw new SQLException("the method of " + call + " caught an SQL error and continued, but PostgreSQL"

@@ -4,7 +4,9 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,15 +18,18 @@ import org.jspecify.annotations.Nullable;
 final class PostgresFenceTable extends FenceTable {
     private final String createSql;
     private final String upsertSql;
-    private final String completeSql;
+    private final Map<BranchState, String> completeSql = new EnumMap<>(BranchState.class);
 
     PostgresFenceTable(String table) {
         super(table, "cast(extract(epoch from clock_timestamp()) * 1000 as bigint)");
         upsertSql = "insert into " + table + " as f " + COLUMNS + " values (?, ?, ?, 0, ?)"
                 + " on conflict (gid, branch_id) do update set met = f.met + 1 returning met, state";
-        completeSql = "insert into " + table + " as f " + COLUMNS + " values (?, ?, ?, 0, ?)"
-                + " on conflict (gid, branch_id) do update set state = ?, changed_at_millis = excluded.changed_at_millis"
-                + " where f.state = excluded.state returning state";
+        for (BranchState next : BranchState.values()) {
+            // A literal, because ShardingSphere does not bind parameters in this clause.
+            completeSql.put(next, "insert into " + table + " as f " + COLUMNS + " values (?, ?, ?, 0, ?)"
+                    + " on conflict (gid, branch_id) do update set state = '" + next.column() + "',"
+                    + " changed_at_millis = excluded.changed_at_millis where f.state = excluded.state returning state");
+        }
         createSql = createSql(table);
     }
 
@@ -70,9 +75,8 @@ final class PostgresFenceTable extends FenceTable {
     @Override
     public boolean complete(Connection connection, BranchCall call, BranchState next, long nowMillis)
             throws SQLException {
-        try (PreparedStatement upsert = connection.prepareStatement(completeSql)) {
+        try (PreparedStatement upsert = connection.prepareStatement(completeSql.get(next))) {
             bindRow(upsert, call, BranchState.RUNNING, nowMillis);
-            upsert.setString(5, next.column());
             try (ResultSet row = upsert.executeQuery()) {
                 return row.next() && row.getString(1).equals(next.column());
             }

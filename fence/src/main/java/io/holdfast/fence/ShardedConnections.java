@@ -1,0 +1,93 @@
+package io.holdfast.fence;
+
+import java.lang.reflect.Field;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Refuses a local transaction of ShardingSphere-JDBC that has written to several databases. It commits them one after the other, so a
+ * failure in between would leave the fence row without the business data, or the data without the row.
+ */
+final class ShardedConnections {
+
+    private static final String CONNECTION = "org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection";
+    /** MariaDB and MySQL: the characteristics of a transaction cannot change while it is in progress. */
+    private static final int IN_PROGRESS = 1568;
+
+    private ShardedConnections() {
+    }
+
+    /** @throws IllegalStateException if the commit of this transaction would not be atomic */
+    static void requireAtomic(Connection transaction, BranchCall call) throws SQLException {
+        Connection driver = transaction.unwrap(Connection.class);
+        if (driver == null || !driver.getClass().getName().equals(CONNECTION)) {
+            return;
+        }
+        List<String> written = new ArrayList<>();
+        Collection<Map.Entry<String, Connection>> physical = localConnections(driver);
+        if (physical.size() > 1) {
+            for (Map.Entry<String, Connection> entry : physical) {
+                if (mayHaveWritten(entry.getValue())) {
+                    written.add(entry.getKey());
+                }
+            }
+        }
+        if (written.size() > 1) {
+            throw new IllegalStateException("the transaction of branch " + call.branchId() + " uses the databases "
+                    + written + ", which ShardingSphere commits one after the other: a failure in between would lose or"
+                    + " repeat the operation. Keep the branch and the fence table in one database, use ShardingSphere's"
+                    + " XA transactions, or use the fence intent with idempotent methods");
+        }
+    }
+
+    /** By the names of their data sources; none in a distributed transaction. ShardingSphere has no public accessor for them. */
+    @SuppressWarnings("unchecked")
+    private static Collection<Map.Entry<String, Connection>> localConnections(Connection driver) {
+        try {
+            Object connections = call(driver, "getDatabaseConnectionManager");
+            if (!(Boolean) call(call(connections, "getConnectionTransaction"), "isLocalTransaction")) {
+                return List.of();
+            }
+            Field cached = connections.getClass().getDeclaredField("cachedConnections");
+            cached.setAccessible(true);
+            return (Collection<Map.Entry<String, Connection>>) cached.getType().getMethod("entries")
+                    .invoke(cached.get(connections));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this version of ShardingSphere does not show which databases a transaction"
+                    + " uses; allowed: 5.4 and 5.5, or the fence intent", e);
+        }
+    }
+
+    private static Object call(Object target, String method) throws ReflectiveOperationException {
+        return target.getClass().getMethod(method).invoke(target);
+    }
+
+    /** MariaDB and MySQL only tell whether a table was used. */
+    private static boolean mayHaveWritten(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            return switch (Dialect.of(connection)) {
+                case POSTGRESQL -> hasValue(statement, "select txid_current_if_assigned()");
+                case H2 -> hasValue(statement,
+                        "select 1 from information_schema.sessions where session_id = session_id() and contains_uncommitted");
+                case MARIADB -> statement.execute("set transaction read write");
+            };
+        } catch (SQLException e) {
+            if (e.getErrorCode() == IN_PROGRESS) {
+                return true;
+            }
+            throw e;
+        }
+    }
+
+    private static boolean hasValue(Statement statement, String query) throws SQLException {
+        try (ResultSet row = statement.executeQuery(query)) {
+            return row.next() && row.getObject(1) != null;
+        }
+    }
+}

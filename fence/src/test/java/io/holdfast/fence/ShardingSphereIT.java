@@ -1,0 +1,97 @@
+package io.holdfast.fence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.api.Operation;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** ShardingSphere-JDBC commits its databases one after the other, so a branch may write only to that of its fence. */
+@Tag("nightly")
+class ShardingSphereIT {
+
+    private static final String RULES = """
+            databaseName: %s
+            dataSources:
+              near: {dataSourceClassName: com.zaxxer.hikari.HikariDataSource, jdbcUrl: "%s", username: "%s"}
+              far: {dataSourceClassName: com.zaxxer.hikari.HikariDataSource, jdbcUrl: "%s", username: "%s"}
+            rules:
+            - !SINGLE
+              tables: ["%s"]
+            """;
+
+    @ParameterizedTest
+    @EnumSource(value = Variant.class, names = {"POSTGRESQL_READ_COMMITTED", "CONNECTOR_J"})
+    void aBranchThatWritesToAnotherShardThanItsFenceIsRefused(Variant variant) throws Exception {
+        variant.require();
+        String near = database(variant, "near");
+        String far = database(variant, "far");
+        try (Connection connection = DriverManager.getConnection(near)) {
+            for (String sql : JdbcFence.on(variant.dialect()).createTableSql()) {
+                Variant.execute(connection, sql);
+            }
+        }
+        String user = near.replaceFirst(".*user=(\\w+).*", "$1");
+        byte[] rules = RULES.formatted("shop" + variant.ordinal(), near, user, far, user,
+                variant.dialect() == Dialect.POSTGRESQL ? "*.*.*" : "*.*").getBytes(StandardCharsets.UTF_8);
+        // It is on the class path of the nightly build only.
+        DataSource sharded = (DataSource) Class
+                .forName("org.apache.shardingsphere.driver.api.yaml.YamlShardingSphereDataSourceFactory")
+                .getMethod("createDataSource", byte[].class).invoke(null, (Object) rules);
+        try {
+            Fence fence = Fence.local(sharded);
+            assertThat(fence.id()).isNotEmpty();
+            for (int attempt = 0; attempt < 10; attempt++) {
+                String gid = Participant.newGid();
+                assertThat(write(fence, sharded, gid, Operation.TRY, "near")).isEqualTo(FenceResult.RAN);
+                assertThatThrownBy(() -> write(fence, sharded, gid, Operation.CANCEL, "far"))
+                        .hasMessageContaining("one after the other");
+                assertThat(write(fence, sharded, gid, Operation.CANCEL, "near")).isEqualTo(FenceResult.RAN);
+            }
+            assertThat(rows(near, "near")).isEqualTo(20);
+            assertThat(rows(far, "far")).isZero();
+        } finally {
+            ((AutoCloseable) sharded).close();
+        }
+    }
+
+    private static String database(Variant variant, String name) throws SQLException {
+        try (Connection connection = variant.open()) {
+            Variant.execute(connection, "create database shard_" + name);
+        }
+        String url = variant.url().replaceFirst("/\\w+\\?", "/shard_" + name + "?");
+        try (Connection connection = DriverManager.getConnection(url)) {
+            Variant.execute(connection, "create table " + name + "_entries (amount integer)");
+        }
+        return url;
+    }
+
+    private static FenceResult write(Fence fence, DataSource sharded, String gid, Operation operation, String shard)
+            throws Exception {
+        return fence.pass(new Delivery(new BranchCall(gid, "01", operation), Duration.ofSeconds(30)), () -> {
+            try (Connection connection = Fence.joining(sharded).getConnection()) {
+                Variant.execute(connection, "insert into " + shard + "_entries (amount) values (1)");
+            }
+            return null;
+        }).result();
+    }
+
+    private static int rows(String url, String shard) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("select count(*) from " + shard + "_entries")) {
+            row.next();
+            return row.getInt(1);
+        }
+    }
+}
