@@ -57,6 +57,10 @@ public final class RedisServer {
         List<String> command = new ArrayList<>(List.of(directory.resolve("redis-server").toString(), "--port",
                 Integer.toString(port), "--bind", "127.0.0.1", "--dir", directory.resolve("redis-data").toString(),
                 "--save", "", "--daemonize", "no"));
+        if (options.contains("--sentinel")) {
+            // Sentinel stores its state in a configuration file, which has to be the first argument.
+            command.add(1, Files.writeString(directory.resolve("sentinel.conf"), "").toString());
+        }
         command.addAll(options);
         SiteProcess started = SiteProcess.start(site, "redis", command);
         process = started;

@@ -14,8 +14,16 @@ import org.jspecify.annotations.Nullable;
  */
 record Change(Kind kind, String subject, String key, String value) {
 
-    /** Stored by name: never rename one. */
+    /** Stored by name: never rename one. Those from LOAD to FORGET are no longer written; see {@link LegacyAccount}. */
     enum Kind {
+        /** The complete {@link AccountState}. */
+        STATE,
+        /** A {@link JournalEntry} of the writer that the key names. */
+        MOVE,
+        /** The mark of a finished branch: the confirmed amount, or {@link Accounts#RELEASED}. */
+        MARK,
+        /** Redis has had a newer state of the account than this log. */
+        SUPERSEDED,
         /** What is free in an account, of which version. */
         LOAD,
         /** A branch is going to hold an amount. */
@@ -38,10 +46,6 @@ record Change(Kind kind, String subject, String key, String value) {
 
     private static final int SUM_CHARS = 8;
     private static final int FIELDS = 4;
-
-    static Change of(Kind kind, String subject, String key, long amount) {
-        return new Change(kind, subject, key, Long.toString(amount));
-    }
 
     long amount() {
         return Long.parseLong(value);

@@ -35,6 +35,7 @@ final class ChangeLog {
     /** About a hundred thousand changes. */
     static final int FILE_BYTES = 8 << 20;
 
+    private static final int ACCOUNT_LOCKS = 64;
     private static final String PREFIX = "changes-";
     private static final String OWN_ID = "log";
     /** Those of this process, by real path: an application may begin anew without closing the fence that it had. */
@@ -45,6 +46,10 @@ final class ChangeLog {
     private final ProcessLock processLock;
     /** Shared while something changes Redis, exclusive while everything is written back. */
     private final ReadWriteLock inUse = new ReentrantReadWriteLock();
+    /** Shared while an amount moves, exclusive while the account is replaced. */
+    private final List<ReadWriteLock> accountLocks = Stream.<ReadWriteLock>generate(ReentrantReadWriteLock::new)
+            .limit(ACCOUNT_LOCKS).toList();
+    private final String session = randomId();
     private final ReentrantLock writing = new ReentrantLock();
     private final ReentrantLock syncing = new ReentrantLock();
     private Ledger ledger = new Ledger();
@@ -117,8 +122,7 @@ final class ChangeLog {
     private void open() throws IOException {
         List<Path> files = files();
         if (files.isEmpty()) {
-            ledger.apply(new Change(Change.Kind.ID, OWN_ID, "",
-                    HexFormat.of().toHexDigits(new SecureRandom().nextLong())));
+            ledger.apply(new Change(Change.Kind.ID, OWN_ID, "", randomId()));
             begin(1);
             return;
         }
@@ -127,10 +131,16 @@ final class ChangeLog {
         long whole = read(last, read::apply);
         ledger = read;
         number = numberOf(last);
-        // The last line is incomplete if the process ended while it wrote. Nothing was done yet that it says.
+        // The last line is incomplete if the process ended while it wrote. It was never acknowledged.
         file = openAt(last, whole);
         size = whole;
-        fullAt = whole + fileBytes;
+        fullAt = Math.max(fileBytes, 2L * snapshot().length);
+        // The previous process may have ended between a write and its sync.
+        force();
+    }
+
+    static String randomId() {
+        return HexFormat.of().toHexDigits(new SecureRandom().nextLong());
     }
 
     private static RandomAccessFile openAt(Path path, long end) throws IOException {
@@ -172,19 +182,24 @@ final class ChangeLog {
         return from;
     }
 
-    /** Begins a file with the present ledger. */
-    private void begin(long next) throws IOException {
+    private byte[] snapshot() {
         ByteArrayOutputStream contents = new ByteArrayOutputStream();
         for (Change change : ledger.contents()) {
             contents.writeBytes(change.line());
         }
+        return contents.toByteArray();
+    }
+
+    /** Begins a file with the present ledger. */
+    private void begin(long next) throws IOException {
+        byte[] contents = snapshot();
         Path path = folder.resolve(PREFIX + String.format(Locale.ROOT, "%012d", next));
-        DurableFiles.replace(path, contents.toByteArray());
+        DurableFiles.replace(path, contents);
         @Nullable
         RandomAccessFile before = file;
-        file = openAt(path, contents.size());
+        file = openAt(path, contents.length);
         number = next;
-        size = contents.size();
+        size = contents.length;
         fullAt = size + Math.max(fileBytes, size);
         if (before != null) {
             before.close();
@@ -196,20 +211,29 @@ final class ChangeLog {
         }
     }
 
+    /** Starts the next file if the current one is full. Called before Redis is changed, so that an unusable folder stops the change. */
+    void prepare() throws IOException {
+        writing.lock();
+        try {
+            requireSound();
+            if (size >= fullAt) {
+                beginNext();
+            }
+        } finally {
+            writing.unlock();
+        }
+    }
+
     /**
      * Adds a change.
      *
-     * @return what {@link #sync} needs
      * @throws IOException if it cannot be written, for example because the disk is full; nothing has changed then
      */
-    long write(Change change) throws IOException {
+    void write(Change change) throws IOException {
         byte[] line = change.line();
         writing.lock();
         try {
             requireSound();
-            if (size + line.length > fullAt) {
-                beginNext();
-            }
             RandomAccessFile last = Objects.requireNonNull(file);
             try {
                 last.write(line);
@@ -223,7 +247,6 @@ final class ChangeLog {
             ledger.apply(change);
             long position = written + 1;
             written = position;
-            return position;
         } finally {
             writing.unlock();
         }
@@ -239,8 +262,9 @@ final class ChangeLog {
         }
     }
 
-    /** Returns when a change and all before it survive a crash of the machine. Changes at the same time share one sync. */
-    void sync(long upTo) throws IOException {
+    /** Returns when all changes so far survive a crash of the machine. Changes at the same time share one sync. */
+    void sync() throws IOException {
+        long upTo = written;
         if (synced < upTo) {
             syncing.lock();
             try {
@@ -275,10 +299,6 @@ final class ChangeLog {
         }
     }
 
-    void writeAndSync(Change change) throws IOException {
-        sync(write(change));
-    }
-
     /** Looks something up. */
     <T extends @Nullable Object> T ask(Function<Ledger, T> question) {
         writing.lock();
@@ -289,7 +309,7 @@ final class ChangeLog {
         }
     }
 
-    /** The name of this folder, which stands in the accounts that it has. */
+    /** The name of this folder. Earlier versions stored it as the owner of an account. */
     String id() {
         String id = ask(known -> known.id(OWN_ID));
         return Objects.requireNonNull(id);
@@ -305,6 +325,15 @@ final class ChangeLog {
         } finally {
             writing.unlock();
         }
+    }
+
+    /** Differs each time the folder is opened, so that a copy of the folder is never taken for the original. */
+    String session() {
+        return session;
+    }
+
+    ReadWriteLock lockOf(String account) {
+        return accountLocks.get(Math.floorMod(account.hashCode(), ACCOUNT_LOCKS));
     }
 
     ReadWriteLock inUse() {

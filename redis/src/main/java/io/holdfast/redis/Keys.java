@@ -4,6 +4,9 @@ import io.holdfast.api.Ids;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The names of what this fence keeps in Redis, and how long.
@@ -13,6 +16,10 @@ import java.util.Map;
 record Keys(Duration keep) {
     /** The random id of the rows. */
     static final String ID = "holdfast:id";
+    /** Matches all keys of this fence. */
+    static final String ALL = "holdfast:*";
+    private static final Pattern BRANCH = Pattern.compile("holdfast:branch:(.+):([^:]+)");
+    private static final Pattern MARK = Pattern.compile("holdfast:\\{(.+)}:([0-9a-f]{32})");
     /** Actions are never told that their Saga has succeeded. This is longer than Sagas take, with the help of an operator. */
     private static final Duration LEAST_KEEP_OF_ACTIONS = Duration.ofDays(30);
     /**
@@ -42,9 +49,25 @@ record Keys(Duration keep) {
         return account(account) + ":" + branch;
     }
 
+    /** The history of an account that is in a log, and its latest changes. */
+    static String journal(String account) {
+        return account(account) + ":journal";
+    }
+
     /** The state of a branch. Two pairs of ids never share one. */
     static String branch(String gid, String branchId) {
         return "holdfast:branch:" + gid + ":" + branchId.replace("%", "%25").replace(":", "%3A");
+    }
+
+    /** The reverse of {@link #branch} and {@link #mark}: a log line without its value, or null for any other key. */
+    static @Nullable Change parse(String key) {
+        Matcher branch = BRANCH.matcher(key);
+        if (branch.matches()) {
+            return new Change(Change.Kind.BRANCH, branch.group(1),
+                    branch.group(2).replace("%3A", ":").replace("%25", "%"), "");
+        }
+        Matcher mark = MARK.matcher(key);
+        return mark.matches() ? new Change(Change.Kind.MARK, mark.group(1), mark.group(2), "") : null;
     }
 
     /** Milliseconds to keep a branch in a state; 0 for ever. */
@@ -62,6 +85,10 @@ record Keys(Duration keep) {
     /** Whether another call is going to change the state. */
     static boolean isOpen(String state) {
         return state.equals("trying") || state.equals("tried") || state.equals("cancelling");
+    }
+
+    static boolean isBefore(String state, String other) {
+        return ORDER.getOrDefault(state, 0) < ORDER.getOrDefault(other, 0);
     }
 
     /** Leads from every earlier state to the given one. */

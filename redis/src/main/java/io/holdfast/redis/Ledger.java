@@ -1,111 +1,107 @@
 package io.holdfast.redis;
 
-import static io.holdfast.redis.Change.Kind.BRANCH;
-import static io.holdfast.redis.Change.Kind.HELD;
-import static io.holdfast.redis.Change.Kind.HOLD;
-import static io.holdfast.redis.Change.Kind.ID;
-import static io.holdfast.redis.Change.Kind.LOAD;
-
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What the log says as a whole: the accounts with what open branches hold, and the open branches. For one thread at a time. */
+/** What the log says as a whole: the accounts and the open branches. Applying a change twice has no effect. For one thread at a time. */
 final class Ledger {
-
-    /**
-     * An amount that a branch has asked for.
-     *
-     * @param isSure whether Redis has said that it holds it. Only then it is missing in what is free
-     */
-    record Hold(long amount, boolean isSure) {}
-
-    private static final class Account {
-        private long free;
-        private String version = "0";
-        private final Map<String, Hold> holds = new LinkedHashMap<>();
-    }
 
     private record Branch(String gid, String id) {}
 
-    private final Map<String, Account> accounts = new HashMap<>();
-    private final Map<Branch, String> branches = new LinkedHashMap<>();
+    private final Map<String, AccountState> accounts = new HashMap<>();
+    private final Map<String, LegacyAccount> legacy = new HashMap<>();
+    private final Set<String> superseded = new HashSet<>();
+    private final Map<Branch, Change> branches = new LinkedHashMap<>();
     private final Map<String, String> ids = new HashMap<>();
 
     void apply(Change change) {
+        String subject = change.subject();
         switch (change.kind()) {
-            case LOAD -> {
-                Account account = accounts.computeIfAbsent(change.subject(), name -> new Account());
-                account.free = change.amount();
-                account.version = change.key();
+            case STATE -> {
+                accounts.put(subject, AccountState.parse(change.value()));
+                legacy.remove(subject);
+                superseded.remove(subject);
             }
-            case FORGET -> accounts.remove(change.subject());
-            case BRANCH -> {
-                Branch branch = new Branch(change.subject(), change.key());
-                if (Keys.isOpen(RedisBranches.stateOf(change))) {
-                    branches.put(branch, change.value());
-                } else {
-                    branches.remove(branch);
+            case MOVE -> {
+                JournalEntry entry = JournalEntry.parse(change.value());
+                if (isNext(subject, change.key(), entry)) {
+                    Objects.requireNonNull(accounts.get(subject)).apply(entry);
                 }
             }
-            case ID -> ids.put(change.subject(), change.value());
+            case SUPERSEDED -> superseded.add(subject);
+            case MARK -> {
+                // Marks are read from the files when Redis is restored.
+            }
+            case BRANCH -> {
+                Branch branch = new Branch(subject, change.key());
+                String state = RedisBranches.stateOf(change);
+                if (!Keys.isOpen(state)) {
+                    branches.remove(branch);
+                } else if (!Keys.isBefore(state, openState(subject, change.key()))) {
+                    branches.put(branch, change);
+                }
+            }
+            case ID -> ids.put(subject, change.value());
+            case LOAD -> legacy.computeIfAbsent(subject, name -> new LegacyAccount()).apply(change);
+            case FORGET -> legacy.remove(subject);
             case HOLD, HELD, REFUSED, CONFIRM, RELEASE, GIVE_BACK -> {
-                Account account = accounts.get(change.subject());
+                LegacyAccount account = legacy.get(subject);
                 if (account != null) {
-                    move(account, change);
+                    account.apply(change);
                 }
             }
         }
     }
 
-    private static void move(Account account, Change change) {
-        Hold before = account.holds.get(change.key());
-        boolean wasSure = before != null && before.isSure;
-        switch (change.kind()) {
-            case HOLD -> account.holds.putIfAbsent(change.key(), new Hold(change.amount(), false));
-            case HELD -> {
-                account.free -= wasSure ? 0 : change.amount();
-                account.holds.put(change.key(), new Hold(change.amount(), true));
-            }
-            case REFUSED -> {
-                if (!wasSure) {
-                    account.holds.remove(change.key());
-                }
-            }
-            case CONFIRM -> {
-                // It could not be confirmed if Redis had not held it.
-                account.free -= before == null || wasSure ? 0 : before.amount;
-                account.holds.remove(change.key());
-            }
-            case RELEASE -> {
-                account.free += before != null && wasSure ? before.amount : 0;
-                account.holds.remove(change.key());
-            }
-            case GIVE_BACK -> account.free += change.amount();
-            default -> throw new IllegalArgumentException(change.kind().name());
-        }
+    /** Whether an entry directly follows what this ledger has of the account. */
+    boolean isNext(String account, String writer, JournalEntry entry) {
+        History.Writer current = writer(account);
+        return current != null && current.count() + 1 == entry.number() && current.id().equals(writer);
     }
 
     Set<String> accounts() {
-        return Set.copyOf(accounts.keySet());
+        Set<String> all = new HashSet<>(accounts.keySet());
+        all.addAll(legacy.keySet());
+        return all;
     }
 
-    /** The version of an account; null if it is not known here. */
-    @Nullable
-    String version(String account) {
-        Account known = accounts.get(account);
-        return known == null ? null : known.version;
+    boolean has(String account) {
+        return accounts.containsKey(account) || legacy.containsKey(account);
     }
 
-    /** What a branch holds, or has asked for; null for nothing. */
+    /** A copy of an account; null if it is not known here. */
     @Nullable
-    Hold hold(String account, String key) {
-        Account known = accounts.get(account);
-        return known == null ? null : known.holds.get(key);
+    AccountState state(String account) {
+        AccountState state = accounts.get(account);
+        if (state != null) {
+            return state.with(state.history());
+        }
+        LegacyAccount old = legacy.get(account);
+        return old == null ? null : old.state();
+    }
+
+    /** The last writer of an account; null if there is none, as in a log of an earlier version. */
+    History.@Nullable Writer writer(String account) {
+        AccountState state = accounts.get(account);
+        return state == null ? null : state.history().current();
+    }
+
+    /** As {@link LegacyAccount#last}. */
+    @Nullable
+    Change lastLegacyChange(String account) {
+        LegacyAccount old = legacy.get(account);
+        return old == null ? null : old.last();
+    }
+
+    boolean isSuperseded(String account) {
+        return superseded.contains(account);
     }
 
     /** A random id; null if there is none yet. */
@@ -114,54 +110,25 @@ final class Ledger {
         return ids.get(name);
     }
 
-    /**
-     * An account as it has to be in Redis. What was asked for without an answer is held as far as there is enough: if its Try has succeeded,
-     * it has to be there, and if not, its Cancel will come.
-     */
-    Map<String, String> fields(String name) {
-        Map<String, String> fields = new LinkedHashMap<>();
-        Account account = accounts.get(name);
-        if (account == null) {
-            return fields;
-        }
-        long free = account.free;
-        long held = 0;
-        for (boolean sure : new boolean[]{true, false}) {
-            for (Map.Entry<String, Hold> one : account.holds.entrySet()) {
-                Hold hold = one.getValue();
-                if (hold.isSure == sure && (sure || hold.amount <= free)) {
-                    free -= sure ? 0 : hold.amount;
-                    held += hold.amount;
-                    fields.put(one.getKey(), Long.toString(hold.amount));
-                }
-            }
-        }
-        fields.put("free", Long.toString(free));
-        fields.put("held", Long.toString(held));
-        fields.put("version", account.version);
-        return fields;
-    }
-
     /** Changes that lead from an empty ledger to this one. */
     List<Change> contents() {
         List<Change> changes = new ArrayList<>();
-        ids.forEach((name, id) -> changes.add(new Change(ID, name, "", id)));
-        accounts.forEach((name, account) -> {
-            long held = account.holds.values().stream().filter(Hold::isSure).mapToLong(Hold::amount).sum();
-            changes.add(Change.of(LOAD, name, account.version, account.free + held));
-            account.holds.forEach((key, hold) -> changes.add(Change.of(hold.isSure ? HELD : HOLD, name, key,
-                    hold.amount)));
-        });
-        changes.addAll(openBranches());
+        ids.forEach((name, id) -> changes.add(new Change(Change.Kind.ID, name, "", id)));
+        for (String name : accounts()) {
+            changes.add(new Change(Change.Kind.STATE, name, "", Objects.requireNonNull(state(name)).format()));
+        }
+        superseded.forEach(name -> changes.add(new Change(Change.Kind.SUPERSEDED, name, "", "")));
+        changes.addAll(branches.values());
         return changes;
     }
 
-    boolean isOpen(String gid, String branchId) {
-        return branches.containsKey(new Branch(gid, branchId));
+    /** The state of a branch; empty if it is not open. */
+    String openState(String gid, String branchId) {
+        Change change = branches.get(new Branch(gid, branchId));
+        return change == null ? "" : RedisBranches.stateOf(change);
     }
 
     List<Change> openBranches() {
-        return branches.entrySet().stream()
-                .map(one -> new Change(BRANCH, one.getKey().gid, one.getKey().id, one.getValue())).toList();
+        return List.copyOf(branches.values());
     }
 }

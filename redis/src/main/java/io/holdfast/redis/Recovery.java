@@ -1,182 +1,196 @@
 package io.holdfast.redis;
 
 import io.lettuce.core.RedisFuture;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.lettuce.core.SetArgs;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets steps find a Redis that has everything the log says. Without a log it only passes them on. Thread-safe. */
+/**
+ * Restores Redis from the log. Scripts run only on servers that were restored after they became primary, so no call sees a server that
+ * has lost data. Restoring only adds what is missing, and can be repeated at any time. Thread-safe.
+ */
 final class Recovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
-    /** Answers that are waited for together. */
+    /** Responses that are awaited together. */
     private static final int BATCH = 1_000;
+    private static final int MAX_ATTEMPTS = 5;
 
     private final RedisLink redis;
     private final Keys keys;
-    private final @Nullable ChangeLog log;
-    /** The processes that were given everything; see {@link RedisLink#run}. Both are written under the exclusive lock of the log. */
-    private volatile String completeRun = "";
-    private volatile long completeBreaks = -1;
+    private final ChangeLog log;
+    private final Ownership ownership;
+    /** Null until a restore has succeeded, and after one has failed. Written under the exclusive lock of the log. */
+    private volatile @Nullable Restore last;
 
-    Recovery(RedisLink redis, Keys keys, @Nullable ChangeLog log) {
+    /** Compared by identity: calls that fail at the same time share one restore. */
+    private static final class Restore {
+        private final Set<String> replicationIds;
+
+        Restore(Set<String> replicationIds) {
+            this.replicationIds = replicationIds;
+        }
+    }
+
+    Recovery(RedisLink redis, Keys keys, ChangeLog log, Ownership ownership) {
         this.redis = redis;
         this.keys = keys;
         this.log = log;
+        this.ownership = ownership;
     }
 
-    /** Notes the result of a step. */
-    interface Note<T> {
-        void write(T result) throws IOException;
-    }
-
-    /**
-     * Takes a step in Redis, and notes its result in the log before Redis can be written back again. If the connection breaks, the step is
-     * repeated: it may have met a Redis that had lost its data.
-     */
-    <T> T take(Callable<T> step, Note<T> note) throws Exception {
-        return take(step, note, false);
-    }
-
-    /** The same while no other step is taken. */
-    <T> T takeAlone(Callable<T> step) throws Exception {
-        return take(step, result -> {
-        }, true);
-    }
-
-    private <T> T take(Callable<T> step, Note<T> note, boolean isAlone) throws Exception {
-        if (log == null) {
-            return step.call();
-        }
-        Lock lock = isAlone ? log.inUse().writeLock() : log.inUse().readLock();
-        while (true) {
-            long breaks = complete(log);
-            lock.lock();
+    /** Runs a step that changes Redis and then the log. If it finds that Redis has lost data, it is repeated after a restore. */
+    <T> T run(Duration timeout, Callable<T> step) throws Exception {
+        RestoreRequiredException cause = null;
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            Restore seen;
+            Lock lock = acquire(log.inUse().readLock(), timeout);
             try {
-                if (redis.breaks() == breaks) {
-                    T result = step.call();
-                    if (redis.breaks() == breaks) {
-                        note.write(result);
-                        return result;
-                    }
+                seen = last;
+                if (seen != null) {
+                    log.prepare();
+                    return step.call();
                 }
+            } catch (RestoreRequiredException e) {
+                seen = last;
+                cause = e;
             } finally {
                 lock.unlock();
             }
+            try {
+                restore(seen, cause == null ? null : cause.replicationId(), timeout);
+            } catch (RestoreRequiredException e) {
+                cause = e;
+            }
+        }
+        throw new IllegalStateException("Redis has changed again after each of " + MAX_ATTEMPTS + " restores", cause);
+    }
+
+    /** Restores Redis without waiting for the next call, so that other readers of Redis do not keep seeing old amounts. */
+    void verify(Set<String> replicationIds) throws Exception {
+        Restore seen = last;
+        if (seen == null || !seen.replicationIds.containsAll(replicationIds) || wasFlushed(RedisLink.PATIENCE)) {
+            restore(seen, null, RedisLink.PATIENCE);
         }
     }
 
-    /** Something is missing in Redis that was there: the next step waits until everything is written back. */
-    void suspect() {
-        completeRun = "";
-        completeBreaks = -1;
+    /** Whether Redis was emptied without a restart. */
+    boolean wasFlushed(Duration timeout) {
+        return !Objects.equals(redis.get(Keys.ID, timeout), log.ask(ledger -> ledger.id(Keys.ID)));
     }
 
-    /** Writes everything back if Redis may have lost it. Returns the number of breaks up to which that holds. */
-    private long complete(ChangeLog changes) throws Exception {
-        long breaks = redis.breaks();
-        if (breaks == completeBreaks) {
-            return breaks;
+    private static Lock acquire(Lock lock, Duration timeout) throws InterruptedException {
+        if (!lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+            throw new IllegalStateException("Redis is still being restored from the log after " + timeout);
         }
-        changes.inUse().writeLock().lock();
+        return lock;
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void restore(@Nullable Restore seen, @Nullable String replicationId, Duration timeout) throws Exception {
+        Lock lock = acquire(log.inUse().writeLock(), timeout);
         try {
-            breaks = redis.breaks();
-            if (breaks != completeBreaks) {
-                String run = redis.run();
-                if (!run.equals(completeRun)) {
-                    writeBack(changes);
-                    completeRun = run;
-                }
-                completeBreaks = breaks;
+            if (last != null && last != seen) {
+                return;
             }
-            return breaks;
+            // Read first: a server that takes over during the restore is not among them.
+            Set<String> replicationIds = new HashSet<>(redis.inspect());
+            if (replicationId != null) {
+                replicationIds.add(replicationId);
+            }
+            last = null;
+            redis.acceptAnyServer();
+            writeBack();
+            redis.acceptOnly(replicationIds);
+            last = new Restore(replicationIds);
         } finally {
-            changes.inUse().writeLock().unlock();
+            lock.unlock();
         }
     }
 
-    private void writeBack(ChangeLog changes) throws Exception {
-        redis.loadScripts();
-        String fence = changes.ask(ledger -> ledger.id(Keys.ID));
-        if (fence != null) {
-            redis.setIfMissing(Keys.ID, fence);
+    private void writeBack() throws Exception {
+        // The marks in Redis tell whether a log of an earlier version is newer, and the marks of the log are needed to merge the others.
+        Map<Boolean, List<String>> byLegacy = log.ask(ledger -> ledger.accounts().stream()
+                .collect(Collectors.partitioningBy(account -> ledger.writer(account) == null)));
+        restoreAccounts(byLegacy.getOrDefault(true, List.of()));
+        restoreBranches();
+        restoreAccounts(byLegacy.getOrDefault(false, List.of()));
+        String known = log.ask(ledger -> ledger.id(Keys.ID));
+        String id = RedisBranches.storeId(redis, known == null ? ChangeLog.randomId() : known);
+        if (!id.equals(known)) {
+            log.write(new Change(Change.Kind.ID, Keys.ID, "", id));
         }
-        int accounts = 0;
-        for (String account : changes.ask(Ledger::accounts)) {
-            List<String> arguments = new ArrayList<>(List.of(changes.id(), "log", changes.id()));
-            Map<String, String> fields = changes.ask(ledger -> ledger.fields(account));
-            fields.forEach((name, value) -> arguments.addAll(List.of(name, value)));
-            List<Object> done = redis.run(Script.RESTORE, List.of(Keys.account(account)), arguments,
-                    RedisLink.PATIENCE);
-            if (done.get(0).equals(0L)) {
-                changes.write(new Change(Change.Kind.FORGET, account, "", ""));
-            } else {
-                accounts++;
+        log.sync();
+        LOG.atInfo().log("Redis has what the log says");
+    }
+
+    private void restoreAccounts(List<String> accounts) throws Exception {
+        for (String account : accounts) {
+            ownership.restore(account);
+        }
+    }
+
+    private void restoreBranches() throws Exception {
+        List<RedisFuture<?>> pending = new ArrayList<>();
+        log.replay(change -> {
+            Change mark = markOf(change);
+            if (mark != null) {
+                // A branch is released after it is confirmed, never the other way round.
+                SetArgs options = SetArgs.Builder.px(keys.keepOfActionsMillis());
+                pending.add(redis.commands().set(Keys.mark(mark.subject(), mark.key()), mark.value(),
+                        mark.value().equals(Accounts.RELEASED) ? options : options.nx()));
+            } else if (change.kind() == Change.Kind.BRANCH && !Keys.isOpen(RedisBranches.stateOf(change))) {
+                pending.add(send(change));
+            }
+            if (pending.size() == BATCH) {
+                awaitAll(pending);
+            }
+        });
+        awaitAll(pending);
+        List<Change> open = log.ask(Ledger::openBranches);
+        for (int from = 0; from < open.size(); from += BATCH) {
+            List<Change> batch = open.subList(from, Math.min(open.size(), from + BATCH));
+            List<RedisFuture<List<Object>>> responses = batch.stream().map(this::send).toList();
+            for (int i = 0; i < batch.size(); i++) {
+                Change change = batch.get(i);
+                String found = (String) Response.of(RedisLink.await(responses.get(i), RedisLink.PATIENCE)).result()
+                        .get(0);
+                if (Keys.isBefore(RedisBranches.stateOf(change), found)) {
+                    // Another instance has continued the branch.
+                    log.write(new Change(Change.Kind.BRANCH, change.subject(), change.key(), found));
+                }
             }
         }
-        Batch batch = new Batch();
-        changes.replay(change -> batch.add(() -> finished(change)));
-        for (Change open : changes.ask(Ledger::openBranches)) {
-            batch.add(() -> branch(open));
-        }
-        batch.await();
-        LOG.atInfo().addKeyValue("accounts", accounts).addKeyValue("marks", batch.sent)
-                .log("Redis has what the log says");
     }
 
-    /** Writes back what has become of a branch that is not open any more, because its late calls may still come. */
-    private @Nullable RedisFuture<?> finished(Change change) throws Exception {
+    private static @Nullable Change markOf(Change change) {
         return switch (change.kind()) {
-            case CONFIRM -> redis.set(Keys.mark(change.subject(), change.key()), change.value(),
-                    keys.keepOfActionsMillis());
-            case RELEASE, GIVE_BACK -> redis.set(Keys.mark(change.subject(), change.key()), Accounts.RELEASED,
-                    keys.keep().toMillis());
-            case BRANCH -> Keys.isOpen(RedisBranches.stateOf(change)) ? null : branch(change);
-            case LOAD, HOLD, HELD, REFUSED, FORGET, ID -> null;
+            case MARK, CONFIRM -> change;
+            case MOVE -> JournalEntry.parse(change.value()).mark(change.subject());
+            case RELEASE, GIVE_BACK -> new Change(Change.Kind.MARK, change.subject(), change.key(), Accounts.RELEASED);
+            case STATE, SUPERSEDED, BRANCH, ID, LOAD, HOLD, HELD, REFUSED, FORGET -> null;
         };
     }
 
-    private RedisFuture<?> branch(Change change) throws Exception {
-        return redis.send(Script.BRANCH, List.of(Keys.branch(change.subject(), change.key())),
-                RedisBranches.restoring(change, keys));
+    private RedisFuture<List<Object>> send(Change branch) {
+        return redis.send(Script.BRANCH, List.of(Keys.branch(branch.subject(), branch.key())),
+                RedisBranches.restoring(branch, keys));
     }
 
-    /** Commands on their way. */
-    private static final class Batch {
-        private final List<RedisFuture<?>> unanswered = new ArrayList<>();
-        private int sent;
-
-        void add(Callable<@Nullable RedisFuture<?>> command) {
-            try {
-                RedisFuture<?> answer = command.call();
-                if (answer != null) {
-                    unanswered.add(answer);
-                    sent++;
-                }
-                if (unanswered.size() == BATCH) {
-                    await();
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            } catch (RuntimeException e) {
-                throw e;
-            } catch (Exception e) {
-                throw new IllegalStateException(e);
-            }
-        }
-
-        void await() {
-            for (RedisFuture<?> answer : unanswered) {
-                RedisLink.await(answer, RedisLink.PATIENCE);
-            }
-            unanswered.clear();
-        }
+    private static void awaitAll(List<RedisFuture<?>> pending) {
+        pending.forEach(response -> RedisLink.await(response, RedisLink.PATIENCE));
+        pending.clear();
     }
 }

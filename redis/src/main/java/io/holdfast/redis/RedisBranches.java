@@ -3,76 +3,47 @@ package io.holdfast.redis;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Delivery;
 import io.holdfast.fence.IntentRows;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 
 /** The states of branches in Redis. Thread-safe. */
 final class RedisBranches implements IntentRows {
 
-    private static final String TRYING = "trying";
-    /** What the next call relies on. If another state is lost with the machine, its call comes again. */
-    private static final Set<String> SYNCED = Set.of(TRYING, "tried", "acted", "never_tried", "never_acted");
-
     private final RedisLink redis;
-    private final Recovery recovery;
     private final Keys keys;
-    private final @Nullable ChangeLog log;
 
-    RedisBranches(RedisLink redis, Recovery recovery, Keys keys, @Nullable ChangeLog log) {
+    RedisBranches(RedisLink redis, Keys keys) {
         this.redis = redis;
-        this.recovery = recovery;
         this.keys = keys;
-        this.log = log;
     }
 
     @Override
     public Found begin(Delivery delivery, Map<String, String> next, Duration runs) throws Exception {
-        return change(delivery, true, next, runs);
+        return prepare(delivery, true, next, runs).call();
     }
 
     @Override
     public String end(Delivery delivery, String from, String next) throws Exception {
-        return change(delivery, false, Map.of(from, next), Duration.ZERO).state();
+        return prepare(delivery, false, Map.of(from, next), Duration.ZERO).call().state();
     }
 
-    private Found change(Delivery delivery, boolean waits, Map<String, String> next, Duration runs) throws Exception {
+    /**
+     * A change of state that may be run more than once.
+     *
+     * @param waits whether nothing changes while the Try of another delivery may still run
+     */
+    Callable<Found> prepare(Delivery delivery, boolean waits, Map<String, String> next, Duration runs) {
         BranchCall call = delivery.call();
         List<String> arguments = arguments(waits, runs.toMillis(), UUID.randomUUID().toString(), next, keys);
-        Callable<Found> step = () -> recovery.take(() -> {
+        return () -> {
             List<Object> answer = redis.run(Script.BRANCH, List.of(Keys.branch(call.gid(), call.branchId())), arguments,
                     delivery.timeout());
             return new Found((String) answer.get(0), Duration.ofMillis((Long) answer.get(1)));
-        }, found -> {
-            String state = next.get(found.state());
-            if (log != null && state != null && found.left().isZero() && !isLost(call, found)) {
-                long position = log.write(new Change(Change.Kind.BRANCH, call.gid(), call.branchId(),
-                        state.equals(TRYING) ? TRYING + " " + runs.toMillis() : state));
-                if (SYNCED.contains(state) && !found.state().equals(state)) {
-                    log.sync(position);
-                }
-            }
-        });
-        Found found = step.call();
-        if (isLost(call, found)) {
-            recovery.suspect();
-            return step.call();
-        }
-        return found;
-    }
-
-    /** Whether the branch was deleted, or all of Redis, without a restart. */
-    private boolean isLost(BranchCall call, Found found) {
-        return log != null && found.state().isEmpty()
-                && log.ask(ledger -> ledger.isOpen(call.gid(), call.branchId()));
+        };
     }
 
     private static List<String> arguments(boolean waits, long runsMillis, String delivery, Map<String, String> next,
@@ -99,18 +70,14 @@ final class RedisBranches implements IntentRows {
         return "redis";
     }
 
-    /** Stays the same after Redis has lost its data, if there is a log. Else the branches that it had are lost, too. */
     @Override
     public String id() throws Exception {
-        return recovery.takeAlone(() -> {
-            String known = log == null ? null : log.ask(ledger -> ledger.id(Keys.ID));
-            String id = redis.setIfMissing(Keys.ID,
-                    known == null ? HexFormat.of().toHexDigits(new SecureRandom().nextLong()) : known);
-            if (log != null && !Objects.equals(id, known)) {
-                log.writeAndSync(new Change(Change.Kind.ID, Keys.ID, "", id));
-            }
-            return id;
-        });
+        return storeId(redis, ChangeLog.randomId());
+    }
+
+    /** Returns the ID that Redis has afterwards. */
+    static String storeId(RedisLink redis, String proposed) throws Exception {
+        return (String) redis.run(Script.ID, List.of(Keys.ID), List.of(proposed), RedisLink.PATIENCE).get(0);
     }
 
     /** Redis deletes what is finished by itself. */

@@ -1,6 +1,7 @@
 package io.holdfast.redis;
 
 import io.holdfast.api.CancelledException;
+import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.client.Client;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * As a fence it is like {@link Fence#intent}, with its rows in Redis: methods may run again, and Cancel may run where Try has held nothing.
  * {@link #hold}, {@link #confirm} and {@link #release} bear both: each of them takes effect once for a branch and an account.
  * <p>
- * With a log every change is synced to its folder before it reaches Redis. A Redis that has lost data gets everything back from there. Only
- * one instance may change an account that is in a log.
+ * With a log, every change is synced to its folder before the call returns, and a Redis that has lost data is restored from there. Only
+ * one instance may change an account that is in a log. Without a log, a call returns when the replicas of Redis have its change.
  */
 public final class RedisFence implements Fence, AutoCloseable {
 
@@ -47,6 +49,9 @@ public final class RedisFence implements Fence, AutoCloseable {
     private final Fence branches;
     /** What each running method has named. */
     private final Map<TransactionContext, Set<String>> named = Collections.synchronizedMap(new WeakHashMap<>());
+    /** For each running method, the calls that failed without a response from Redis and have not succeeded since. */
+    private final Map<TransactionContext, Map<String, RuntimeException>> unresolved = Collections
+            .synchronizedMap(new WeakHashMap<>());
     private boolean isClosed;
 
     /**
@@ -70,7 +75,7 @@ public final class RedisFence implements Fence, AutoCloseable {
         if (keep.compareTo(LEAST_KEEP) < 0) {
             throw new IllegalArgumentException("keep=" + keep + "; allowed: " + LEAST_KEEP + " and more");
         }
-        this.redis = new RedisLink(redis);
+        this.redis = new RedisLink(redis, log != null);
         try {
             this.log = log == null ? null : ChangeLog.open(log);
         } catch (IOException e) {
@@ -78,9 +83,16 @@ public final class RedisFence implements Fence, AutoCloseable {
             throw new UncheckedIOException("the log of the fence cannot be used: " + e.getMessage(), e);
         }
         Keys keys = new Keys(keep);
-        Recovery recovery = new Recovery(this.redis, keys, this.log);
-        accounts = new Accounts(this.redis, recovery, keys, this.log);
-        branches = IntentRows.fence(new RedisBranches(this.redis, recovery, keys, this.log));
+        if (this.log == null) {
+            accounts = new DirectAccounts(this.redis, keys);
+            branches = IntentRows.fence(new RedisBranches(this.redis, keys));
+        } else {
+            Ownership ownership = new Ownership(this.redis, this.log);
+            Recovery recovery = new Recovery(this.redis, keys, this.log, ownership);
+            this.redis.afterInspection(recovery::verify);
+            accounts = new LoggedAccounts(this.redis, keys, this.log, recovery, ownership);
+            branches = IntentRows.fence(new LoggedBranches(new RedisBranches(this.redis, keys), this.log, recovery));
+        }
     }
 
     /**
@@ -97,7 +109,10 @@ public final class RedisFence implements Fence, AutoCloseable {
         if (version < 0) {
             throw new IllegalArgumentException("version=" + version + "; allowed: 0 and more");
         }
-        answer(() -> accounts.load(account, free, version));
+        answer(() -> {
+            accounts.load(account, free, version);
+            return account;
+        });
     }
 
     /**
@@ -109,13 +124,12 @@ public final class RedisFence implements Fence, AutoCloseable {
      * @throws IllegalStateException if there is no such account, the method names it twice, or no Try or action runs
      */
     public long hold(String account, long amount) {
-        Accounts.Move move = move("hold", account, amount);
+        Accounts.Move move = move(Accounts.Kind.HOLD, account, amount, false);
         if (Client.operation() != Operation.TRY && Client.operation() != Operation.ACTION) {
             throw new IllegalStateException("hold(\"" + account + "\", " + amount + ") belongs into a Try or an action:"
                     + " after that nothing releases it");
         }
-        return once("hold", account, () -> {
-            Accounts.Reply reply = accounts.hold(move);
+        return once(move, reply -> {
             return switch (reply.result()) {
                 case DONE -> reply.number();
                 case INSUFFICIENT -> throw new RejectedException("insufficient",
@@ -133,9 +147,8 @@ public final class RedisFence implements Fence, AutoCloseable {
      * @throws IllegalStateException if it holds nothing, or another amount
      */
     public void confirm(String account, long amount) {
-        Accounts.Move move = move("confirm", account, amount);
-        boolean isAction = Client.operation() == Operation.ACTION;
-        once("confirm", account, () -> done(move, accounts.confirm(move, isAction)));
+        Accounts.Move move = move(Accounts.Kind.CONFIRM, account, amount, Client.operation() == Operation.ACTION);
+        once(move, reply -> done(move, reply));
     }
 
     /**
@@ -145,45 +158,74 @@ public final class RedisFence implements Fence, AutoCloseable {
      * @param amount for messages: what the branch holds counts, because a Try may have held less than it was asked for
      */
     public void release(String account, long amount) {
-        Accounts.Move move = move("release", account, amount);
-        boolean givesBack = Client.operation() == Operation.COMPENSATE;
-        once("release", account, () -> {
-            Accounts.Reply reply = accounts.release(move, givesBack);
-            // Without an account nothing is held, and Cancel has to succeed.
-            return reply.result() == Accounts.Result.UNKNOWN ? 0 : done(move, reply);
-        });
+        Accounts.Move move = move(Accounts.Kind.RELEASE, account, amount, Client.operation() == Operation.COMPENSATE);
+        // Without an account nothing is held, and Cancel has to succeed.
+        once(move, reply -> reply.result() == Accounts.Result.UNKNOWN ? 0 : done(move, reply));
     }
 
-    private static Accounts.Move move(String method, String account, long amount) {
+    private static Accounts.Move move(Accounts.Kind kind, String account, long amount, boolean isForSaga) {
         Keys.account(account);
         if (amount < 1 || amount > MAX_AMOUNT) {
-            throw new IllegalArgumentException(method + "(\"" + account + "\", " + amount + "); allowed: 1 to "
+            throw new IllegalArgumentException(kind.word() + "(\"" + account + "\", " + amount + "); allowed: 1 to "
                     + MAX_AMOUNT);
         }
         TransactionContext context = TransactionContext.current();
         Duration left = context.remaining();
-        return new Accounts.Move(account, context.key(), amount,
+        return new Accounts.Move(kind, account, context.key(), amount, isForSaga,
                 left.compareTo(LEAST_TIMEOUT) < 0 ? LEAST_TIMEOUT : left);
     }
 
     /** A second call in the same method would change nothing, which nobody expects who writes it. */
-    private long once(String method, String account, Callable<Long> change) {
+    private long once(Accounts.Move move, ToLongFunction<Accounts.Reply> result) {
         Set<String> before = named.computeIfAbsent(TransactionContext.current(),
                 context -> ConcurrentHashMap.newKeySet());
-        String name = method + "(\"" + account + "\")";
+        String name = move.kind().word() + "(\"" + move.account() + "\")";
         if (!before.add(name)) {
             throw new IllegalStateException(name + " is called twice in one method of a branch, where only one call"
                     + " counts. Add the amounts, and call it once");
         }
         boolean isDone = false;
         try {
-            long left = answer(change);
+            long left = result.applyAsLong(apply(name, move));
             isDone = true;
             return left;
         } finally {
             if (!isDone) {
                 before.remove(name);
             }
+        }
+    }
+
+    private Accounts.Reply apply(String name, Accounts.Move move) {
+        TransactionContext context = TransactionContext.current();
+        try {
+            Accounts.Reply reply = answer(() -> accounts.apply(move));
+            Map<String, RuntimeException> failures = unresolved.get(context);
+            if (failures != null) {
+                failures.remove(name);
+            }
+            return reply;
+        } catch (RuntimeException e) {
+            unresolved.computeIfAbsent(context, key -> new ConcurrentHashMap<>()).put(name, e);
+            throw e;
+        }
+    }
+
+    /** A method that catches a failure of Redis and returns has not stored its effect. */
+    private void requireResolved(Delivery delivery) {
+        if (unresolved.isEmpty()) {
+            return;
+        }
+        Map<String, RuntimeException> failures;
+        try {
+            failures = unresolved.remove(TransactionContext.current());
+        } catch (NoTransactionException e) {
+            return;
+        }
+        if (failures != null && !failures.isEmpty()) {
+            throw new IllegalStateException("the method of " + delivery.call() + " returned although "
+                    + failures.keySet() + " failed, so its effect may not be stored. Let the exception propagate, or"
+                    + " repeat the call until it succeeds", failures.values().iterator().next());
         }
     }
 
@@ -215,7 +257,7 @@ public final class RedisFence implements Fence, AutoCloseable {
             case NOTHING -> branch + " holds nothing of " + move.account() + ". Call hold first";
             case CANCELLED -> branch + " has released " + move.account() + " before";
             case CONFIRMED -> branch + " has confirmed " + reply.number() + " of " + move.account() + " before";
-            case DONE, OTHER, INSUFFICIENT -> String.valueOf(reply);
+            case DONE, OTHER, LOST, INSUFFICIENT -> String.valueOf(reply);
         });
     }
 
@@ -231,7 +273,11 @@ public final class RedisFence implements Fence, AutoCloseable {
 
     @Override
     public Passage pass(Delivery delivery, Callable<?> method) throws Exception {
-        return branches.pass(delivery, method);
+        return branches.pass(delivery, () -> {
+            Object value = method.call();
+            requireResolved(delivery);
+            return value;
+        });
     }
 
     /** Closes its connection and its log. The client stays open. Safe to call twice. */

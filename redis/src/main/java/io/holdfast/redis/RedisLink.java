@@ -2,212 +2,261 @@ package io.holdfast.redis;
 
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.LettuceFutures;
-import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisClient;
-import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.RedisNoScriptException;
 import io.lettuce.core.ScriptOutputType;
-import io.lettuce.core.SetArgs;
-import io.lettuce.core.api.StatefulConnection;
-import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.RedisClusterClient;
-import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
-import io.lettuce.core.cluster.api.async.RedisAdvancedClusterAsyncCommands;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
-import io.lettuce.core.codec.StringCodec;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One Redis, or a cluster. It connects at the first use, and again by itself after a break. Thread-safe; the methods block. */
+/**
+ * Runs scripts in Redis. It connects at the first use, and from then on inspects the servers every second to follow failovers.
+ * Thread-safe; the methods block.
+ */
 final class RedisLink implements AutoCloseable {
 
     /** For what does not belong to a call of a branch. */
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(RedisLink.class);
+    private static final long INSPECTION_PERIOD_MILLIS = 1_000;
+    /** More than a cluster has primaries. */
+    private static final int MAX_PRIMARIES = 2_000;
+
+    /** Is told the replication IDs of the primaries. */
+    interface Listener {
+        void inspected(Set<String> replicationIds) throws Exception;
+    }
 
     private final AbstractRedisClient client;
-    private final AtomicLong breaks = new AtomicLong();
-    private final RedisConnectionStateListener listener = new RedisConnectionStateListener() {
-        @Override
-        public void onRedisDisconnected(RedisChannelHandler<?, ?> connection) {
-            breaks.incrementAndGet();
-        }
-    };
-    private final ReentrantLock connecting = new ReentrantLock();
-    private volatile @Nullable Connection connection;
+    private final boolean hasLog;
+    private final ReentrantLock inspecting = new ReentrantLock();
+    private final Map<String, Replicas> replicas = new ConcurrentHashMap<>();
+    private final ScheduledExecutorService inspector = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "holdfast-redis-inspector");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private volatile @Nullable Deployment deployment;
+    private volatile @Nullable Listener listener;
+    private volatile @Nullable String evictionPolicy;
+    private volatile String accepted = Response.ANY_SERVER;
 
-    private record Connection(StatefulConnection<String, String> opened,
-            RedisClusterAsyncCommands<String, String> commands) {}
-
-    /** @throws IllegalArgumentException if it is another client than those of Lettuce */
-    RedisLink(AbstractRedisClient client) {
+    /**
+     * @param hasLog if false, every script waits for the replicas
+     * @throws IllegalArgumentException if it is another client than those of Lettuce
+     */
+    RedisLink(AbstractRedisClient client, boolean hasLog) {
         if (!(client instanceof RedisClient) && !(client instanceof RedisClusterClient)) {
             throw new IllegalArgumentException(
                     client.getClass().getName() + " is not allowed; allowed: RedisClient and RedisClusterClient");
         }
         this.client = client;
-        client.addListener(listener);
+        this.hasLog = hasLog;
     }
 
-    /** How often a connection has ended. What was on its way then may have reached a Redis that has lost its data. */
-    long breaks() {
-        return breaks.get();
+    void afterInspection(Listener next) {
+        listener = next;
     }
 
-    private RedisClusterAsyncCommands<String, String> commands() throws Exception {
-        Connection known = connection;
+    void acceptAnyServer() {
+        accepted = Response.ANY_SERVER;
+    }
+
+    /** From now on, a script on another server changes nothing and throws {@link RestoreRequiredException}. */
+    void acceptOnly(Set<String> replicationIds) {
+        accepted = replicationIds.stream().map(id -> "<" + id + ">").collect(Collectors.joining());
+    }
+
+    /** @throws IllegalStateException if Redis is configured to delete keys */
+    RedisClusterAsyncCommands<String, String> commands() {
+        Deployment connected = deployment();
+        if (evictionPolicy != null) {
+            // It may have been corrected since the last inspection.
+            inspect(connected);
+        }
+        String policy = evictionPolicy;
+        if (policy != null) {
+            throw new IllegalStateException("this Redis deletes holds or the records of finished branches when it is"
+                    + " full: maxmemory-policy is " + policy + ". Write noeviction");
+        }
+        return connected.commands();
+    }
+
+    private Deployment deployment() {
+        Deployment known = deployment;
         if (known != null) {
-            return known.commands;
+            return known;
         }
-        connecting.lock();
+        inspecting.lock();
         try {
-            known = connection;
-            if (known == null) {
-                known = connect();
-                boolean isFit = false;
-                try {
-                    for (String info : infos(known.commands)) {
-                        requireFit(info);
-                    }
-                    isFit = true;
-                } finally {
-                    if (!isFit) {
-                        known.opened.close();
-                    }
-                }
-                connection = known;
-            }
-            return known.commands;
+            known = deployment;
+            return known == null ? connect() : known;
         } finally {
-            connecting.unlock();
+            inspecting.unlock();
         }
     }
 
-    private Connection connect() {
-        if (client instanceof RedisClusterClient cluster) {
-            StatefulRedisClusterConnection<String, String> opened = cluster.connect(StringCodec.UTF8);
-            return new Connection(opened, opened.async());
+    @SuppressWarnings("FutureReturnValueIgnored") // The task catches its exceptions, and ends with its executor.
+    private Deployment connect() {
+        if (inspector.isShutdown()) {
+            throw new IllegalStateException("this RedisFence is closed");
         }
-        StatefulRedisConnection<String, String> opened = ((RedisClient) client).connect(StringCodec.UTF8);
-        return new Connection(opened, opened.async());
-    }
-
-    /** Finds at the start what would fail or lose holds later. */
-    private void requireFit(String info) {
         if (!client.getOptions().isAutoReconnect()) {
             throw new IllegalStateException("this client does not come back after a lost connection: remove"
                     + " autoReconnect(false) from its ClientOptions");
         }
-        if (client instanceof RedisClient && valueOf(info, "cluster_enabled").equals("1")) {
-            throw new IllegalStateException("this Redis belongs to a cluster: write RedisClusterClient instead of"
-                    + " RedisClient, or spring.data.redis.cluster.nodes instead of spring.data.redis.host");
-        }
-        String policy = valueOf(info, "maxmemory_policy");
-        if (valueOf(info, "maxmemory").equals("0") || policy.equals("noeviction") || policy.isEmpty()) {
-            return;
-        }
-        if (policy.startsWith("allkeys")) {
-            throw new IllegalStateException("this Redis deletes holds when it is full: maxmemory-policy is " + policy
-                    + ". Write noeviction");
-        }
-        LOG.atWarn().addKeyValue("maxmemory-policy", policy).log(
-                "when this Redis is full, it forgets finished branches, and a late Try would hold again; write noeviction");
-    }
-
-    /** What each server says of itself that takes writes. */
-    private static List<String> infos(RedisClusterAsyncCommands<String, String> commands) throws Exception {
-        List<String> infos = new ArrayList<>();
-        if (commands instanceof RedisAdvancedClusterAsyncCommands<String, String> cluster) {
-            for (CompletableFuture<String> info : cluster.upstream().commands().info()) {
-                infos.add(info.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
-            }
-        } else {
-            infos.add(await(commands.info(), PATIENCE));
-        }
-        return infos;
-    }
-
-    private static String valueOf(String info, String name) {
-        return info.lines().filter(line -> line.startsWith(name + ":")).map(line -> line.substring(name.length() + 1))
-                .findFirst().orElse("").strip();
-    }
-
-    /** Names the processes that have the data: after a restart or a fail-over it is another name. */
-    String run() throws Exception {
-        TreeSet<String> runs = new TreeSet<>();
-        for (String info : infos(commands())) {
-            runs.add(valueOf(info, "run_id"));
-        }
-        return String.join(" ", runs);
-    }
-
-    /** Runs a script. Its first key says where in a cluster. */
-    List<Object> run(Script script, List<String> keys, List<String> arguments, Duration timeout) throws Exception {
+        Deployment opened = client instanceof RedisClusterClient cluster
+                ? new ClusterPrimaries(cluster)
+                : new SinglePrimary((RedisClient) client);
         try {
-            return await(send(script, keys, arguments), timeout);
+            if (inspect(opened).stream().anyMatch(primary -> primary.info().get("aof_enabled").equals("0"))
+                    && !hasLog) {
+                LOG.atWarn().log("Redis loses acknowledged changes when it restarts: set appendonly yes and"
+                        + " appendfsync always, or give the fence a log (holdfast.redis.log)");
+            }
+        } catch (RuntimeException e) {
+            opened.close();
+            throw e;
+        }
+        deployment = opened;
+        inspector.scheduleWithFixedDelay(this::inspectInBackground, INSPECTION_PERIOD_MILLIS, INSPECTION_PERIOD_MILLIS,
+                TimeUnit.MILLISECONDS);
+        return opened;
+    }
+
+    private void inspectInBackground() {
+        try {
+            Set<String> replicationIds = inspect();
+            Listener current = listener;
+            if (current != null) {
+                current.inspected(replicationIds);
+            }
+        } catch (Exception e) {
+            // Calls report the same problem to their callers.
+            LOG.atDebug().setCause(e).log("cannot inspect Redis");
+        }
+    }
+
+    /** Follows a failover, and returns the replication IDs of the primaries that respond. */
+    Set<String> inspect() {
+        return inspect(deployment()).stream().map(primary -> primary.info().replicationId())
+                .collect(Collectors.toSet());
+    }
+
+    private List<Deployment.Primary> inspect(Deployment connected) {
+        inspecting.lock();
+        try {
+            if (inspector.isShutdown()) {
+                throw new IllegalStateException("this RedisFence is closed");
+            }
+            List<Deployment.Primary> primaries = connected.inspect();
+            if (replicas.size() > MAX_PRIMARIES) {
+                replicas.keySet().retainAll(primaries.stream().map(primary -> primary.info().replicationId()).toList());
+            }
+            String policy = null;
+            for (Deployment.Primary primary : primaries) {
+                replicas.compute(primary.info().replicationId(), (id, known) -> {
+                    Replicas updated = known == null ? new Replicas(id) : known;
+                    updated.update(primary);
+                    return updated;
+                });
+                policy = policy == null ? primary.info().evictionPolicy() : policy;
+            }
+            evictionPolicy = policy;
+            return primaries;
+        } finally {
+            inspecting.unlock();
+        }
+    }
+
+    /**
+     * Runs a script. Its first key says where in a cluster. Without a log it also waits for the replicas if the script has changed nothing,
+     * because the result may rest on an earlier write that they lack.
+     */
+    List<Object> run(Script script, List<String> keys, List<String> arguments, Duration timeout) throws Exception {
+        RedisClusterAsyncCommands<String, String> commands = commands();
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Response response;
+        try {
+            response = Response.of(await(commands.evalsha(script.digest(), ScriptOutputType.MULTI,
+                    keys.toArray(String[]::new), guarded(arguments)), timeout));
         } catch (RedisNoScriptException e) {
-            return await(commands().eval(script.text(), ScriptOutputType.MULTI, keys.toArray(String[]::new),
-                    arguments.toArray(String[]::new)), timeout);
+            response = Response.of(await(send(script, keys, arguments), timeout));
         }
-    }
-
-    /** As {@link #run}, without waiting. The script has to be there: {@link #loadScripts}. */
-    RedisFuture<List<Object>> send(Script script, List<String> keys, List<String> arguments) throws Exception {
-        return commands().evalsha(script.digest(), ScriptOutputType.MULTI, keys.toArray(String[]::new),
-                arguments.toArray(String[]::new));
-    }
-
-    void loadScripts() throws Exception {
-        for (Script script : Script.values()) {
-            await(commands().scriptLoad(script.text()), PATIENCE);
+        if (!hasLog) {
+            Replicas ofServer = confirmedPrimary(response.replicationId(), deadline);
+            ofServer.observe(response.replicas());
+            ofServer.await(deployment(), keys.get(0), deadline);
         }
+        return response.result();
     }
 
+    private Replicas confirmedPrimary(String replicationId, long deadline) throws InterruptedException {
+        Replicas known = replicas.get(replicationId);
+        if (known == null) {
+            inspect();
+            known = replicas.get(replicationId);
+        }
+        // Sentinel needs a moment to recognize a server that has just started; the inspector keeps asking it.
+        if (known == null || !known.awaitConfirmation(deadline)) {
+            throw new IllegalStateException("the Redis server that took the write is not known to be the primary, so"
+                    + " the write could be lost. The call can be retried; if it keeps failing, check Sentinel");
+        }
+        return known;
+    }
+
+    /** Sends a script with its text, so that it runs on a server that has never seen it. The result is for {@link Response#of}. */
+    RedisFuture<List<Object>> send(Script script, List<String> keys, List<String> arguments) {
+        return commands().eval(script.text(), ScriptOutputType.MULTI, keys.toArray(String[]::new), guarded(arguments));
+    }
+
+    private String[] guarded(List<String> arguments) {
+        return Stream.concat(Stream.of(accepted), arguments.stream()).toArray(String[]::new);
+    }
+
+    /** Reads from the primary: the default of a Lettuce connection. */
     @Nullable
-    String get(String key, Duration timeout) throws Exception {
+    String get(String key, Duration timeout) {
         return await(commands().get(key), timeout);
     }
 
-    /** Sets a value that goes after some time, without waiting. */
-    RedisFuture<String> set(String key, String value, long keepMillis) throws Exception {
-        return commands().set(key, value, SetArgs.Builder.px(keepMillis));
-    }
-
-    /** Sets a value unless there is one. Returns the one that is there then. */
-    String setIfMissing(String key, String value) throws Exception {
-        await(commands().set(key, value, SetArgs.Builder.nx()), PATIENCE);
-        String there = get(key, PATIENCE);
-        return there == null ? value : there;
-    }
-
     static <T> T await(RedisFuture<T> answer, Duration timeout) {
-        return LettuceFutures.awaitOrCancel(answer, timeout.toNanos(), TimeUnit.NANOSECONDS);
+        // Lettuce takes 0 for no limit.
+        return LettuceFutures.awaitOrCancel(answer, Math.max(1, timeout.toNanos()), TimeUnit.NANOSECONDS);
     }
 
     @Override
     public void close() {
-        client.removeListener(listener);
-        connecting.lock();
+        inspector.shutdownNow();
+        inspecting.lock();
         try {
-            Connection open = connection;
-            connection = null;
-            // One that is not open was closed with its client, or ends with it.
-            if (open != null && open.opened.isOpen()) {
-                open.opened.close();
+            Deployment open = deployment;
+            if (open != null) {
+                open.close();
             }
         } finally {
-            connecting.unlock();
+            inspecting.unlock();
+        }
+        try {
+            // A restore in the background must not write to the log after that is closed.
+            inspector.awaitTermination(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

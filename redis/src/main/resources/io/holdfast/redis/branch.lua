@@ -27,6 +27,4 @@ for i = 4, #ARGV, 3 do
     return {state, 0}
   end
 end
--- Without effect, but fails on a replica, whose data may be old.
-redis.call('HDEL', KEYS[1], '')
 return {state, left}

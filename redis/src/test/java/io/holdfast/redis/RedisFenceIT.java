@@ -349,8 +349,50 @@ class RedisFenceIT {
     }
 
     @Test
-    void aRedisThatWouldDeleteHoldsIsRefused() {
-        commands.configSet("maxmemory-policy", "allkeys-lru");
+    void aMethodThatCatchesAFailureOfRedisIsNotDone() {
+        try (Shelf catching = new Shelf(fence, new Stocked() {
+            @Override
+            public void reserve(Wish wish) {
+                commands.configSet("maxmemory", "1");
+                try {
+                    assertThatThrownBy(() -> fence.hold("tea", 1)).hasMessageContaining("OOM");
+                } finally {
+                    commands.configSet("maxmemory", "0");
+                }
+                if (wish.pieces() == 2) {
+                    fence.hold("tea", 1);
+                }
+            }
+        })) {
+            assertThat(catching.deliver(gid, TRY, ONE)).asString().contains("effect may not be stored");
+            assertThat(catching.deliver(gid + "b", TRY, new Wish("tea", 2))).isInstanceOf(Answer.Done.class);
+        }
+        assertThat(amounts()).containsExactly("4", "1");
+    }
+
+    @Test
+    void aConfirmWhoseRowIsLostMeanwhileIsNotDone() {
+        shelf.deliver(gid, TRY, ONE);
+        try (Shelf losing = new Shelf(fence, new Stocked() {
+            @Override
+            public void reserve(Wish wish) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public void sell(Wish wish) {
+                super.sell(wish);
+                commands.flushall();
+            }
+        })) {
+            assertThat(losing.deliver(gid, CONFIRM, ONE)).asString().contains("was lost while the method ran");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"allkeys-lru", "volatile-lru"})
+    void aRedisThatWouldDeleteKeysIsRefused(String policy) {
+        commands.configSet("maxmemory-policy", policy);
         commands.configSet("maxmemory", "100mb");
         try (RedisFence other = new RedisFence(client, null)) {
             assertThatThrownBy(other::id).hasMessageContaining("maxmemory-policy");

@@ -81,9 +81,13 @@ final class Shelf implements AutoCloseable {
     }
 
     static Shelf of(RedisFence redis) {
+        return of(redis, redis);
+    }
+
+    static Shelf of(RedisFence redis, Fence fence) {
         Amounts amounts = new Amounts(redis);
-        Shelf shelf = new Shelf(redis, amounts);
-        shelf.client.offer(Sale.class, amounts, redis);
+        Shelf shelf = new Shelf(fence, amounts);
+        shelf.client.offer(Sale.class, amounts, fence);
         return shelf;
     }
 

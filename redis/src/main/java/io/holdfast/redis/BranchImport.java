@@ -1,0 +1,69 @@
+package io.holdfast.redis;
+
+import io.lettuce.core.KeyScanCursor;
+import io.lettuce.core.RedisFuture;
+import io.lettuce.core.ScanArgs;
+import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Copies the branches and marks that Redis has into the log, because the log of their writer may never be used again. Thread-safe. */
+final class BranchImport {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BranchImport.class);
+    private static final int PAGE_KEYS = 1_000;
+    private static final int MAX_PAGES = 50;
+
+    private final RedisLink redis;
+    private final ChangeLog log;
+    private final Set<String> sources = ConcurrentHashMap.newKeySet();
+
+    BranchImport(RedisLink redis, ChangeLog log) {
+        this.redis = redis;
+        this.log = log;
+    }
+
+    /** @param source the session of the previous writer; empty if it is unknown */
+    void copyOnce(String source) throws IOException {
+        if (sources.contains(source)) {
+            return;
+        }
+        RedisClusterAsyncCommands<String, String> commands = redis.commands();
+        ScanArgs filter = ScanArgs.Builder.matches(Keys.ALL).limit(PAGE_KEYS);
+        KeyScanCursor<String> page = RedisLink.await(commands.scan(filter), RedisLink.PATIENCE);
+        copy(commands, page.getKeys());
+        for (int pages = 1; !page.isFinished() && pages < MAX_PAGES; pages++) {
+            page = RedisLink.await(commands.scan(page, filter), RedisLink.PATIENCE);
+            copy(commands, page.getKeys());
+        }
+        if (!page.isFinished()) {
+            LOG.atWarn().addKeyValue("keys", PAGE_KEYS * MAX_PAGES)
+                    .log("Redis has too many keys to copy all branches of"
+                            + " the previous instance into this log; keep its folder until its transactions have finished");
+        }
+        sources.add(source);
+    }
+
+    private void copy(RedisClusterAsyncCommands<String, String> commands, List<String> keys) throws IOException {
+        Map<Change, RedisFuture<String>> values = new LinkedHashMap<>();
+        for (String key : keys) {
+            Change line = Keys.parse(key);
+            if (line != null) {
+                values.put(line, line.kind() == Change.Kind.BRANCH ? commands.hget(key, "state") : commands.get(key));
+            }
+        }
+        for (Map.Entry<Change, RedisFuture<String>> entry : values.entrySet()) {
+            Change line = entry.getKey();
+            String value = RedisLink.await(entry.getValue(), RedisLink.PATIENCE);
+            if (value != null) {
+                log.write(new Change(line.kind(), line.subject(), line.key(), value));
+            }
+        }
+    }
+}
