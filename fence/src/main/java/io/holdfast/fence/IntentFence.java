@@ -134,7 +134,12 @@ final class IntentFence implements Fence {
         @Nullable
         Object value = method.call();
         BranchState present = next == BranchState.CONFIRMED ? TRIED : CANCELLING;
-        rows.end(delivery, present.column(), next.column());
+        String found = rows.end(delivery, present.column(), next.column());
+        if (!found.equals(present.column()) && !found.equals(next.column())) {
+            throw new IllegalStateException("the fence row of " + delivery.call() + " was "
+                    + (found.isEmpty() ? "lost" : "changed to " + found)
+                    + " while the method ran, so the operation is not recorded. Check whether the store has lost data");
+        }
         return new Passage(FenceResult.RAN, value);
     }
 
