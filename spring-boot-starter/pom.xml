@@ -31,6 +31,9 @@
     <dependency><groupId>org.springframework</groupId><artifactId>spring-web</artifactId><version>${spring.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-webflux</artifactId><version>${spring.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>io.github.openfeign</groupId><artifactId>feign-core</artifactId><version>13.6</version><scope>provided</scope></dependency>
+    <!-- The interfaces of circuit breakers. -->
+    <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-commons</artifactId><version>4.3.0</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId><scope>provided</scope></dependency>
     <!-- Two annotations. An application without Spring gRPC does not see them. -->
     <dependency><groupId>org.springframework.grpc</groupId><artifactId>spring-grpc-core</artifactId><version>1.0.3</version><scope>provided</scope>

@@ -10,7 +10,20 @@ public final class CurrentScope {
 
     /** Null for nothing. */
     public static @Nullable Object get() {
-        return Scope.current();
+        return Scope.bound();
+    }
+
+    /** Whether this thread runs a body or a branch that has not ended. */
+    public static boolean isActive() {
+        return Scope.current() != null;
+    }
+
+    /**
+     * Whether a database write on this thread would be a part of a body, and stay when its transaction is cancelled. In a task this waits
+     * briefly, because a caller that does not wait for the task ends soon.
+     */
+    public static boolean wouldWriteInBody() {
+        return Scope.current() instanceof BodyScope body && !body.awaitIndependence();
     }
 
     /** @param scope a value of {@link #get}; null for none */
@@ -24,7 +37,7 @@ public final class CurrentScope {
      * @param scope a value of {@link #get}; null for none
      */
     public static @Nullable Object replace(@Nullable Object scope) {
-        Scope before = Scope.current();
+        Scope before = Scope.bound();
         set(scope);
         return before;
     }

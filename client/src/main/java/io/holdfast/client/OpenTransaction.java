@@ -3,6 +3,7 @@ package io.holdfast.client;
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.HoldfastException;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.client.TryCall.Held;
 import io.holdfast.client.TryCall.Planned;
@@ -14,15 +15,11 @@ import io.holdfast.client.link.RefusedException;
 import io.holdfast.client.link.Registration;
 import io.holdfast.client.link.TransactionStatus;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,15 +46,14 @@ final class OpenTransaction {
     private final long beganNanos = System.nanoTime();
     private final Map<String, Integer> numbers = new HashMap<>();
     private final Map<String, byte[]> tryResults = new ConcurrentHashMap<>();
-    private final AtomicInteger calls;
-    /** Requests to other services that have no answer. */
-    private final Set<String> unanswered = ConcurrentHashMap.newKeySet();
+    private final Activity activity = new Activity();
+    private final SentRequests requests;
+    /** Of a guest; null in the other roles. */
+    private final @Nullable Reservations reservations;
     private final Object beginning = new Object();
     private volatile boolean hasBegun;
     private volatile boolean isDecidedElsewhere;
-    private boolean hasEnded;
-    private int running;
-    private @Nullable Throwable failure;
+    private volatile boolean isDiscarded;
 
     /** What this process does in the transaction. */
     private enum Role {
@@ -78,30 +74,52 @@ final class OpenTransaction {
      */
     record Terms(boolean isNamed, Duration deadline, Map<String, String> labels, Duration limit) {}
 
-    private OpenTransaction(Client client, String gid, Terms terms, Role role, String prefix, int calls) {
+    private OpenTransaction(Client client, String gid, Terms terms, Role role, String prefix,
+            @Nullable Reservations reservations) {
         this.client = client;
         this.gid = gid;
         this.terms = terms;
         this.role = role;
         this.prefix = prefix;
-        this.calls = new AtomicInteger(calls);
+        this.reservations = reservations;
+        this.requests = new SentRequests(role == Role.GUEST ? prefix : "",
+                role == Role.HOLDER ? FIRST_CALL_OF_HELD : 0);
         this.hasBegun = role != Role.OWNER;
+        ThreadContexts.beforeTransaction();
     }
 
     static OpenTransaction begin(Client client, String gid, Terms terms) {
-        return new OpenTransaction(client, gid, terms, Role.OWNER, "", 0);
+        return new OpenTransaction(client, gid, terms, Role.OWNER, "", null);
     }
 
     /** Goes on with a transaction that holds already. */
     static OpenTransaction held(Client client, String gid, Terms terms) {
-        return new OpenTransaction(client, gid, terms, Role.HOLDER, "held.", FIRST_CALL_OF_HELD);
+        return new OpenTransaction(client, gid, terms, Role.HOLDER, "held.", null);
     }
 
     /** Takes part in the transaction of another service. */
-    static OpenTransaction joined(Client client, JoinHeader request) {
+    static OpenTransaction joined(Client client, JoinHeader request, Reservations reservations) {
         return new OpenTransaction(client, request.gid(),
                 new Terms(false, request.remaining(), Map.of(), Client.ANSWER_LIMIT), Role.GUEST, request.path() + ".",
-                0);
+                reservations);
+    }
+
+    Activity activity() {
+        return activity;
+    }
+
+    SentRequests requests() {
+        return requests;
+    }
+
+    /** Whether the part of this process has ended without success. */
+    boolean isDiscarded() {
+        return isDiscarded;
+    }
+
+    /** Whether this is a request that arrived with no time left. It can reserve nothing. */
+    boolean isExpired() {
+        return role == Role.GUEST && terms.deadline().isZero();
     }
 
     String gid() {
@@ -230,34 +248,41 @@ final class OpenTransaction {
      * as running before it registers a branch: a body that ended then would confirm a branch that was never tried.
      */
     <T extends @Nullable Object, E extends Exception> T within(Part<T, E> part) throws E {
-        if (!enter()) {
-            throw new CancelledException(gid, "transaction " + gid
-                    + " has ended before this call. Let its body wait for every branch", null);
+        if (!activity.enter()) {
+            throw ended();
         }
-        return entered(part);
+        return entered(() -> {
+            if (isExpired()) {
+                throw new CancelledException(gid, "this request cannot join transaction " + gid + ": it was sent after"
+                        + " the end, or from a thread that does not carry the transaction. Use an executor bean or"
+                        + " TransactionContext.propagating, and wait for the task", null);
+            }
+            return part.run();
+        });
     }
 
-    /** Returns false if the body has ended. */
-    private synchronized boolean enter() {
-        if (!hasEnded) {
-            running++;
-        }
-        return !hasEnded;
+    /** For a branch that is called too late. */
+    CancelledException ended() {
+        return new CancelledException(gid, "transaction " + gid + " has ended before this call. Let its body wait for"
+                + " every branch, or start a new transaction in the task", null);
     }
 
     private <T extends @Nullable Object, E extends Exception> T entered(Part<T, E> part) throws E {
         try {
             return part.run();
         } catch (Throwable e) {
-            if (fail(e) && role == Role.GUEST) {
-                // The service that decides may ignore the answer of this one.
-                cancel(e);
-            }
+            abort(e);
             throw e;
         } finally {
-            synchronized (this) {
-                running--;
-            }
+            activity.exit();
+        }
+    }
+
+    /** Makes sure that the transaction is cancelled, whatever the body does next. */
+    void abort(Throwable why) {
+        if (!activity.isOver() && activity.fail(why) && role == Role.GUEST) {
+            // The service that decides may ignore the answer of this one.
+            cancel(why);
         }
     }
 
@@ -266,19 +291,14 @@ final class OpenTransaction {
         T run() throws E;
     }
 
-    /** Returns whether this is the first failure. */
-    private synchronized boolean fail(Throwable why) {
-        boolean isFirst = failure == null;
-        if (isFirst) {
-            failure = why;
-        }
-        return isFirst;
-    }
-
-    private @Nullable Object attempt(Planned planned) throws Exception {
+    /** Calls the Try of a registered branch. */
+    @Nullable
+    Object attempt(Planned planned) throws Exception {
         Held held = new TryCall(client, gid, planned, this::remaining).run();
         byte[] kept = held.kept();
-        if (role != Role.OWNER) {
+        if (reservations != null) {
+            reservations.add(planned, kept);
+        } else if (role == Role.HOLDER) {
             record(List.of(), List.of(new Registration.Tried(planned.branch().branchId(), kept)));
         } else if (kept != null) {
             tryResults.put(planned.branch().branchId(), kept);
@@ -297,6 +317,7 @@ final class OpenTransaction {
 
     /** Lets another process decide: every Try has succeeded. Keeps what they have returned. */
     void leaveUndecided() {
+        activity.end();
         record(List.of(HELD), tryResults.entrySet().stream()
                 .map(result -> new Registration.Tried(result.getKey(), result.getValue())).toList());
     }
@@ -314,31 +335,17 @@ final class OpenTransaction {
         }
     }
 
-    /** Calls the Trys of branches side by side. The first failure counts. */
-    void tryAll(List<Planned> stage) throws Exception {
-        if (stage.stream().filter(planned -> !client.isQuick(planned.contract())).count() <= 1) {
-            // Another thread would take longer than the Trys themselves.
-            for (Planned planned : stage) {
-                var unused = within(() -> attempt(planned));
-            }
-            return;
-        }
-        List<Throwable> failures = client.sideBySide(new ArrayList<>(stage),
-                planned -> within(() -> attempt(planned)));
-        if (!failures.isEmpty()) {
-            if (failures.get(0) instanceof Error error) {
-                throw error;
-            }
-            throw (Exception) failures.get(0);
-        }
+    /** A request to another service, whose branches join this transaction. After the end it is expired. */
+    Outgoing outgoing() {
+        return request(nextCall(true));
     }
 
-    /**
-     * A request to another service, whose branches join this transaction. A task that goes on after the end may still send one, to a mail
-     * service for example; the coordinator refuses branches that it causes.
-     */
-    Outgoing outgoing() {
-        JoinHeader header = nextCall(true);
+    /** A request for which the other service refuses every branch. */
+    Outgoing expiredRequest() {
+        return request(expiredCall());
+    }
+
+    private Outgoing request(JoinHeader header) {
         return new Outgoing(this, header, header.text(client.settings().token()));
     }
 
@@ -347,47 +354,81 @@ final class OpenTransaction {
         return nextCall(false).text(client.settings().token());
     }
 
-    /**
-     * Tasks may outlive the body that has started them, and send requests that have nothing to do with it. So a late request is sent too. It
-     * has no time left, and can hold nothing.
-     */
-    private JoinHeader nextCall(boolean isHeard) {
-        if (!hasBegun && enter()) {
-            // The other service can only join what exists.
-            entered(() -> {
+    private JoinHeader nextCall(boolean isObserved) {
+        if (isExpired() || !activity.enter()) {
+            return expiredCall();
+        }
+        return entered(() -> {
+            if (!hasBegun) {
+                // The other service can only join what exists.
                 registerInBody(List.of());
-                return true;
-            });
-        }
-        synchronized (this) {
-            JoinHeader next = new JoinHeader(gid, (role == Role.GUEST ? prefix : "") + calls.incrementAndGet(),
-                    hasEnded ? Duration.ZERO : remaining());
-            if (isHeard) {
-                unanswered.add(next.path());
             }
-            return next;
-        }
+            return new JoinHeader(gid, requests.next(isObserved), remaining());
+        });
     }
 
-    void answered(String path) {
-        unanswered.remove(path);
+    private JoinHeader expiredCall() {
+        return new JoinHeader(gid, requests.next(false), Duration.ZERO);
     }
 
     /**
-     * An answer may break off after its status. Only the process that decides can give up a request, so a guest leaves a branch behind that
-     * nothing ever tries.
+     * A request has no answer, or only a part of one. Only the process that decides can give up a request, so a guest leaves a branch behind
+     * that nothing ever tries.
      */
     void lost(String path) {
-        if (role == Role.GUEST) {
-            registerMore(List.of(new NewBranch(path + ".lost", "", new byte[0], List.of())));
-        } else {
-            unanswered.add(path);
+        requests.giveUp(path);
+        if (role == Role.GUEST && !activity.hasEnded()) {
+            try {
+                registerMore(List.of(new NewBranch(path + ".lost", "", new byte[0], List.of())));
+            } catch (HoldfastException e) {
+                abort(e);
+            }
         }
     }
 
-    /** Ends the part of a guest. A branch that is still called is not recorded yet, so a confirm becomes a cancel. */
-    synchronized void leave() {
-        hasEnded = true;
+    /** The response to a request is not used, even if it reports success. */
+    void abandon(String path) {
+        requests.giveUp(path);
+        if (role == Role.GUEST && (requests.isInFlight(path) || mayHaveReserved(new CallPath(path)))) {
+            lost(path);
+        }
+    }
+
+    /** Whether a nested request at or below a path has recorded Trys. The coordinator refuses to record a marker that is not registered. */
+    boolean mayHaveReserved(CallPath path) {
+        try {
+            client.link().register(gid, new Registration(List.of(), false,
+                    List.of(new Registration.Tried(path.reservedMarker(), null)), terms.limit()));
+            return true;
+        } catch (RefusedException e) {
+            return e.code() != ErrorCode.INVALID;
+        } catch (NoAnswerException e) {
+            return true;
+        }
+    }
+
+    /** Ends the part of this process, after a short wait for running work. Returns why it cannot be confirmed; null if it can. */
+    @Nullable
+    Throwable finish() {
+        if (!activity.isIdle()) {
+            client.surroundings().beforeWaiting();
+            activity.awaitIdle();
+        }
+        if (!activity.end()) {
+            activity.fail(new CancelledException(gid, "the body has returned while a branch was still called, or a"
+                    + " task that calls branches was still running: wait for it", null));
+        }
+        Throwable failure = activity.failure();
+        if (failure != null) {
+            isDiscarded = true;
+        }
+        return failure;
+    }
+
+    /** Ends the part of this process without success. */
+    void discard() {
+        isDiscarded = true;
+        activity.end();
     }
 
     /**
@@ -397,15 +438,10 @@ final class OpenTransaction {
      * @param thrown what it has thrown; null if it has returned
      */
     <T extends @Nullable Object> Outcome<T> end(T value, @Nullable Throwable thrown, Duration wait) {
-        Throwable cause;
-        synchronized (this) {
-            hasEnded = true;
-            if (thrown == null && failure == null && running > 0) {
-                failure = new CancelledException(gid,
-                        "the body has returned while a branch was still called: wait for it", null);
-            }
-            cause = thrown == null ? failure : thrown;
+        if (thrown != null) {
+            discard();
         }
+        Throwable cause = thrown == null ? finish() : thrown;
         if (!hasBegun) {
             if (cause instanceof IllegalStateException misuse && misuse.getCause() instanceof RefusedException) {
                 // It is not cancelled: the gid may belong to a transaction that is confirmed.
@@ -418,7 +454,9 @@ final class OpenTransaction {
                     ? new Outcomes.Confirmed<>(gid, value, true)
                     : new Outcomes.Cancelled<>(gid, Reasons.of(cause), cause);
         }
-        return cause == null ? confirm(value, wait) : cancel(cause);
+        Outcome<T> outcome = cause == null ? confirm(value, wait) : cancel(cause);
+        isDiscarded = !(outcome instanceof Outcome.Confirmed);
+        return outcome;
     }
 
     private <T extends @Nullable Object> Outcome<T> confirm(T value, Duration wait) {
@@ -429,7 +467,7 @@ final class OpenTransaction {
                 requireHeld();
             }
             status = client.link().decide(gid, new Choice(Decision.CONFIRM, "", tryResults,
-                    unanswered.isEmpty() ? List.of() : List.copyOf(new TreeSet<>(unanswered)), wait, terms.limit()));
+                    requests.unsuccessful(), wait, terms.limit()));
         } catch (RefusedException e) {
             TransactionStatus now = e.transaction();
             if (now != null && !now.state().isUndecided()) {
@@ -449,7 +487,7 @@ final class OpenTransaction {
     }
 
     /** Without an answer it is cancelled too: at its deadline, because no other process confirms it. */
-    private <T extends @Nullable Object> Outcome<T> cancel(Throwable cause) {
+    <T extends @Nullable Object> Outcome<T> cancel(Throwable cause) {
         // An interrupted thread gets no answer, and what is held would stay held until the deadline.
         boolean wasInterrupted = Thread.interrupted();
         try {

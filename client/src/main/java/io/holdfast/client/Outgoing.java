@@ -4,13 +4,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request of a body to another service, whose branches join the transaction. For the interceptors of HTTP and gRPC clients. It counts as
- * lost until {@link #answered} is called: then the transaction can be confirmed only if the request has begun no branch.
+ * A request of a body to another service, whose branches join the transaction. For the interceptors of HTTP and gRPC clients. Unless a
+ * successful response is reported, the transaction can be confirmed only if the request has registered no branch.
  */
 public final class Outgoing {
 
     /** Statuses of gateways. They say nothing about the service behind. */
     private static final Set<Integer> NO_ANSWERS = Set.of(502, 503, 504);
+    private static final int FIRST_ERROR = 400;
 
     private final OpenTransaction transaction;
     private final JoinHeader header;
@@ -27,9 +28,22 @@ public final class Outgoing {
         return JoinHeader.NAME;
     }
 
+    /** Whether an HTTP status reports success. */
+    public static boolean isSuccess(int status) {
+        return status < FIRST_ERROR;
+    }
+
+    /** Whether {@link #begin()} may return a request on this thread. */
+    public static boolean isPossible() {
+        return Scope.bound() == null
+                ? Strays.origin() != null
+                : Scope.bound() instanceof BodyScope body
+                        && body.sendsHeader();
+    }
+
     /** A new request of the body that this thread runs; null outside of a body. */
     public static @Nullable Outgoing begin() {
-        return begin(Scope.current());
+        return begin(Scope.bound());
     }
 
     /**
@@ -38,8 +52,11 @@ public final class Outgoing {
      * @param scope a value of {@link CurrentScope#get}; null for none
      */
     public static @Nullable Outgoing begin(@Nullable Object scope) {
-        OpenTransaction transaction = scope == null ? null : ((Scope) scope).transaction();
-        return transaction == null ? null : transaction.outgoing();
+        if (scope == null) {
+            OpenTransaction origin = Strays.origin();
+            return origin == null ? null : origin.expiredRequest();
+        }
+        return scope instanceof BodyScope body ? body.request() : null;
     }
 
     /** The value of the header. */
@@ -51,18 +68,36 @@ public final class Outgoing {
     public void answered(int status) {
         if (NO_ANSWERS.contains(status)) {
             lost();
-        } else {
+        } else if (isSuccess(status)) {
             answered();
+        } else {
+            failed();
         }
     }
 
-    /** The other service has answered, with success or with an error. */
+    /** The other service has reported success. */
     public void answered() {
-        transaction.answered(header.path());
+        transaction.requests().responded(header.path());
+    }
+
+    /** The other service has reported an error. The request may be sent again as a new one. */
+    public void failed() {
+        // A guest cannot give up a request. It relies on the other service, which does not record the Trys of a failed one.
+        transaction.requests().giveUp(header.path());
+        transaction.requests().responded(header.path());
     }
 
     /** There is no answer, or only a part of it. The request may be sent again as a new one. */
     public void lost() {
-        transaction.lost(header.path());
+        if (!header.remaining().isZero()) {
+            transaction.lost(header.path());
+        }
+    }
+
+    /** The sender will not use the response, even a successful one. */
+    void abandon() {
+        if (!header.remaining().isZero()) {
+            transaction.abandon(header.path());
+        }
     }
 }

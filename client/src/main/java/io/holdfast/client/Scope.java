@@ -1,20 +1,43 @@
 package io.holdfast.client;
 
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** What a thread does for a transaction: the body of a caller, or a branch. */
+/** What a thread does for a transaction: the body of a caller, or a branch. Tasks that outlive it are detached from it. */
 abstract class Scope implements TransactionContext {
 
     private static final ThreadLocal<@Nullable Scope> CURRENT = new ThreadLocal<>();
 
-    /** The scope of this thread; null for none. */
+    /** The calls of {@link #call} that have not returned. */
+    private final AtomicInteger owners = new AtomicInteger();
+
+    /** The scope of this thread; null for none, and if it is over. */
     static @Nullable Scope current() {
+        Scope scope = CURRENT.get();
+        return scope == null || scope.isOver() ? null : scope;
+    }
+
+    /** As {@link #current}, even if it is over. */
+    static @Nullable Scope bound() {
         return CURRENT.get();
     }
 
-    /** Runs a task in a scope; null for none. */
-    static <T extends @Nullable Object> T call(@Nullable Scope scope, Callable<T> task) throws Exception {
+    /** Runs the code that a scope belongs to; null for none. */
+    static <T extends @Nullable Object> T call(@Nullable Scope scope, Callable<T> code) throws Exception {
+        if (scope == null) {
+            return callIn(null, code);
+        }
+        scope.owners.incrementAndGet();
+        try {
+            return callIn(scope, code);
+        } finally {
+            scope.owners.decrementAndGet();
+        }
+    }
+
+    /** Runs a task in a scope, without extending its life; null for none. */
+    static <T extends @Nullable Object> T callIn(@Nullable Scope scope, Callable<T> task) throws Exception {
         Scope before = CURRENT.get();
         set(scope);
         try {
@@ -24,8 +47,8 @@ abstract class Scope implements TransactionContext {
         }
     }
 
-    /** Runs a task in a scope; null for none. */
-    static void run(@Nullable Scope scope, Runnable task) {
+    /** As {@link #callIn}. */
+    static void runIn(@Nullable Scope scope, Runnable task) {
         Scope before = CURRENT.get();
         set(scope);
         try {
@@ -41,6 +64,11 @@ abstract class Scope implements TransactionContext {
         } else {
             CURRENT.set(scope);
         }
+    }
+
+    /** Whether the code that it belongs to has returned. */
+    boolean isOver() {
+        return owners.get() == 0;
     }
 
     /** The client puts it in front of the gid. */

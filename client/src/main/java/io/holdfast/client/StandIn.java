@@ -62,13 +62,16 @@ final class StandIn implements InvocationHandler {
 
     private OpenTransaction transaction(Method method) {
         Scope scope = Scope.current();
-        OpenTransaction transaction = scope == null ? null : scope.transaction();
-        if (transaction != null && !contract.isSaga()) {
-            return transaction;
+        if (scope instanceof BodyScope body && !contract.isSaga()) {
+            body.beforeBranch();
+            return body.transaction();
         }
         if (contract.isSaga()) {
             throw new IllegalStateException(method.getName() + " is a step of a Saga. Write: holdfast.saga().then("
                     + contract.name() + "::" + method.getName() + ", input).run().get()");
+        }
+        if (Scope.bound() instanceof BodyScope over) {
+            throw over.transaction().ended();
         }
         String where = scope instanceof BranchScope branch
                 ? "in the " + name(branch.operation()) + " of branch " + branch.branch()

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ForkJoinWorkerThread;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a TCC, or a part of the one that it meets on its thread. */
@@ -59,10 +60,10 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
     private <T extends @Nullable Object> Outcome<T> execute(Callable<T> body, boolean hasValue) {
         begin();
         Scope scope = Scope.current();
-        OpenTransaction met = scope == null ? null : scope.transaction();
-        if (met != null) {
+        if (scope instanceof BodyScope met) {
             return join(met, body);
         }
+        refuseStray();
         requireNothingOpen();
         OpenTransaction transaction = open(scope);
         return client.watchers().during(transaction.gid(), Mode.TCC, () -> execute(transaction, body, hasValue));
@@ -77,7 +78,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         try {
             isFirst = prepare(transaction, transaction.isNamed());
             if (isFirst) {
-                value = Scope.call(new BodyScope(transaction), () -> inOrder(transaction, body));
+                value = asBody(transaction, body);
             }
         } catch (Throwable e) {
             thrown = e;
@@ -87,10 +88,33 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         }
         if (thrown instanceof NoTransactionException none && none.gid().equals(transaction.gid())) {
             // It may have been confirmed long ago, so it is not called cancelled.
+            transaction.discard();
             throw none;
         }
         Outcome<T> outcome = transaction.end(value, thrown, wait == null ? client.settings().waiting() : wait);
         return transaction.isDecidedElsewhere() ? existing(transaction.gid(), hasValue) : outcome;
+    }
+
+    private <T extends @Nullable Object> T asBody(OpenTransaction transaction, Callable<T> body) throws Exception {
+        OpenTransaction outer = Strays.enter(transaction);
+        try {
+            return Scope.call(new BodyScope(transaction), () -> inOrder(transaction, body));
+        } finally {
+            Strays.exit(outer);
+        }
+    }
+
+    /** It would be confirmed even if the transaction that waits for it is cancelled. */
+    private void refuseStray() {
+        if (gid == null && held == null && Thread.currentThread() instanceof ForkJoinWorkerThread
+                && Scope.bound() == null) {
+            OpenTransaction origin = Strays.origin();
+            if (origin != null) {
+                throw new IllegalStateException("transaction " + origin.gid() + " waits for this task, but the common"
+                        + " pool does not carry it. Use an executor bean or TransactionContext.propagating to join it,"
+                        + " or gid(...) to start an independent transaction");
+            }
+        }
     }
 
     private void requireNothingOpen() {
@@ -131,7 +155,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
 
     private <T extends @Nullable Object> T inOrder(OpenTransaction transaction, Callable<T> body) throws Exception {
         for (List<Planned> stage : planned) {
-            transaction.tryAll(stage);
+            new Stage(client, transaction).tryAll(stage);
         }
         return body.call();
     }
@@ -146,12 +170,14 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
     }
 
     /** Only the outermost caller decides. */
-    private <T extends @Nullable Object> Outcome<T> join(OpenTransaction met, Callable<T> body) {
+    private <T extends @Nullable Object> Outcome<T> join(BodyScope scope, Callable<T> body) {
+        OpenTransaction met = scope.transaction();
         if (gid != null || held != null) {
             throw new IllegalStateException(
                     "this plan runs in transaction " + met.gid() + " and can have no gid of its own");
         }
         try {
+            scope.beforePart();
             return new Outcomes.Joined<>(met.gid(), met.within(() -> {
                 List<Planned> all = plan(met);
                 if (!all.isEmpty()) {
@@ -176,7 +202,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         OpenTransaction transaction = open(scope);
         try {
             if (prepare(transaction, true)) {
-                Scope.call(new BodyScope(transaction), () -> inOrder(transaction, Outcomes::nothing));
+                asBody(transaction, Outcomes::nothing);
                 transaction.leaveUndecided();
             }
             return transaction.gid();

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The transaction of the body or branch that runs on this thread. */
@@ -40,12 +41,40 @@ public interface TransactionContext {
     Duration remaining();
 
     /**
-     * To send with one request to another service, so that it joins the transaction. Holdfast does not hear whether it is answered: if it is
-     * not, throw. A second request could hold everything twice.
+     * To send with one request to another service, so that it joins the transaction. Holdfast does not see the response, so two such
+     * requests to the same URI that make the same reservations count as a retry and cancel the transaction. Prefer {@link #send}.
      */
     Map<String, String> headers();
 
-    /** Runs tasks in the transaction that is current when they are given. */
+    /** Sends one HTTP request. */
+    interface Request<R> {
+
+        /** Adds the headers to the request, and returns the complete response. */
+        R send(Map<String, String> headers) throws Exception;
+    }
+
+    /**
+     * Sends a request that joins the transaction, with any HTTP client. If it throws or its status is 400 or higher, its reservations are
+     * never confirmed, so it may be retried.
+     *
+     * @param status returns the HTTP status of a response
+     */
+    default <R> R send(Request<R> request, ToIntFunction<? super R> status) throws Exception {
+        Outgoing outgoing = Outgoing.begin(this);
+        if (outgoing == null) {
+            return request.send(Map.of());
+        }
+        try {
+            R response = request.send(Map.of(Outgoing.headerName(), outgoing.header()));
+            outgoing.answered(status.applyAsInt(response));
+            return response;
+        } catch (Exception e) {
+            outgoing.lost();
+            throw e;
+        }
+    }
+
+    /** Runs tasks in the transaction that is current when they are given. A task is detached from it when it has ended. */
     static Executor propagating(Executor executor) {
         return task -> executor.execute(propagating(task));
     }
@@ -53,12 +82,12 @@ public interface TransactionContext {
     /** A task that runs in the transaction that is current now. */
     static <T extends @Nullable Object> Callable<T> propagating(Callable<T> task) {
         Scope scope = Scope.current();
-        return () -> Scope.call(scope, task);
+        return scope instanceof BodyScope body ? body.task(task) : () -> Scope.callIn(scope, task);
     }
 
     /** A task that runs in the transaction that is current now. */
     static Runnable propagating(Runnable task) {
         Scope scope = Scope.current();
-        return () -> Scope.run(scope, task);
+        return scope instanceof BodyScope body ? body.task(task) : () -> Scope.runIn(scope, task);
     }
 }

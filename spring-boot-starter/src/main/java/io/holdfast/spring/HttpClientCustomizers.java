@@ -29,11 +29,11 @@ final class HttpClientCustomizers implements ImportBeanDefinitionRegistrar {
             HttpClientCustomizers::webClient);
 
     private static void restClient(Object builder) {
-        ((RestClient.Builder) builder).requestInterceptors(OutgoingRequests::addTo);
+        OutgoingRequestFactory.join((RestClient.Builder) builder);
     }
 
     private static void restTemplate(Object template) {
-        OutgoingRequests.addTo(((RestTemplate) template).getInterceptors());
+        OutgoingRequestFactory.join((RestTemplate) template);
     }
 
     /** Most applications have no WebClient, and this class has to load without it. */

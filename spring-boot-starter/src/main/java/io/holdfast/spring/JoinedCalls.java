@@ -1,10 +1,12 @@
 package io.holdfast.spring;
 
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.holdfast.api.UnavailableException;
 import io.holdfast.client.Client;
 import io.holdfast.client.CurrentScope;
 import io.holdfast.client.Incoming;
@@ -28,20 +30,36 @@ final class JoinedCalls implements ServerInterceptor {
         }
         Incoming incoming;
         try {
-            incoming = Incoming.of(client.get(), header);
-        } catch (IllegalArgumentException e) {
-            call.close(Status.INVALID_ARGUMENT.withDescription(e.getMessage()), new Metadata());
+            incoming = Incoming.of(client.get(), header, call.getMethodDescriptor().getFullMethodName());
+        } catch (IllegalArgumentException | UnavailableException e) {
+            Status status = e instanceof UnavailableException ? Status.UNAVAILABLE : Status.INVALID_ARGUMENT;
+            call.close(status.withDescription(e.getMessage()), new Metadata());
             return new ServerCall.Listener<>() {
             };
         }
         Object before = CurrentScope.replace(incoming.scope());
         try {
-            return new JoinedListener<>(next.startCall(call, headers), incoming);
+            return new JoinedListener<>(next.startCall(new JoinedCall<>(call, incoming), headers), incoming);
         } catch (RuntimeException e) {
-            incoming.end();
+            incoming.fail();
             throw e;
         } finally {
             CurrentScope.set(before);
+        }
+    }
+
+    /** The status tells the caller that the call is complete, so it is sent after the reservations are recorded. */
+    private static final class JoinedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+        private final Incoming incoming;
+
+        JoinedCall(ServerCall<Q, A> call, Incoming incoming) {
+            super(call);
+            this.incoming = incoming;
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            incoming.complete(status.isOk(), () -> super.close(status, trailers));
         }
     }
 
@@ -55,40 +73,31 @@ final class JoinedCalls implements ServerInterceptor {
             this.incoming = incoming;
         }
 
-        private void run(Runnable part) {
-            Object before = CurrentScope.replace(incoming.scope());
-            try {
-                part.run();
-            } finally {
-                CurrentScope.set(before);
-            }
-        }
-
         @Override
         public void onMessage(Q message) {
-            run(() -> next.onMessage(message));
+            incoming.callback(() -> next.onMessage(message));
         }
 
         @Override
         public void onHalfClose() {
-            run(next::onHalfClose);
+            incoming.callback(next::onHalfClose);
         }
 
         @Override
         public void onReady() {
-            run(next::onReady);
+            incoming.callback(next::onReady);
         }
 
         @Override
         public void onCancel() {
-            incoming.end();
-            run(next::onCancel);
+            incoming.disconnect();
+            incoming.callback(next::onCancel);
         }
 
         @Override
         public void onComplete() {
-            incoming.end();
-            run(next::onComplete);
+            incoming.disconnect();
+            next.onComplete();
         }
     }
 }

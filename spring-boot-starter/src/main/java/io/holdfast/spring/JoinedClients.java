@@ -1,8 +1,6 @@
 package io.holdfast.spring;
 
-import java.util.List;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.util.ClassUtils;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
@@ -21,9 +19,9 @@ final class JoinedClients implements BeanPostProcessor {
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof RestTemplate template) {
-            OutgoingRequests.addTo(template.getInterceptors());
+            OutgoingRequestFactory.join(template);
         } else if (bean instanceof RestClient.Builder builder) {
-            builder.requestInterceptors(OutgoingRequests::addTo);
+            OutgoingRequestFactory.join(builder);
         } else if (bean instanceof RestClient client && client.getClass().getName().equals(CLIENT_OF_SPRING)) {
             return joining(client);
         } else if (HAS_WEB_CLIENT) {
@@ -33,10 +31,9 @@ final class JoinedClients implements BeanPostProcessor {
     }
 
     private static RestClient joining(RestClient client) {
-        boolean[] isNew = new boolean[1];
-        RestClient.Builder builder = client.mutate()
-                .requestInterceptors(
-                        (List<ClientHttpRequestInterceptor> all) -> isNew[0] = OutgoingRequests.addTo(all));
-        return isNew[0] ? builder.build() : client;
+        RestClient.Builder builder = client.mutate();
+        RestClient joining = OutgoingRequestFactory.join(builder) ? builder.build() : client;
+        OutgoingRequestFactory.install(joining);
+        return joining;
     }
 }

@@ -1,17 +1,20 @@
 package io.holdfast.spring;
 
+import io.holdfast.api.UnavailableException;
 import io.holdfast.client.Client;
 import io.holdfast.client.Incoming;
 import io.holdfast.client.Outgoing;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.HttpStatusCode;
+import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.WebFilter;
 import org.springframework.web.server.WebFilterChain;
-import reactor.core.publisher.Hooks;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** As {@link JoinedRequests}, for WebFlux. Reactor takes the transaction to the threads that work for the request. */
 final class JoinedExchanges implements WebFilter {
@@ -20,26 +23,48 @@ final class JoinedExchanges implements WebFilter {
 
     JoinedExchanges(Supplier<Client> client) {
         this.client = client;
-        Hooks.enableAutomaticContextPropagation();
     }
 
     @Override
     public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
         String header = exchange.getRequest().getHeaders().getFirst(Outgoing.headerName());
-        return header == null ? chain.filter(exchange) : Mono.defer(() -> join(header, exchange, chain));
+        if (header == null) {
+            return chain.filter(exchange);
+        }
+        ServerHttpRequest request = exchange.getRequest();
+        String target = request.getMethod() + " " + request.getPath() + "?" + request.getURI().getRawQuery();
+        ServerHttpResponse response = exchange.getResponse();
+        // Verifying the signature may call the coordinator.
+        return Mono.fromCallable(() -> Incoming.of(client.get(), header, target))
+                .subscribeOn(Schedulers.boundedElastic())
+                .onErrorResume(IllegalArgumentException.class, e -> refuse(response, HttpStatus.BAD_REQUEST, e))
+                .onErrorResume(UnavailableException.class, e -> refuse(response, HttpStatus.SERVICE_UNAVAILABLE, e))
+                .flatMap(incoming -> join(incoming, exchange, chain));
     }
 
-    private Mono<Void> join(String header, ServerWebExchange exchange, WebFilterChain chain) {
-        Incoming incoming;
-        try {
-            incoming = Incoming.of(client.get(), header);
-        } catch (IllegalArgumentException e) {
-            ServerHttpResponse response = exchange.getResponse();
-            response.setStatusCode(HttpStatus.BAD_REQUEST);
-            return response.writeWith(Mono.just(response.bufferFactory()
-                    .wrap(String.valueOf(e.getMessage()).getBytes(StandardCharsets.UTF_8))));
-        }
-        return chain.filter(exchange).contextWrite(context -> context.put(ScopeAccessor.KEY, incoming.scope()))
-                .doFinally(end -> incoming.end());
+    private static Mono<Incoming> refuse(ServerHttpResponse response, HttpStatus status, RuntimeException why) {
+        response.setStatusCode(status);
+        return response.writeWith(Mono.just(response.bufferFactory()
+                .wrap(String.valueOf(why.getMessage()).getBytes(StandardCharsets.UTF_8)))).then(Mono.empty());
+    }
+
+    private static Mono<Void> join(Incoming incoming, ServerWebExchange exchange, WebFilterChain chain) {
+        ServerHttpResponse response = exchange.getResponse();
+        response.beforeCommit(() -> blocking(isSuccess(response) ? incoming::respond : incoming::fail));
+        return Mono.defer(() -> chain.filter(exchange))
+                .contextWrite(context -> context.put(ScopeAccessor.KEY, incoming.scope()))
+                .onErrorResume(failure -> blocking(response.isCommitted() ? incoming::disconnect : incoming::fail)
+                        .then(Mono.error(failure)))
+                .then(Mono.defer(() -> blocking(isSuccess(response) ? incoming::end : incoming::fail)))
+                .doOnCancel(incoming::disconnect);
+    }
+
+    private static boolean isSuccess(ServerHttpResponse response) {
+        HttpStatusCode status = response.getStatusCode();
+        return status == null || Outgoing.isSuccess(status.value());
+    }
+
+    private static Mono<Void> blocking(Runnable work) {
+        return Mono.fromRunnable(work).subscribeOn(Schedulers.boundedElastic()).then();
     }
 }

@@ -1,12 +1,10 @@
 package io.holdfast.spring;
 
+import io.holdfast.api.UnavailableException;
 import io.holdfast.client.Client;
-import io.holdfast.client.CurrentScope;
 import io.holdfast.client.Incoming;
 import io.holdfast.client.Outgoing;
-import jakarta.servlet.AsyncContext;
-import jakarta.servlet.AsyncEvent;
-import jakarta.servlet.AsyncListener;
+import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -16,10 +14,11 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/** Lets the requests of other services take part in the transaction that they name. */
+/** Lets the requests of other services take part in the transaction that they name, in async dispatches too. */
 final class JoinedRequests implements Filter {
+
+    private static final String ATTRIBUTE = JoinedRequests.class.getName();
 
     private final Supplier<Client> client;
 
@@ -30,65 +29,48 @@ final class JoinedRequests implements Filter {
     @Override
     public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
             throws IOException, ServletException {
-        String header = ((HttpServletRequest) request).getHeader(Outgoing.headerName());
-        if (header == null) {
+        if (request.getAttribute(ATTRIBUTE) instanceof JoinedRequest joined) {
+            dispatch(joined, () -> chain.doFilter(request, response));
+            return;
+        }
+        HttpServletRequest http = (HttpServletRequest) request;
+        String header = http.getHeader(Outgoing.headerName());
+        if (header == null || request.getDispatcherType() != DispatcherType.REQUEST) {
             chain.doFilter(request, response);
             return;
         }
         Incoming incoming;
         try {
-            incoming = Incoming.of(client.get(), header);
+            incoming = Incoming.of(client.get(), header,
+                    http.getMethod() + " " + http.getRequestURI() + "?" + http.getQueryString());
         } catch (IllegalArgumentException e) {
             ((HttpServletResponse) response).sendError(HttpServletResponse.SC_BAD_REQUEST, e.getMessage());
             return;
+        } catch (UnavailableException e) {
+            ((HttpServletResponse) response).sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE, e.getMessage());
+            return;
         }
-        boolean isAnsweredLater = false;
-        Object before = CurrentScope.replace(incoming.scope());
-        try {
-            chain.doFilter(request, response);
-            isAnsweredLater = endsLater(request, incoming);
-        } finally {
-            CurrentScope.set(before);
-            if (!isAnsweredLater) {
-                incoming.end();
-            }
-        }
+        JoinedRequest joined = new JoinedRequest(http, new JoinedResponse((HttpServletResponse) response, incoming),
+                incoming);
+        request.setAttribute(ATTRIBUTE, joined);
+        dispatch(joined, () -> chain.doFilter(joined, joined.response()));
     }
 
-    /** A controller may answer after its method has returned, on any thread. */
-    private static boolean endsLater(ServletRequest request, Incoming incoming) {
-        @Nullable
-        AsyncContext context;
+    private static void dispatch(JoinedRequest request, Incoming.Handler<Exception> chain)
+            throws IOException, ServletException {
+        int asyncStarts = request.asyncStarts();
         try {
-            context = request.isAsyncStarted() ? request.getAsyncContext() : null;
-        } catch (IllegalStateException e) {
-            // It has been answered meanwhile.
-            context = null;
+            request.incoming().handle(chain);
+        } catch (IOException | ServletException | RuntimeException | Error e) {
+            request.response().fail();
+            throw e;
+        } catch (Exception e) {
+            // Kotlin and Lombok throw checked exceptions that are not declared.
+            request.response().fail();
+            throw new ServletException(e);
         }
-        if (context == null) {
-            return false;
+        if (request.asyncStarts() == asyncStarts) {
+            request.response().end();
         }
-        context.addListener(new AsyncListener() {
-            @Override
-            public void onComplete(AsyncEvent event) {
-                incoming.end();
-            }
-
-            @Override
-            public void onTimeout(AsyncEvent event) {
-                // It completes after that.
-            }
-
-            @Override
-            public void onError(AsyncEvent event) {
-                // It completes after that.
-            }
-
-            @Override
-            public void onStartAsync(AsyncEvent event) {
-                event.getAsyncContext().addListener(this);
-            }
-        });
-        return true;
     }
 }

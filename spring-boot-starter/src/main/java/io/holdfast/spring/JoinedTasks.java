@@ -1,6 +1,11 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.CurrentScope;
 import io.holdfast.client.TransactionContext;
+import java.lang.reflect.Modifier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.ConfigurablePropertyAccessor;
 import org.springframework.beans.PropertyAccessorFactory;
@@ -33,9 +38,26 @@ final class JoinedTasks implements BeanPostProcessor {
         return bean;
     }
 
+    /** The executors of the JDK have no decorator. Other classes are left alone, because a wrapper could not be injected in their place. */
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        Class<?> type = bean.getClass();
+        if (type == ThreadPoolExecutor.class) {
+            return new JoinedThreadPool((ThreadPoolExecutor) bean);
+        }
+        boolean isHiddenClassOfJdk = type.getPackageName().equals(ExecutorService.class.getPackageName())
+                && !Modifier.isPublic(type.getModifiers());
+        return isHiddenClassOfJdk && bean instanceof ExecutorService pool && !(bean instanceof ScheduledExecutorService)
+                ? new JoinedExecutorService(pool)
+                : bean;
+    }
+
+    /** Outside a transaction it stays the same object, which a priority queue or a rejection handler may rely on. */
+    static Runnable inTransaction(Runnable task) {
+        return CurrentScope.isActive() ? TransactionContext.propagating(task) : task;
+    }
+
     private static TaskDecorator around(@Nullable TaskDecorator own) {
-        return own == null
-                ? TransactionContext::propagating
-                : task -> own.decorate(TransactionContext.propagating(task));
+        return own == null ? JoinedTasks::inTransaction : task -> own.decorate(inTransaction(task));
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import io.grpc.ClientInterceptor;
 import io.grpc.ServerInterceptor;
 import io.holdfast.client.Holdfast;
+import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -29,6 +30,32 @@ public class JoiningAutoConfiguration {
     @Bean
     static JoinedTasks holdfastJoinedTasks() {
         return new JoinedTasks();
+    }
+
+    @Bean
+    static JoinedAsyncMethods holdfastJoinedAsyncMethods() {
+        return new JoinedAsyncMethods();
+    }
+
+    @Bean
+    static JoinedRetries holdfastOutsideRetries() {
+        return JoinedRetries.outside();
+    }
+
+    @Bean
+    static JoinedRetries holdfastInsideRetries() {
+        return JoinedRetries.inside();
+    }
+
+    /** Where the application has Spring Cloud's circuit breakers. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory")
+    static class WithCircuitBreakers {
+
+        @Bean
+        static JoinedCircuitBreakers holdfastJoinedCircuitBreakers() {
+            return new JoinedCircuitBreakers();
+        }
     }
 
     /** Where the application calls others over HTTP. */
@@ -64,6 +91,7 @@ public class JoiningAutoConfiguration {
             FilterRegistrationBean<Filter> filter = new FilterRegistrationBean<>(
                     new JoinedRequests(() -> HoldfastAutoConfiguration.client(client)));
             filter.setOrder(ORDER);
+            filter.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
             return filter;
         }
     }

@@ -34,8 +34,10 @@ final class OutgoingCalls implements ClientInterceptor {
                     public void onClose(Status status, Metadata trailers) {
                         if (NO_ANSWERS.contains(status.getCode())) {
                             outgoing.lost();
-                        } else {
+                        } else if (status.isOk()) {
                             outgoing.answered();
+                        } else {
+                            outgoing.failed();
                         }
                         super.onClose(status, trailers);
                     }

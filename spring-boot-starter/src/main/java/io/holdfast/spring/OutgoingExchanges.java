@@ -9,7 +9,6 @@ import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
 import org.springframework.web.reactive.function.client.WebClient;
-import reactor.core.publisher.Hooks;
 import reactor.core.publisher.Mono;
 
 /** Lets the services that a body calls with WebClient join its transaction. */
@@ -37,8 +36,6 @@ final class OutgoingExchanges implements ExchangeFilterFunction {
         builder.filters((List<ExchangeFilterFunction> all) -> isNew[0] = all.stream()
                 .noneMatch(OutgoingExchanges.class::isInstance) && all.add(new OutgoingExchanges()));
         if (isNew[0]) {
-            // A request that follows another one begins on the thread that has received the answer: Reactor takes the transaction there.
-            Hooks.enableAutomaticContextPropagation();
             builder.defaultRequest(request -> {
                 Object scope = CurrentScope.get();
                 if (scope != null) {

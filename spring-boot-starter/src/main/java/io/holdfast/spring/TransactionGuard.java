@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Client;
+import io.holdfast.client.CurrentScope;
 import io.holdfast.fence.RecordedSteps;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ final class TransactionGuard implements BeanPostProcessor {
             if (transaction.isReadOnly()) {
                 return;
             }
-            if (Client.isInBody()) {
+            if (CurrentScope.wouldWriteInBody()) {
                 throw new IllegalStateException(transaction.getTransactionName()
                         + " writes in a global transaction, outside a branch: that would stay when the rest is"
                         + " cancelled. Make it a branch, or @Transactional(readOnly = true)");

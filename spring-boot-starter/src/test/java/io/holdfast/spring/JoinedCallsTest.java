@@ -85,6 +85,9 @@ class JoinedCallsTest {
                     }
                     answer.onNext("held");
                     answer.onCompleted();
+                    if (seat.equals("early")) {
+                        ticket.hold("second");
+                    }
                 })).build();
     }
 
@@ -127,6 +130,15 @@ class JoinedCallsTest {
     }
 
     @Test
+    void theStatusWaitsForTheHandler() {
+        serve((context, channel) -> {
+            Channel joining = ClientInterceptors.intercept(channel, context.getBean(ClientInterceptor.class));
+            context.getBean(Holdfast.class).tcc().run(() -> hold(joining, "early")).get();
+            assertThat(TICKETS.next(4)).startsWith("hold early", "hold second").contains("sell early", "sell second");
+        });
+    }
+
+    @Test
     void aCallWithoutAnAnswerIsNotPaidTwice() {
         serve((context, channel) -> {
             Channel joining = ClientInterceptors.intercept(channel, context.getBean(ClientInterceptor.class));
@@ -135,6 +147,7 @@ class JoinedCallsTest {
                 hold(joining, "a");
             });
             assertThat(outcome).isInstanceOf(Outcome.Cancelled.class);
+            assertThat(TICKETS.next(4)).contains("free lost", "free a");
         });
     }
 

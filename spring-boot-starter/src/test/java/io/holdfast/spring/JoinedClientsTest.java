@@ -26,6 +26,8 @@ import org.springframework.boot.autoconfigure.web.reactive.function.client.WebCl
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.StreamingHttpOutputMessage;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -122,6 +124,22 @@ class JoinedClientsTest {
                 context.getBean(WebClient.class).get().uri(url).retrieve().toBodilessEntity().block();
             });
             assertThat(sent).allSatisfy(header -> assertThat(header).hasSize(1)).doesNotHaveDuplicates();
+        });
+    }
+
+    /** An interceptor would make Spring buffer the body. */
+    @Test
+    void outsideATransactionBodiesAreStreamed() {
+        inApplication(context -> {
+            List<RestClient> clients = List.of(context.getBean(RestClient.class),
+                    context.getBean("balanced", RestClient.Builder.class).build().mutate().build());
+            for (RestClient client : clients) {
+                client.post().uri(url).httpRequest(request -> assertThat(request)
+                        .isInstanceOf(StreamingHttpOutputMessage.class)).retrieve().toBodilessEntity();
+            }
+            context.getBean(RestTemplate.class).execute(url, HttpMethod.POST,
+                    request -> assertThat(request).isInstanceOf(StreamingHttpOutputMessage.class), null);
+            assertThat(headers).hasSize(3).allSatisfy(header -> assertThat(header).isEmpty());
         });
     }
 

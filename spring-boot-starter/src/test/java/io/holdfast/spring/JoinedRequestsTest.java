@@ -181,9 +181,16 @@ class JoinedRequestsTest {
                 }
                 ticket.hold(seat);
                 if (request.getParameter("broken") != null) {
-                    response.getWriter().write("a part");
+                    // More than the buffer, so that the status is sent.
+                    response.getWriter().write("a part".repeat(10_000));
                     response.flushBuffer();
                     throw new IOException("the connection breaks");
+                }
+                if (request.getParameter("early") != null) {
+                    response.getWriter().write("accepted");
+                    response.flushBuffer();
+                    CALLS.add("committed " + response.isCommitted());
+                    ticket.hold("second");
                 }
                 synchronized (STATUSES) {
                     ((HttpServletResponse) response).setStatus(STATUSES.isEmpty() ? 200 : STATUSES.remove(0));
@@ -276,6 +283,21 @@ class JoinedRequestsTest {
         STATUSES.add(503);
         assertThatThrownBy(() -> open.getBean(Seller.class).sell(url, "a")).isInstanceOf(CancelledException.class);
         assertThat(calls(6)).startsWith("hold own", "hold a", "hold a").contains("free own", "free a");
+    }
+
+    @Test
+    void aRetryAfterAnErrorIsNotPaidTwice() throws InterruptedException {
+        STATUSES.add(500);
+        assertThatThrownBy(() -> open.getBean(Seller.class).sell(url, "a")).isInstanceOf(CancelledException.class);
+        assertThat(calls(6)).startsWith("hold own", "hold a", "hold a").contains("free own", "free a");
+    }
+
+    @Test
+    void aFlushBetweenTwoBranchesWaitsForTheSecond() throws InterruptedException {
+        RestClient http = open.getBean(RestClient.Builder.class).build();
+        open.getBean(Holdfast.class).tcc()
+                .run(() -> http.post().uri(url + "/hold?early=1&seat=a").retrieve().toBodilessEntity()).get();
+        assertThat(calls(5)).startsWith("hold a", "committed false", "hold second").contains("sell a", "sell second");
     }
 
     @Test

@@ -3,10 +3,15 @@ package io.holdfast.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.api.Branch;
+import io.holdfast.api.Cancel;
 import io.holdfast.api.CancelledException;
+import io.holdfast.api.Confirm;
 import io.holdfast.api.HoldfastException;
+import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.RejectedException;
 import io.holdfast.api.State;
+import io.holdfast.api.Try;
 import io.holdfast.client.Client;
 import io.holdfast.client.CurrentScope;
 import io.holdfast.client.Holdfast;
@@ -19,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,25 +94,216 @@ class JoiningTest {
         assertThat(collected).containsExactly(new Money.Hold("ann", 450));
     }
 
-    /** For example one that sends a mail. */
     @Test
-    void aTaskMayCallOthersAfterTheEnd(Holdfast holdfast, TestCoordinator coordinator) {
-        for (Runnable branch : List.<Runnable>of(() -> stock.reserve("tea"), () -> {
-        })) {
-            List<Runnable> tasks = new ArrayList<>();
-            holdfast.tcc().run(() -> {
-                branch.run();
+    void aTaskThatOutlivesItsCallerIsDetached(Holdfast holdfast, TestCoordinator coordinator) {
+        List<Runnable> tasks = new ArrayList<>();
+        holdfast.tcc().run(() -> {
+            stock.reserve("tea");
+            tasks.add(TransactionContext.propagating(() -> {
+                assertThat(Outgoing.begin()).isNull();
+                assertThat(holdfast.tcc().and(stock::reserve, "milk").run()).isInstanceOf(Outcome.Confirmed.class);
+            }));
+        }).get();
+        tasks.forEach(Runnable::run);
+        coordinator.settle();
+        assertThat(warehouse.amounts()).isEqualTo("3 free, 0 held, 2 sold");
+    }
+
+    @Test
+    void aTaskThatOutlivesABranchIsDetached(Holdfast holdfast) {
+        List<Runnable> tasks = new ArrayList<>();
+        Later later = holdfast.offer(Later.class, new Later() {
+            @Override
+            public void start(String name) {
                 tasks.add(TransactionContext.propagating(() -> {
-                    Outgoing request = outgoing();
-                    assertThatThrownBy(() -> receive(holdfast, request.header(), () -> stock.reserve("milk")))
-                            .isInstanceOf(HoldfastException.class);
-                    request.answered(500);
+                    assertThatThrownBy(TransactionContext::current).isInstanceOf(NoTransactionException.class);
                 }));
-            }).get();
-            tasks.forEach(Runnable::run);
-        }
+            }
+
+            @Override
+            public void keep(String name) {
+                // There is no data.
+            }
+
+            @Override
+            public void drop(String name) {
+                // There is no data.
+            }
+        }, new MemoryFence());
+        holdfast.tcc().and(later::start, "mail").run().get();
+        assertThat(tasks).singleElement().satisfies(Runnable::run);
+    }
+
+    @Branch("later")
+    public interface Later {
+        @Try
+        void start(String name);
+
+        @Confirm
+        void keep(String name);
+
+        @Cancel
+        void drop(String name);
+    }
+
+    /** The caller may have given up waiting for it. */
+    @Test
+    void aRequestAfterACancelReservesNothing(Holdfast holdfast, TestCoordinator coordinator) {
+        List<Runnable> tasks = new ArrayList<>();
+        holdfast.tcc().run(() -> {
+            stock.reserve("tea");
+            tasks.add(TransactionContext.propagating(() -> {
+                Outgoing request = outgoing();
+                assertThatThrownBy(() -> receive(holdfast, request.header(), () -> stock.reserve("milk")))
+                        .isInstanceOf(HoldfastException.class);
+            }));
+            throw new RejectedException("too slow");
+        });
+        tasks.forEach(Runnable::run);
+        coordinator.settle();
+        assertThat(warehouse.amounts()).isEqualTo("5 free, 0 held, 0 sold");
+    }
+
+    @Test
+    void aTaskIsNotConfirmedHalfWay(Holdfast holdfast, TestCoordinator coordinator) throws InterruptedException {
+        CountDownLatch isHalfWay = new CountDownLatch(1);
+        CountDownLatch hasEnded = new CountDownLatch(1);
+        List<Thread> tasks = new ArrayList<>();
+        Outcome<Void> outcome = holdfast.tcc().run(() -> {
+            Outgoing request = outgoing();
+            receive(holdfast, request.header(), () -> {
+                tasks.add(new Thread(TransactionContext.propagating(() -> {
+                    stock.reserve("tea");
+                    isHalfWay.countDown();
+                    await(hasEnded);
+                })));
+                tasks.get(0).start();
+                await(isHalfWay);
+            });
+            request.answered(200);
+        });
+        hasEnded.countDown();
+        tasks.get(0).join();
+        assertCancelled(outcome, coordinator);
+    }
+
+    private void assertCancelled(Outcome<Void> outcome, TestCoordinator coordinator) {
+        assertThat(outcome).isInstanceOf(Outcome.Cancelled.class);
+        coordinator.settle();
+        assertThat(warehouse.amounts()).isEqualTo("5 free, 0 held, 0 sold");
+    }
+
+    /** A request that the other service answers with an error. */
+    private void receiveAndFail(Holdfast holdfast, String header, Runnable work) {
+        Incoming request = Incoming.of((Client) holdfast, header);
+        request.handle(work::run);
+        request.fail();
+    }
+
+    private void reserveElsewhere(Holdfast holdfast) {
+        Outgoing request = outgoing();
+        receive(holdfast, request.header(), () -> stock.reserve("tea"));
+        request.answered(200);
+    }
+
+    private static String unobservedHeader() {
+        return Objects.requireNonNull(TransactionContext.current().headers().get(HEADER));
+    }
+
+    /** A service of an earlier version records each Try at once. */
+    @Test
+    void anErrorAfterARecordedReservationIsNotConfirmed(Holdfast holdfast, TestCoordinator coordinator) {
+        assertCancelled(holdfast.tcc().run(() -> {
+            Outgoing first = outgoing();
+            receive(holdfast, first.header(), () -> stock.reserve("tea"));
+            first.answered(409);
+            reserveElsewhere(holdfast);
+        }), coordinator);
+    }
+
+    @Test
+    void aFailedRequestIsNotConfirmedWhateverItsCallerReports(Holdfast holdfast, TestCoordinator coordinator) {
+        assertCancelled(
+                holdfast.tcc().run(() -> receiveAndFail(holdfast, unobservedHeader(), () -> stock.reserve("tea"))),
+                coordinator);
+    }
+
+    @Test
+    void aServiceBetweenThatFailsCancelsWhatItsRequestsHaveReserved(Holdfast holdfast, TestCoordinator coordinator) {
+        assertCancelled(
+                holdfast.tcc()
+                        .run(() -> receiveAndFail(holdfast, unobservedHeader(), () -> reserveElsewhere(holdfast))),
+                coordinator);
+    }
+
+    @Test
+    void errorsWithoutAReservationCancelNothing(Holdfast holdfast, TestCoordinator coordinator) {
+        holdfast.tcc().run(() -> {
+            Outgoing lookup = outgoing();
+            receiveAndFail(holdfast, lookup.header(), () -> outgoing().answered(404));
+            lookup.answered(404);
+            reserveElsewhere(holdfast);
+        }).get();
         coordinator.settle();
         assertThat(warehouse.amounts()).isEqualTo("4 free, 0 held, 1 sold");
+    }
+
+    /** HTTP clients, load balancers and gateways do that. */
+    @Test
+    void aRetryWithTheSameHeaderReservesOnce(Holdfast holdfast, TestCoordinator coordinator) {
+        holdfast.tcc().run(() -> {
+            Outgoing request = outgoing();
+            receiveAndFail(holdfast, request.header(), () -> stock.reserve("tea"));
+            receive(holdfast, request.header(), () -> stock.reserve("tea"));
+            receive(holdfast, request.header(), () -> stock.reserve("tea"));
+            request.answered(200);
+        }).get();
+        coordinator.settle();
+        assertThat(warehouse.amounts()).isEqualTo("4 free, 0 held, 1 sold");
+    }
+
+    @Test
+    void aRetryWithTheSameHeaderAndOtherReservationsCancels(Holdfast holdfast, TestCoordinator coordinator) {
+        assertCancelled(holdfast.tcc().run(() -> {
+            Outgoing request = outgoing();
+            receive(holdfast, request.header(), () -> stock.reserve("tea"));
+            receive(holdfast, request.header(), () -> money.charge(450));
+            request.answered(200);
+        }), coordinator);
+    }
+
+    @Test
+    void anUnobservedRetryCancelsOverSeveralServices(Holdfast holdfast, TestCoordinator coordinator) {
+        assertCancelled(holdfast.tcc().run(() -> {
+            receive(holdfast, unobservedHeader(), () -> reserveElsewhere(holdfast));
+            receive(holdfast, unobservedHeader(), () -> reserveElsewhere(holdfast));
+        }), coordinator);
+    }
+
+    @Test
+    void equalRequestsWithReportedResponsesBothCount(Holdfast holdfast, TestCoordinator coordinator) {
+        holdfast.tcc().call(() -> {
+            for (int i = 0; i < 2; i++) {
+                TransactionContext.current().send(headers -> {
+                    receive(holdfast, Objects.requireNonNull(headers.get(HEADER)), () -> stock.reserve("tea"));
+                    return 200;
+                }, status -> status);
+            }
+            return "sent";
+        }).get();
+        coordinator.settle();
+        assertThat(warehouse.amounts()).isEqualTo("3 free, 0 held, 2 sold");
+    }
+
+    @Test
+    void aRequestFromTheCommonPoolReservesNothing(Holdfast holdfast, TestCoordinator coordinator) {
+        Outcome<Void> outcome = holdfast.tcc().run(() -> {
+            stock.reserve("milk");
+            CompletableFuture.runAsync(() -> reserveElsewhere(holdfast)).join();
+        });
+        assertThat(outcome).isInstanceOfSatisfying(Outcome.Cancelled.class,
+                cancelled -> assertThat(cancelled.reason()).contains("does not carry"));
+        assertCancelled(outcome, coordinator);
     }
 
     @Test
@@ -245,21 +442,6 @@ class JoiningTest {
         assertThat(outcome).isInstanceOf(Outcome.Cancelled.class);
         coordinator.settle();
         assertThat(warehouse.amounts()).isEqualTo("5 free, 0 held, 0 sold");
-    }
-
-    @Test
-    void aRequestThatIsSentAfterTheBodyHoldsNothing(Holdfast holdfast, TestCoordinator coordinator) {
-        List<String> headers = new ArrayList<>();
-        List<Runnable> late = new ArrayList<>();
-        String gid = holdfast.tcc().and(stock::reserve, "milk").hold();
-        holdfast.held(gid).run(() -> late.add(TransactionContext.propagating(() -> {
-            headers.add(outgoing().header());
-        }))).get();
-        late.get(0).run();
-        assertThatThrownBy(() -> receive(holdfast, headers.get(0), () -> stock.reserve("tea")))
-                .isInstanceOf(CancelledException.class);
-        coordinator.settle();
-        assertThat(warehouse.amounts()).isEqualTo("4 free, 0 held, 1 sold");
     }
 
     @Test

@@ -1,0 +1,60 @@
+package io.holdfast.client;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The requests that this process has sent to other services within a transaction, by their call paths. Thread-safe. */
+final class SentRequests {
+
+    private final String prefix;
+    private final int first;
+    private final Set<String> inFlight = new TreeSet<>();
+    private final Set<String> givenUp = new TreeSet<>();
+    private int last;
+
+    /** @param first requests get higher numbers than this */
+    SentRequests(String prefix, int first) {
+        this.prefix = prefix;
+        this.first = first;
+        this.last = first;
+    }
+
+    /** @param isObserved whether the sender reports the response */
+    synchronized String next(boolean isObserved) {
+        last++;
+        String path = prefix + (isObserved ? last : last + CallPath.UNOBSERVED);
+        if (isObserved) {
+            inFlight.add(path);
+        }
+        return path;
+    }
+
+    synchronized void responded(String path) {
+        inFlight.remove(path);
+    }
+
+    /** Final, whatever response follows. */
+    synchronized void giveUp(String path) {
+        givenUp.add(path);
+    }
+
+    synchronized boolean isInFlight(String path) {
+        return inFlight.contains(path);
+    }
+
+    synchronized boolean hasInFlight() {
+        return !inFlight.isEmpty();
+    }
+
+    synchronized boolean isEmpty() {
+        return last == first;
+    }
+
+    /** The requests whose branches must not be confirmed. */
+    synchronized List<String> unsuccessful() {
+        Set<String> all = new TreeSet<>(givenUp);
+        all.addAll(inFlight);
+        return List.copyOf(all);
+    }
+}

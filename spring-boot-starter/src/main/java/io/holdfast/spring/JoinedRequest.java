@@ -1,0 +1,100 @@
+package io.holdfast.spring;
+
+import io.holdfast.client.Incoming;
+import io.holdfast.client.Outgoing;
+import io.holdfast.client.TransactionContext;
+import jakarta.servlet.AsyncContext;
+import jakarta.servlet.AsyncEvent;
+import jakarta.servlet.AsyncListener;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.framework.ProxyFactory;
+
+/** A servlet request that has joined a transaction. If it goes on asynchronously, it ends when it is completed. */
+final class JoinedRequest extends HttpServletRequestWrapper {
+
+    private final JoinedResponse response;
+    private final Incoming incoming;
+    private final AtomicInteger asyncStarts = new AtomicInteger();
+
+    JoinedRequest(HttpServletRequest request, JoinedResponse response, Incoming incoming) {
+        super(request);
+        this.response = response;
+        this.incoming = incoming;
+    }
+
+    JoinedResponse response() {
+        return response;
+    }
+
+    Incoming incoming() {
+        return incoming;
+    }
+
+    /** If this has grown during a dispatch, the request outlives the dispatch. */
+    int asyncStarts() {
+        return asyncStarts.get();
+    }
+
+    @Override
+    public AsyncContext startAsync() {
+        return startAsync(this, response);
+    }
+
+    @Override
+    public AsyncContext startAsync(ServletRequest asyncRequest, ServletResponse asyncResponse) {
+        AsyncContext context = super.startAsync(asyncRequest, asyncResponse);
+        asyncStarts.incrementAndGet();
+        response.stream();
+        // A container drops its listeners at each start.
+        context.addListener(new Completion());
+        return joining(context);
+    }
+
+    @Override
+    public AsyncContext getAsyncContext() {
+        return joining(super.getAsyncContext());
+    }
+
+    private AsyncContext joining(AsyncContext context) {
+        ProxyFactory proxy = new ProxyFactory(AsyncContext.class, (MethodInterceptor) call -> {
+            switch (call.getMethod().getName()) {
+                case "complete" -> incoming.complete(Outgoing.isSuccess(response.getStatus()), context::complete);
+                case "start" -> context.start(TransactionContext.propagating((Runnable) call.getArguments()[0]));
+                default -> {
+                    return call.proceed();
+                }
+            }
+            return null;
+        });
+        proxy.setTarget(context);
+        return (AsyncContext) proxy.getProxy(JoinedRequest.class.getClassLoader());
+    }
+
+    private final class Completion implements AsyncListener {
+        @Override
+        public void onComplete(AsyncEvent event) {
+            response.end();
+        }
+
+        @Override
+        public void onTimeout(AsyncEvent event) {
+            // Its task may still be running, whatever response a timeout handler makes.
+            response.fail();
+        }
+
+        @Override
+        public void onError(AsyncEvent event) {
+            response.fail();
+        }
+
+        @Override
+        public void onStartAsync(AsyncEvent event) {
+            // The request adds a new listener.
+        }
+    }
+}

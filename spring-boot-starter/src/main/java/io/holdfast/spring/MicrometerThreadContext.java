@@ -1,0 +1,34 @@
+package io.holdfast.spring;
+
+import io.holdfast.client.ThreadContext;
+import io.micrometer.context.ContextSnapshotFactory;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+import reactor.core.publisher.Hooks;
+
+/** Carries the values that are registered with Micrometer's context propagation, such as the security context. Public for the service loader. */
+public final class MicrometerThreadContext implements ThreadContext {
+
+    private static final boolean HAS_WEBFLUX = ClassUtils.isPresent(
+            "org.springframework.web.reactive.function.client.WebClient",
+            MicrometerThreadContext.class.getClassLoader());
+
+    private final ContextSnapshotFactory snapshots = ContextSnapshotFactory.builder().build();
+
+    @Override
+    public <T extends @Nullable Object> Callable<T> capture(Callable<T> task) {
+        return snapshots.captureAll().wrap(task);
+    }
+
+    /**
+     * A request that follows another one starts on the thread that has received the response, and only Reactor can take the transaction
+     * there. That can only be enabled for the whole process, so it waits for the first transaction.
+     */
+    @Override
+    public void beforeTransaction() {
+        if (HAS_WEBFLUX && !Hooks.isAutomaticContextPropagationEnabled()) {
+            Hooks.enableAutomaticContextPropagation();
+        }
+    }
+}
