@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the tests of the fence on MySQL, and with the oldest and the newest drivers of MariaDB and MySQL that docs/fence.md names.
+# Runs the tests of the fences, XA included, on MySQL, and with the oldest and the newest drivers that docs/fence.md names.
 #
 #   scripts/fence-databases.sh [OPTION OF MAVEN...]      for example -Dtest=FenceRulesIT
 #
@@ -13,7 +13,8 @@ cd "$root"
 drivers=("2.7.15 8.0.33" "4.0.0 26.10.0")
 port=${MYSQL_PORT:-23307}
 
-if command -v mysqld >/dev/null; then
+# MariaDB installs its server under that name too.
+if command -v mysqld >/dev/null && ! mysqld --version | grep -qi mariadb; then
   mysqld=$(command -v mysqld)
 else
   mysqld=$root/target/mysql/bin/mysqld
@@ -50,7 +51,7 @@ for pair in "${drivers[@]}"; do
   echo "fence-databases: MariaDB's driver $mariadb, MySQL's driver $mysql"
   # Each run begins with an empty database, because all use the same ids.
   url="jdbc:mysql://127.0.0.1:$port/fence_${mysql//./_}?user=root&createDatabaseIfNotExist=true&sslMode=DISABLED&allowPublicKeyRetrieval=true"
-  mvn -B -ntp -q -pl fence -am verify -Dtest='Fence*IT' -Dsurefire.failIfNoSpecifiedTests=false \
+  mvn -B -ntp -q -pl fence -am verify -Dtest='Fence*IT,XaIT' -Dsurefire.failIfNoSpecifiedTests=false \
     -Dmariadb.version="$mariadb" -Dmysql.version="$mysql" -Dholdfast.mysqlUrl="$url" "$@" || exit 1
 done
 echo "fence-databases: all passed"

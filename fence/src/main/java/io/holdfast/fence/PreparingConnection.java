@@ -8,36 +8,18 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection whose commit prepares its transaction instead. Belongs to the thread of its branch. */
 final class PreparingConnection implements InvocationHandler {
-    private final Connection connection;
-    private final boolean autoCommit;
-    private final XaDatabase database;
-    private final Xid xid;
-    private Stage stage = Stage.OPEN;
+    private final Connection guarded;
+    private final XaTry transaction;
     private boolean closed;
 
-    private enum Stage {
-        OPEN, PREPARED, UNDONE
+    private PreparingConnection(Connection guarded, XaTry transaction) {
+        this.guarded = guarded;
+        this.transaction = transaction;
     }
 
-    private PreparingConnection(Connection connection, boolean autoCommit, XaDatabase database, Xid xid) {
-        this.connection = connection;
-        this.autoCommit = autoCommit;
-        this.database = database;
-        this.xid = xid;
-    }
-
-    /** Begins a transaction on a connection, which goes back to its pool when the result is closed. */
-    static Connection begin(Connection connection, XaDatabase database, Xid xid) throws SQLException {
-        boolean autoCommit = true;
-        try {
-            autoCommit = connection.getAutoCommit();
-            database.begin(connection, xid);
-        } catch (SQLException e) {
-            boolean before = autoCommit;
-            OwnTransactions.undo(e, () -> XaDatabase.restore(connection, before));
-            throw e;
-        }
-        return TimedConnection.proxy(new PreparingConnection(connection, autoCommit, database, xid));
+    static Connection of(Connection connection, XaTry transaction) throws SQLException {
+        return TimedConnection.proxy(new PreparingConnection(GuardedConnection.of(connection, sql -> {
+        }), transaction));
     }
 
     @Override
@@ -49,7 +31,7 @@ final class PreparingConnection implements InvocationHandler {
             case "hashCode" :
                 return System.identityHashCode(proxy);
             case "toString" :
-                return xid + " on " + connection;
+                return "the connection of an XA branch over " + guarded;
             case "getAutoCommit" :
                 return false;
             case "setAutoCommit" :
@@ -57,69 +39,33 @@ final class PreparingConnection implements InvocationHandler {
             case "isClosed" :
                 return closed;
             case "close" :
-                close();
+                if (!closed) {
+                    closed = true;
+                    transaction.close();
+                }
                 return null;
             case "commit" :
-                requireOpen();
-                prepare();
+                transaction.commit();
                 return null;
             case "rollback" :
                 if (arguments == null) {
-                    undo();
+                    transaction.rollBack();
                     return null;
+                }
+                break;
+            case "setTransactionIsolation", "setReadOnly", "isReadOnly" :
+                // A framework restores these after the transaction.
+                if (!closed && !transaction.occupiesConnection()) {
+                    return TimedConnection.call(guarded, method, arguments);
                 }
                 break;
             default :
                 break;
         }
-        requireOpen();
-        return TimedConnection.call(connection, method, arguments);
-    }
-
-    private void requireOpen() throws SQLException {
-        if (stage != Stage.OPEN) {
-            throw new SQLException("the transaction of this branch has ended; its method must not commit or roll back",
-                    "25000");
+        if (closed || transaction.hasEnded()) {
+            throw new SQLException("the transaction of this branch has ended; its method must not roll back or close"
+                    + " the connection", "25000");
         }
-    }
-
-    private void prepare() throws SQLException {
-        try {
-            database.prepare(connection, xid);
-            stage = Stage.PREPARED;
-        } catch (SQLException e) {
-            OwnTransactions.undo(e, this::undo);
-            throw e;
-        }
-    }
-
-    private void undo() throws SQLException {
-        if (stage != Stage.OPEN) {
-            return;
-        }
-        stage = Stage.UNDONE;
-        try {
-            database.undo(connection, xid);
-        } catch (SQLException e) {
-            // A pool must not lend it again in the middle of a transaction. The database undoes it with the session.
-            OwnTransactions.undo(e, () -> connection.abort(Runnable::run));
-            throw e;
-        }
-    }
-
-    private void close() throws SQLException {
-        if (closed) {
-            return;
-        }
-        closed = true;
-        if (stage == Stage.PREPARED) {
-            database.giveBack(connection, autoCommit);
-            return;
-        }
-        try {
-            undo();
-        } finally {
-            XaDatabase.restore(connection, autoCommit);
-        }
+        return TimedConnection.call(guarded, method, arguments);
     }
 }

@@ -12,9 +12,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PreparingDataSource extends WrappingDataSource {
 
-    private final ThreadLocal<Branch> current = new ThreadLocal<>();
+    private final ThreadLocal<Opening> current = new ThreadLocal<>();
 
-    private record Branch(XaDatabase database, Xid xid) {}
+    /** Starts an attempt of a Try on a connection. */
+    interface Opening {
+        XaTry on(Connection connection) throws SQLException;
+    }
 
     PreparingDataSource(DataSource target) {
         super(target);
@@ -26,10 +29,10 @@ public final class PreparingDataSource extends WrappingDataSource {
     }
 
     /** Runs work whose connections belong to a branch. */
-    <T> T during(XaDatabase database, Xid xid, Callable<T> work) throws Exception {
+    <T> T during(Opening opening, Callable<T> work) throws Exception {
         @Nullable
-        Branch outer = current.get();
-        current.set(new Branch(database, xid));
+        Opening outer = current.get();
+        current.set(opening);
         try {
             return work.call();
         } finally {
@@ -44,11 +47,17 @@ public final class PreparingDataSource extends WrappingDataSource {
     @Override
     public Connection getConnection() throws SQLException {
         @Nullable
-        Branch branch = current.get();
-        if (branch == null) {
+        Opening opening = current.get();
+        if (opening == null) {
             throw new SQLException("only the Try of a branch has a transaction to prepare", "25000");
         }
-        return PreparingConnection.begin(target.getConnection(), branch.database, branch.xid);
+        Connection connection = target.getConnection();
+        try {
+            return PreparingConnection.of(connection, opening.on(connection));
+        } catch (SQLException e) {
+            OwnTransactions.undo(e, connection::close);
+            throw e;
+        }
     }
 
     @Override

@@ -5,10 +5,10 @@ import io.holdfast.api.Operation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -17,14 +17,10 @@ import org.jspecify.annotations.Nullable;
  * Prepares the transaction of a Try, and commits or rolls it back when the coordinator has decided. Thread-safe.
  * <p>
  * The row of the branch is written in that transaction, as {@code confirmed}. So it is there if, and only if, the transaction was committed,
- * and a Confirm can tell one that was committed before from one that was never prepared. A Cancel writes a row too. It has to wait while a Try
- * has its own, and a Try that comes later is refused.
+ * and a Confirm can tell one that was committed before from one that was never prepared. A Cancel writes a row too, which refuses a later Try.
  */
 final class XaFence implements Fence {
-    /** How long a Cancel waits for a Try that still runs before it looks whether that is prepared. */
-    private static final Duration WAIT = Duration.ofSeconds(1);
     private static final Duration SOON = Duration.ofMillis(100);
-    private static final int MAX_PAUSE_MILLIS = 256;
 
     private final FenceDatabase<FenceTable> database;
     private final PreparingDataSource preparing;
@@ -48,8 +44,7 @@ final class XaFence implements Fence {
     private Known known() throws SQLException {
         Known present = known;
         if (present == null) {
-            present = new Known(database.alone(connection -> XaDatabase.of(database.source(), connection)),
-                    database.id());
+            present = new Known(database.alone(XaDatabase::of), database.id());
             known = present;
         }
         return present;
@@ -61,103 +56,108 @@ final class XaFence implements Fence {
         Known now = known();
         Xid xid = Xid.of(call, now.table());
         return switch (call.operation()) {
-            case TRY -> prepare(now.xa(), xid, delivery, method);
-            case CONFIRM -> new Passage(commit(now.xa(), xid, call), null);
-            case CANCEL -> new Passage(rollBack(now.xa(), xid, call), null);
+            case TRY -> tryBranch(now.xa(), xid, delivery, method);
+            case CONFIRM, CANCEL -> new Passage(new XaDecision(now.xa(), xid, database.rows(), call)
+                    .apply(new DecisionConnections(database.source())), null);
             case ACTION, COMPENSATE -> throw new IllegalArgumentException("XA prepares the Try of a TCC, and " + call
                     + " is part of a Saga. Choose another fence for it");
         };
     }
 
-    /** The row that a Try has met. Undoes its transaction. */
-    private static final class MetException extends Exception {
+    @Nullable
+    Routes routes() {
+        return Routes.of(database, Transactions.of(database.source()));
+    }
+
+    /** See {@link PreparedLocks#release}. */
+    void releaseLocks(BranchCall call) throws SQLException {
+        Known now = known;
+        if (now != null && !database.isFixed()) {
+            new XaDecision(now.xa(), Xid.of(call, now.table()), database.rows(), call)
+                    .releaseLocks(new DecisionConnections(database.source()));
+        }
+    }
+
+    /** Ends the transaction of a Try whose method must not run. */
+    private static final class SkippedException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        private final BranchState state;
+        private final FenceResult result;
 
-        MetException(BranchState state) {
-            super(state.column(), null, false, false);
-            this.state = state;
+        SkippedException(FenceResult result) {
+            super(result.name(), null, false, false);
+            this.result = result;
         }
     }
 
-    private Passage prepare(XaDatabase xa, Xid xid, Delivery delivery, Callable<?> method) throws Exception {
-        FenceTable rows = database.rows();
-        BranchCall call = delivery.call();
-        if (database.alone(connection -> xa.isPrepared(connection, xid))) {
-            return new Passage(FenceResult.ALREADY_DONE, null);
+    private Passage tryBranch(XaDatabase xa, Xid xid, Delivery delivery, Callable<?> method) throws Exception {
+        DecisionConnections connections = new DecisionConnections(database.source());
+        XaTry.Branch branch = new XaTry.Branch(xa, xid, delivery, database.rows(), database.source(), connections,
+                RecentTrys.with(xid));
+        HikariAccess hikari = connections.hikari();
+        if (hikari == null || branch.recent().hasPrepared()) {
+            return prepare(branch, delivery.timeout(), method);
         }
+        long beganNanos = System.nanoTime();
+        return TryAdmission.run(hikari, delivery.timeout(),
+                () -> prepare(branch, delivery.timeout().minusNanos(System.nanoTime() - beganNanos), method));
+    }
+
+    private Passage prepare(XaTry.Branch branch, Duration timeout, Callable<?> method) throws Exception {
+        AtomicReference<XaTry> latest = new AtomicReference<>();
         AtomicBoolean begun = new AtomicBoolean();
+        PreparingDataSource.Opening opening = connection -> {
+            XaTry attempt = new XaTry(branch, connection);
+            latest.set(attempt);
+            return attempt;
+        };
         try {
-            return preparing.during(xa, xid,
-                    () -> Attempts.run(transactions, delivery.timeout(), begun::get, (connection, met) -> {
-                        long nowMillis = System.currentTimeMillis();
-                        BranchState found = met
-                                ? rows.insertOrLock(connection, call, BranchState.CONFIRMED, nowMillis)
-                                : rows.insert(connection, call, BranchState.CONFIRMED, nowMillis);
-                        if (found != null) {
-                            throw new MetException(found);
-                        }
+            Passage passage = preparing.during(opening,
+                    () -> Attempts.run(transactions, timeout, begun::get, (connection, met) -> {
+                        XaTry attempt = Objects.requireNonNull(latest.get());
+                        enter(branch, attempt, connection, met);
                         begun.set(true);
-                        return new Passage(FenceResult.RAN, method.call());
+                        attempt.beforeMethod();
+                        try {
+                            return new Passage(FenceResult.RAN, method.call());
+                        } finally {
+                            attempt.afterMethod();
+                        }
                     }));
-        } catch (MetException e) {
-            return new Passage(Transition.of(Operation.TRY, e.state).result(), null);
+            // A framework rolls back without an exception if the method has marked the transaction as rollback-only.
+            if (!Objects.requireNonNull(latest.get()).isPrepared()) {
+                throw CommitVerification.ended(branch.delivery().call(), null);
+            }
+            return passage;
+        } catch (SkippedException e) {
+            return new Passage(e.result, null);
+        } catch (Exception e) {
+            XaTry attempt = latest.get();
+            throw attempt == null || !begun.get() ? e : attempt.explain(e);
         }
     }
 
-    private FenceResult commit(XaDatabase xa, Xid xid, BranchCall call) throws SQLException {
-        if (end(xa, xid, xa::commit)) {
-            return FenceResult.RAN;
+    private static void enter(XaTry.Branch branch, XaTry attempt, Connection connection, boolean met)
+            throws SQLException, SkippedException {
+        XaTry.Start start = attempt.begin();
+        if (start == XaTry.Start.PREPARED_BEFORE) {
+            throw new SkippedException(FenceResult.ALREADY_DONE);
         }
-        FenceTable rows = database.rows();
-        return database.alone(connection -> {
-            BranchState found = rows.committedState(connection, call);
-            return found == null
-                    ? FenceResult.NOT_TRIED
-                    : found == BranchState.CONFIRMED ? FenceResult.ALREADY_DONE : FenceResult.CONFLICT;
-        });
-    }
-
-    private FenceResult rollBack(XaDatabase xa, Xid xid, BranchCall call) throws Exception {
-        boolean wasPrepared = end(xa, xid, xa::rollBack);
-        BranchState next = wasPrepared ? BranchState.CANCELLED : BranchState.NEVER_TRIED;
-        FenceTable rows = database.rows();
-        try {
-            return Attempts.run(Transactions.of(database.source()), WAIT, () -> false, (connection, met) -> {
-                BranchState found = rows.insertOrLock(connection, call, next, System.currentTimeMillis());
-                if (wasPrepared) {
-                    return FenceResult.RAN;
-                }
-                // Any other state is that of a branch which another fence has held.
-                return found == null || found == BranchState.NEVER_TRIED
-                        ? FenceResult.EMPTY
-                        : found == BranchState.CANCELLED ? FenceResult.ALREADY_DONE : FenceResult.CONFLICT;
-            });
-        } catch (SQLException e) {
-            if (SqlErrors.isTimeout(e)) {
-                // A Try still runs, or has been prepared since.
-                throw new OngoingException(SOON);
-            }
-            throw e;
+        if (start == XaTry.Start.RUNNING_ELSEWHERE) {
+            throw new OngoingException(SOON);
         }
-    }
-
-    /** Commits or rolls back. */
-    private interface End {
-        boolean of(Connection connection, Xid xid) throws SQLException;
-    }
-
-    /** MariaDB finds a transaction only when it has noticed that the session which prepared it is closed. */
-    private boolean end(XaDatabase xa, Xid xid, End end) throws SQLException {
-        for (int pauseMillis = 1;; pauseMillis *= 2) {
-            if (database.alone(connection -> end.of(connection, xid))) {
-                return true;
-            }
-            if (pauseMillis > MAX_PAUSE_MILLIS || !database.alone(connection -> xa.isPrepared(connection, xid))) {
-                return false;
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
+        FenceTable rows = branch.rows();
+        BranchCall call = branch.delivery().call();
+        BranchState opening = branch.xa().openingState();
+        long nowMillis = System.currentTimeMillis();
+        BranchState found = met
+                ? rows.insertOrLock(connection, call, opening, nowMillis)
+                : rows.insert(connection, call, opening, nowMillis);
+        if (found == BranchState.RUNNING) {
+            throw CommitVerification.partiallyCommitted(call, rows.table());
+        }
+        if (found != null) {
+            throw new SkippedException(Transition.of(Operation.TRY, found).result());
         }
     }
 
@@ -174,7 +174,8 @@ final class XaFence implements Fence {
     /** @throws IllegalStateException if the database cannot keep prepared transactions as it is set up */
     @Override
     public String id() throws SQLException {
-        return known().table();
+        // A routing data source without a default target has no database to check yet.
+        return database.isFixed() || !database.id().isEmpty() ? known().table() : "";
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.holdfast.fence;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -28,9 +29,22 @@ record Xid(String gid, String branch) {
         if (id.length() <= maxChars && PLAIN.matcher(id).matches()) {
             return id;
         }
+        return DIGEST + Base64.getUrlEncoder().withoutPadding().encodeToString(digest(id));
+    }
+
+    /** Whether the other one is a different branch of the same global transaction. */
+    boolean isSiblingOf(Xid other) {
+        return gid.equals(other.gid) && !branch.equals(other.branch);
+    }
+
+    /** The key of the advisory lock that a running Try holds. */
+    long lockKey() {
+        return ByteBuffer.wrap(digest(gid + " " + branch)).getLong();
+    }
+
+    private static byte[] digest(String text) {
         try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(id.getBytes(StandardCharsets.UTF_8));
-            return DIGEST + Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
+            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java has SHA-256", e);
         }

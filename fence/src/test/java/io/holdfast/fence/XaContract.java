@@ -32,6 +32,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -43,15 +44,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What {@link Fence#xa} keeps to on every database. The method of each Try writes a row that only the fence keeps single. */
 abstract class XaContract {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final long PATIENCE_SECONDS = 30;
+    static final long PATIENCE_SECONDS = 30;
     private static final int BRANCHES = 20;
     private static final int THREADS = 4;
     private static final long SEED = 20_261_224L;
 
-    private final SmallPool pool;
-    private final DataSource db;
-    private final DataSource joining;
-    private final String gid = Participant.newGid();
+    final SmallPool pool;
+    final DataSource db;
+    final DataSource joining;
+    final String gid = Participant.newGid();
     private Fence fence;
 
     XaContract(SmallPool.Opening opening) {
@@ -68,6 +69,10 @@ abstract class XaContract {
     abstract List<String> prepared() throws SQLException;
 
     private Fence anotherInstance() {
+        return fenceOn(db);
+    }
+
+    static Fence fenceOn(DataSource db) {
         return Fence.xa(db, FenceSettings.defaults().withCreate(FenceSettings.Create.ALWAYS));
     }
 
@@ -99,11 +104,11 @@ abstract class XaContract {
         }
     }
 
-    private int effects(String of) throws SQLException {
+    final int effects(String of) throws SQLException {
         return strings("select gid from xa_effect where gid = '" + of + "'").size();
     }
 
-    private String write(String of) throws SQLException {
+    final String write(String of) throws SQLException {
         try (Connection connection = joining.getConnection();
                 PreparedStatement insert = connection.prepareStatement("insert into xa_effect values (?)")) {
             insert.setString(1, of);
@@ -112,11 +117,11 @@ abstract class XaContract {
         }
     }
 
-    private Passage deliver(String of, Operation operation, Callable<?> method) throws Exception {
+    final Passage deliver(String of, Operation operation, Callable<?> method) throws Exception {
         return fence.pass(new Delivery(new BranchCall(of, "account.1", operation), TIMEOUT), method);
     }
 
-    private FenceResult deliver(String of, Operation operation) throws Exception {
+    final FenceResult deliver(String of, Operation operation) throws Exception {
         return deliver(of, operation, () -> write(of)).result();
     }
 
@@ -208,6 +213,81 @@ abstract class XaContract {
         assertThat(effects(gid)).isEqualTo(tried == RAN ? 1 : 0);
     }
 
+    /** Through the driver's own connection, which no proxy guards. */
+    @ParameterizedTest
+    @ValueSource(strings = {"commit", "rollback"})
+    void aMethodThatEndsItsTransactionIsPreparedWholeOrNotAtAll(String command) throws Exception {
+        AtomicBoolean hasEnded = new AtomicBoolean();
+        Callable<?> method = () -> {
+            write(gid);
+            try (Connection connection = joining.getConnection(); Statement statement = connection.createStatement()) {
+                Variant.execute(statement.unwrap(Statement.class).getConnection(), command);
+                hasEnded.set(true);
+            } catch (SQLException refused) {
+                // The method continues.
+            }
+            return write(gid);
+        };
+        try {
+            deliver(gid, TRY, method);
+        } catch (SQLException | RollbackRequiredException e) {
+            assertThat(deliver(gid, CONFIRM)).isIn(NOT_TRIED, CONFLICT);
+            if (hasEnded.get() && command.equals("commit")) {
+                assertThat(Dialect.of(db)).isEqualTo(Dialect.H2);
+                for (Operation operation : List.of(TRY, CANCEL)) {
+                    assertThatThrownBy(() -> deliver(gid, operation))
+                            .hasMessageContaining("committed part of its work");
+                }
+            } else {
+                assertThat(deliver(gid, CANCEL)).isEqualTo(EMPTY);
+                assertThat(effects(gid)).isZero();
+            }
+            return;
+        }
+        assertThat(hasEnded).isFalse();
+        assertThat(deliver(gid, CONFIRM)).isEqualTo(RAN);
+        assertThat(effects(gid)).isEqualTo(2);
+    }
+
+    /** Creates a row and returns its id. */
+    final String newAccount() throws SQLException {
+        String id = Participant.newGid();
+        try (Connection connection = db.getConnection()) {
+            Variant.execute(connection,
+                    "create table if not exists xa_account (id varchar(100) primary key, balance integer not null)");
+            Variant.execute(connection, "insert into xa_account values ('" + id + "', 0)");
+        }
+        return id;
+    }
+
+    final String deposit(String account) throws SQLException {
+        try (Connection connection = joining.getConnection()) {
+            Variant.execute(connection, "update xa_account set balance = balance + 1 where id = '" + account + "'");
+            return account;
+        }
+    }
+
+    final int balance(String account) throws SQLException {
+        return Integer.parseInt(strings("select balance from xa_account where id = '" + account + "'").get(0));
+    }
+
+    final FenceResult deliver(String of, String branch, Operation operation, Callable<?> method) throws Exception {
+        return fence.pass(new Delivery(new BranchCall(of, branch, operation), Duration.ofSeconds(PATIENCE_SECONDS)),
+                method).result();
+    }
+
+    @Test
+    void aSecondCallOnTheSameRowFailsWithAdvice() throws Exception {
+        String account = newAccount();
+        assertThat(deliver(gid, "account.1", TRY, () -> deposit(account))).isEqualTo(RAN);
+        assertThatThrownBy(() -> deliver(gid, "account.2", TRY, () -> deposit(account)))
+                .hasMessageContaining(Dialect.of(db) == Dialect.H2 ? "possibly waiting for a row" : "needs a row")
+                .hasMessageContaining("Combine the changes to one row in one call");
+        assertThat(deliver(gid, "account.2", CANCEL, () -> null)).isEqualTo(EMPTY);
+        assertThat(deliver(gid, CANCEL)).isEqualTo(RAN);
+        assertThat(balance(account)).isZero();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"it's \"odd\" \\ ü", "~", "0123456789012345678901234567890123456789"})
     void everyIdOfACoordinatorFits(String part) throws Exception {
@@ -261,7 +341,7 @@ abstract class XaContract {
     }
 
     /** Again, as the coordinator does it, where another call was in the way. */
-    private FenceResult deliverUntilAnswered(String of, Operation operation) throws Exception {
+    final FenceResult deliverUntilAnswered(String of, Operation operation) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (true) {
             try {
