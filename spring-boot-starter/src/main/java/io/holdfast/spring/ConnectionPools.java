@@ -10,6 +10,9 @@ import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
 /** The connection pools of the application, as far as Spring Boot knows their sizes. */
 final class ConnectionPools {
 
+    /** One for a Try that waits for a lock, and one for the Confirm that releases it. */
+    private static final int MIN_SLOTS = 2;
+
     private ConnectionPools() {
     }
 
@@ -19,6 +22,6 @@ final class ConnectionPools {
                 beans.getBeanProvider(DataSourcePoolMetadataProvider.class).stream().toList());
         return beans.getBeanProvider(javax.sql.DataSource.class).stream().map(sizes::getDataSourcePoolMetadata)
                 .filter(Objects::nonNull).map(DataSourcePoolMetadata::getMax).filter(Objects::nonNull)
-                .filter(size -> size > 0).mapToInt(size -> Math.max(1, size / 2)).min();
+                .filter(size -> size > 0).mapToInt(size -> Math.max(Math.min(size, MIN_SLOTS), size / 2)).min();
     }
 }

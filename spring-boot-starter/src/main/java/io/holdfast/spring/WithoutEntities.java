@@ -3,13 +3,17 @@ package io.holdfast.spring;
 import io.holdfast.fence.Transactions;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.EntityTransaction;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Keeps JPA out of transactions that a database prepares: it would lose what it writes there, or write it beside them. */
@@ -31,10 +35,17 @@ final class WithoutEntities implements Transactions {
         List<EntityManagerFactory> refused = beans.getBeanProvider(EntityManagerFactory.class).stream()
                 .filter(this::isOnDatabase).toList();
         return prepared.run(timeout, connection -> {
+            AtomicBoolean rollbackOnly = new AtomicBoolean();
             refused.forEach(factory -> TransactionSynchronizationManager.bindResource(factory,
-                    new EntityManagerHolder(refusing())));
+                    new ActiveHolder(refusing(rollbackOnly))));
             try {
-                return body.run(connection);
+                T result = body.run(connection);
+                if (rollbackOnly.get()) {
+                    throw new UnexpectedRollbackException(
+                            "the transaction of this XA branch is marked as rollback-only."
+                                    + " Let the exception of the @Transactional method propagate");
+                }
+                return result;
             } finally {
                 refused.forEach(TransactionSynchronizationManager::unbindResourceIfPossible);
             }
@@ -46,12 +57,37 @@ final class WithoutEntities implements Transactions {
         return used != null && OtherDatabases.isSame(used, database);
     }
 
-    private static EntityManager refusing() {
-        return (EntityManager) Proxy.newProxyInstance(WithoutEntities.class.getClassLoader(),
-                new Class<?>[]{EntityManager.class}, (proxy, method, arguments) -> {
-                    throw new IllegalStateException(
-                            "JPA cannot write in a branch with @Try(xa = true). Use JdbcTemplate"
-                                    + " there, or give the branch a Confirm and a Cancel");
+    /** Lets a {@code @Transactional} method with a JpaTransactionManager join, so that it can use JdbcTemplate or MyBatis. */
+    private static final class ActiveHolder extends EntityManagerHolder {
+
+        ActiveHolder(EntityManager entities) {
+            super(entities);
+            setTransactionActive(true);
+        }
+    }
+
+    private static EntityManager refusing(AtomicBoolean rollbackOnly) {
+        EntityTransaction joined = proxy(EntityTransaction.class,
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "isActive" -> true;
+                    case "getRollbackOnly" -> rollbackOnly.get();
+                    case "setRollbackOnly" -> rollbackOnly.getAndSet(true);
+                    default -> throw refusal();
                 });
+        return proxy(EntityManager.class, (proxy, method, arguments) -> {
+            if (method.getName().equals("getTransaction")) {
+                return joined;
+            }
+            throw refusal();
+        });
+    }
+
+    private static IllegalStateException refusal() {
+        return new IllegalStateException("JPA cannot write in a branch with @Try(xa = true). Use JdbcTemplate"
+                + " there, or give the branch a Confirm and a Cancel");
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(WithoutEntities.class.getClassLoader(), new Class<?>[]{type}, handler));
     }
 }

@@ -13,8 +13,10 @@ import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.Passage;
 import jakarta.persistence.EntityManagerFactory;
+import java.sql.Connection;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -24,14 +26,16 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
-/** Branches whose database prepares them, in an application with Spring: the code of docs/java.md. */
+/** Branches whose database prepares them, in an application with Spring: the code of docs/xa.md. */
 class XaTest {
 
     record Posting(int account, long amount) {}
@@ -185,6 +189,63 @@ class XaTest {
                     .isInstanceOfSatisfying(Outcome.Cancelled.class,
                             outcome -> assertThat(outcome.reason()).contains("JPA cannot write in a branch"));
         });
+    }
+
+    /** Runs one deposit whose Try is the given code, in an application whose transaction manager is that of JPA. */
+    private static void deposit(BiConsumer<JdbcTemplate, TransactionTemplate> code, Class<?> outcome, long balance) {
+        application().withUserConfiguration(Entities.class).withAllowBeanDefinitionOverriding(true)
+                .withBean("code", Code.class, () -> new Code(code)).withUserConfiguration(WithJpaManager.class)
+                .run(context -> {
+                    Account account = context.getBean(Account.class);
+                    assertThat(context.getBean(Holdfast.class).tcc().and(account::add, new Posting(1, 1)).run())
+                            .isInstanceOf(outcome);
+                    assertThat(balances(context)).containsExactly(balance, 100L);
+                });
+    }
+
+    record Code(BiConsumer<JdbcTemplate, TransactionTemplate> body) {}
+
+    @Configuration(proxyBeanMethods = false)
+    static class WithJpaManager {
+        @Bean
+        PlatformTransactionManager transactions(EntityManagerFactory entities) {
+            return new JpaTransactionManager(entities);
+        }
+
+        @Bean
+        Account account(Code code, JdbcTemplate db, PlatformTransactionManager transactions) {
+            return posting -> code.body().accept(db, new TransactionTemplate(transactions));
+        }
+    }
+
+    private static void addOne(JdbcTemplate db) {
+        db.update("update account set balance = balance + 1 where id = 1");
+    }
+
+    @Test
+    void transactionalCodeJoinsUnderTheManagerOfJpa() {
+        deposit((db, transaction) -> transaction.executeWithoutResult(status -> addOne(db)), Outcome.Confirmed.class,
+                101);
+    }
+
+    @Test
+    void aTransactionThatIsMarkedAsRollbackOnlyIsNotPrepared() {
+        deposit((db, transaction) -> transaction.executeWithoutResult(status -> {
+            addOne(db);
+            status.setRollbackOnly();
+        }), Outcome.Cancelled.class, 100);
+    }
+
+    @Test
+    void aCommitByTheMethodPreparesNothingEarly() {
+        deposit((db, transaction) -> {
+            addOne(db);
+            db.execute((Connection connection) -> {
+                connection.commit();
+                return true;
+            });
+            addOne(db);
+        }, Outcome.Confirmed.class, 102);
     }
 
     /** As {@link Fence#xa} is on a PostgreSQL that prepares nothing. */
