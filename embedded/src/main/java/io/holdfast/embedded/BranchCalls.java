@@ -1,9 +1,9 @@
 package io.holdfast.embedded;
 
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Operation;
 import io.holdfast.client.HttpBranch;
 import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchName;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Participant;
 import io.holdfast.engine.Participants;
@@ -75,14 +75,13 @@ public class BranchCalls implements Participants {
     /** The participant of an address; null if there is none here. */
     @Nullable
     protected Participant at(String address) {
-        return HttpBranch.isUrl(address)
-                ? ELSEWHERE
-                : address.startsWith(BranchName.SCHEME) ? participants.get(nameIn(address)) : null;
+        return HttpBranch.isUrl(address) ? ELSEWHERE : participants.get(nameIn(address));
     }
 
-    /** The name of the branch in an address such as {@code branch:stock@4f2a}. */
+    /** The name of the branch in an address such as {@code branch:stock@4f2a}; empty if it is no branch address. */
     protected static String nameIn(String address) {
-        return BranchName.in(address);
+        BranchAddress parsed = BranchAddress.tryParse(address);
+        return parsed == null ? "" : parsed.name();
     }
 
     @Override

@@ -3,9 +3,9 @@ package io.holdfast.client.remote;
 import com.google.protobuf.ByteString;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Operation;
 import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchName;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Participant;
 import io.holdfast.rpc.v1.OfferedBranch;
@@ -156,23 +156,30 @@ final class ParticipantStream {
         }
     }
 
-    /** Each call gets a thread. Quick ones share one, and their answers a frame: changing threads would take longer than they do. */
+    /**
+     * Each call gets a thread. Quick ones share one, and their answers a frame: changing threads would take longer than they do. Phase 2 never
+     * shares a thread with a Try or action, which may be waiting for the lock that it releases.
+     */
     private void begin(Connection from, List<WorkerCall> calls) {
-        List<WorkerCall> quick = new ArrayList<>();
+        List<WorkerCall> phaseOne = new ArrayList<>();
+        List<WorkerCall> phaseTwo = new ArrayList<>();
         for (WorkerCall call : calls) {
             Participant participant = participant(call);
             if (participant == null || !participant.isQuick()) {
                 run(from, List.of(call));
                 continue;
             }
-            quick.add(call);
-            if (quick.size() == MOST_ON_ONE_THREAD) {
-                run(from, quick);
-                quick = new ArrayList<>();
-            }
+            boolean isPhaseOne = call.getOperation() == io.holdfast.rpc.v1.Operation.OPERATION_TRY
+                    || call.getOperation() == io.holdfast.rpc.v1.Operation.OPERATION_ACTION;
+            (isPhaseOne ? phaseOne : phaseTwo).add(call);
         }
-        if (!quick.isEmpty()) {
-            run(from, quick);
+        runInBatches(from, phaseTwo);
+        runInBatches(from, phaseOne);
+    }
+
+    private void runInBatches(Connection from, List<WorkerCall> quick) {
+        for (int first = 0; first < quick.size(); first += MOST_ON_ONE_THREAD) {
+            run(from, quick.subList(first, Math.min(quick.size(), first + MOST_ON_ONE_THREAD)));
         }
     }
 
@@ -196,7 +203,8 @@ final class ParticipantStream {
     }
 
     private @Nullable Participant participant(WorkerCall call) {
-        return participants.get(BranchName.in(call.getUrl()));
+        BranchAddress address = BranchAddress.tryParse(call.getUrl());
+        return address == null ? null : participants.get(address.name());
     }
 
     private WorkerResult.Builder result(WorkerCall call) {
