@@ -34,6 +34,7 @@ final class SimClient {
     private final Requests requests;
     private final RandomGenerator random;
     private final Runnable onEnd;
+    private final SimBinder binder;
     private final boolean wantsConfirm;
     private final List<String> tried = new ArrayList<>();
     private int attempt;
@@ -48,6 +49,7 @@ final class SimClient {
         this.deal = deal;
         this.random = random;
         this.onEnd = onEnd;
+        this.binder = new SimBinder(world, requests, world.streams.of("binder " + deal.number));
         this.wantsConfirm = random.nextInt(4) != 0;
     }
 
@@ -58,6 +60,9 @@ final class SimClient {
     void start() {
         send(deal.begin(), reply -> {
             if (deal.mode == Mode.SAGA) {
+                for (int index = 0; index < deal.branchCount; index++) {
+                    binder.race(deal, index);
+                }
                 follow();
             } else {
                 // A message has all branches, a workflow those that it has recorded.
@@ -82,6 +87,9 @@ final class SimClient {
             return;
         }
         send(deal.register(index), reply -> {
+            Violation.unless(!(reply instanceof Reply.Refused refused && refused.code() == ErrorCode.BRANCH_CONFLICT),
+                    "G8 a repeated registration of %s is a conflict", deal.gid);
+            binder.race(deal, index);
             if (!(reply instanceof Reply.Done)) {
                 decide(false);
             } else if (deal.kind == SimTransaction.Kind.WORKFLOW) {

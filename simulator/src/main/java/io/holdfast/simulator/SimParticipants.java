@@ -2,6 +2,7 @@ package io.holdfast.simulator;
 
 import io.holdfast.api.Operation;
 import io.holdfast.api.State;
+import io.holdfast.core.Branch;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants;
 import java.util.HashMap;
@@ -142,6 +143,12 @@ final class SimParticipants {
         };
         Violation.unless(decided || state == State.SETTLED_BY_HAND, "G1 %s for %s leaves while the durable state is %s",
                 call.operation(), call.gid(), state);
+        // An action may leave just before its branch is bound.
+        Branch branch = transaction.branch(call.branchId());
+        Violation.unless(
+                call.operation() == Operation.ACTION
+                        || branch != null && call.url().equals(branch.url(call.operation())),
+                "G5 %s for %s goes to %s, which is not its durable address", call.operation(), call.gid(), call.url());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.holdfast.simulator;
 
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Mode;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
@@ -18,6 +19,7 @@ final class SimTransaction {
     private static final int MAX_BRANCHES = 4;
     private static final int JOINED_ONE_IN = 3;
     private static final int MESSAGE_ONE_IN = 5;
+    private static final int BRANCH_ADDRESSES_ONE_IN = 4;
 
     /** What the application runs. */
     enum Kind {
@@ -96,9 +98,24 @@ final class SimTransaction {
         return new Command.Register(gid, List.of(), isJoined, List.of(new Command.Tried(branchId(index), null)));
     }
 
+    /** Whether connected services run its branches, whose addresses can be bound. */
+    boolean hasBranchAddresses() {
+        return !isResumed() && number % BRANCH_ADDRESSES_ONE_IN == 2;
+    }
+
+    /** The registered address of a branch that a connected service runs. */
+    BranchAddress address(int index) {
+        return new BranchAddress("participant-" + (hot ? 0 : index), "");
+    }
+
     private List<BranchSpec> specs(int from, int to) {
         List<BranchSpec> specs = new ArrayList<>();
         for (int i = from; i < to; i++) {
+            if (hasBranchAddresses()) {
+                String address = address(i).toString();
+                specs.add(new BranchSpec(branchId(i), address, address, Payload.of(new byte[1 + i * 7])));
+                continue;
+            }
             String url = "http://participant-" + (hot ? 0 : i) + ":80/" + gid;
             specs.add(new BranchSpec(branchId(i), kind == Kind.WORKFLOW ? "" : url + "/forward",
                     kind == Kind.WORKFLOW || kind == Kind.MESSAGE ? "" : url + "/backward",

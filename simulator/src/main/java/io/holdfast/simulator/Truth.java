@@ -1,8 +1,10 @@
 package io.holdfast.simulator;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Decision;
 import io.holdfast.api.State;
+import io.holdfast.core.Branch;
 import io.holdfast.core.Core;
 import io.holdfast.core.Entry;
 import io.holdfast.core.Transaction;
@@ -63,6 +65,15 @@ final class Truth {
         if (!before.terms().equals(changed.terms())) {
             throw new Violation("G8 the terms of " + changed.gid() + " have changed");
         }
+        for (int i = 0; i < before.branches().size(); i++) {
+            Branch was = before.branches().get(i);
+            Branch is = changed.branches().get(i);
+            Violation.unless(was.backwardUrl().equals(is.backwardUrl()) && was.forwardUrl().equals(is.forwardUrl())
+                    || before.state().isUndecided() && is.backwardUrl().equals(is.forwardUrl())
+                            && keepsParts(BranchAddress.parse(was.forwardUrl()), BranchAddress.parse(is.forwardUrl())),
+                    "G8 the address of %s/%s was %s and is %s now", changed.gid(), was.branchId(), was.forwardUrl(),
+                    is.forwardUrl());
+        }
         if (before.state() != changed.state()) {
             Decision was = before.state().decision();
             Decision is = changed.state().decision();
@@ -71,6 +82,21 @@ final class Truth {
             Violation.unless(was == null || is == null || was == is, "G2 %s was %s and is %s now", changed.gid(),
                     before.state(), changed.state());
         }
+    }
+
+    /** Does not use the product's comparison of addresses, which would share its bugs. */
+    private static boolean keepsParts(BranchAddress was, BranchAddress is) {
+        return (was.fence().isEmpty() || was.fence().equals(is.fence()))
+                && (was.route().isEmpty() || was.route().equals(is.route()));
+    }
+
+    /** A service was told where a branch runs, which must be durable by now. */
+    void toldAddress(String gid, String branchId, BranchAddress told) {
+        Transaction known = find(gid);
+        Branch branch = known == null ? null : known.branch(branchId);
+        Violation.unless(branch != null && !told.fence().isEmpty()
+                && keepsParts(told, BranchAddress.parse(branch.backwardUrl())),
+                "G6 the address %s of %s/%s was acknowledged, and is not durable", told, gid, branchId);
     }
 
     /** Checks that the state of a node is the durable one. */
