@@ -1,5 +1,6 @@
 package io.holdfast.embedded;
 
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
@@ -25,6 +26,7 @@ import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.TransactionView;
+import io.holdfast.engine.TryAdmission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -143,9 +145,12 @@ public class EngineLink implements Link {
         Reply.OfTransaction reply = await(runner.engine().submit(command), ANSWER_LIMIT).ofTransaction();
         return switch (reply) {
             case Reply.Done done -> done;
-            case Reply.Refused refused -> throw new RefusedException(refused.code(), refused.message(),
-                    refused.transaction() == null ? null : status(refused.transaction(), false));
+            case Reply.Refused no -> throw refused(no.code(), no.message(), no.transaction());
         };
+    }
+
+    private static RefusedException refused(ErrorCode code, String message, @Nullable Transaction transaction) {
+        return new RefusedException(code, message, transaction == null ? null : status(transaction, false));
     }
 
     private <T extends @Nullable Object> T await(CompletableFuture<T> answer, Duration atMost) {
@@ -213,11 +218,19 @@ public class EngineLink implements Link {
 
     @Override
     public Answer callTry(BranchRequest request) {
-        Participant participant = calls.at(request.address());
-        return participant == null
-                ? new Answer.Failed("no participant here does " + request.address()
-                        + ", and the embedded coordinator has no others")
-                : participant.call(request);
+        BranchAddress address = switch (await(
+                TryAdmission.check(runner.engine(), request.gid(), request.branchId(), request.address()),
+                ANSWER_LIMIT)) {
+            case TryAdmission.Admitted admitted -> admitted.address();
+            case TryAdmission.Rejected no -> throw refused(no.code(), no.message(), no.transaction());
+        };
+        Participant participant = calls.at(address.toString());
+        if (participant == null) {
+            return new Answer.Failed("no participant here does " + address
+                    + ", and the embedded coordinator has no others");
+        }
+        return participant.call(new BranchRequest(request.gid(), request.branchId(), request.operation(),
+                address.toString(), request.payload(), request.timeout()));
     }
 
     @Override
@@ -227,7 +240,7 @@ public class EngineLink implements Link {
 
     @Override
     public void offer(Participant participant) {
-        calls.offer(participant);
+        calls.offer(new BoundParticipant(participant, this));
     }
 
     @Override

@@ -38,6 +38,15 @@ public interface Coordinator {
     CompletableFuture<@Nullable TransactionView> find(String gid);
 
     /**
+     * The durable state of a transaction as this node has applied it; null if it is not in memory. Cheaper than {@link #find}, because it
+     * asks no other node, but it may be outdated if this node no longer leads.
+     */
+    CompletableFuture<@Nullable Transaction> peek(String gid);
+
+    /** The version of the rules by which entries are applied now. Newer rules are activated once every node supports them. */
+    int activeVersion();
+
+    /**
      * Lists the transactions of the core in the order of creation, then those of the archive in the order of finishing;
      * backwards, each part starts with its newest. Shows only durable state.
      */

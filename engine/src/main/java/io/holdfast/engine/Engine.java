@@ -241,7 +241,7 @@ public final class Engine implements Coordinator, AutoCloseable {
         watcher = changed;
     }
 
-    /** The rules by which entries are applied now. Newer ones are activated once every node knows them. Thread-safe. */
+    @Override
     public int activeVersion() {
         return coreAgent.activeVersion();
     }
@@ -324,6 +324,13 @@ public final class Engine implements Coordinator, AutoCloseable {
                         logAgent.logicalNowMillis()));
             }
         });
+        return found;
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Transaction> peek(String gid) {
+        CompletableFuture<@Nullable Transaction> found = new CompletableFuture<>();
+        run(found, () -> found.complete(core.find(gid)));
         return found;
     }
 

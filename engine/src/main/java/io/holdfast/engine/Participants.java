@@ -52,7 +52,14 @@ public interface Participants {
      * @param epoch       orders attempts over restarts and takeovers: boot number, dot, sequence
      */
     record Call(String gid, Mode mode, String branchId, Operation operation, String url, Payload body,
-            List<Header> headers, int timeoutMillis, String traceparent, String wire, String epoch) {}
+            List<Header> headers, int timeoutMillis, String traceparent, String wire, String epoch) {
+
+        /** The same attempt at another address. */
+        public Call at(String address) {
+            return new Call(gid, mode, branchId, operation, address, body, headers, timeoutMillis, traceparent, wire,
+                    epoch);
+        }
+    }
 
     /** How an attempt ended. */
     sealed interface Result {

@@ -5,6 +5,7 @@ import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.grpc.BindableService;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.server.api.EarlyBinding;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.api.grpc.GrpcEndpoints;
 import io.holdfast.server.api.rest.RestEndpoints;
@@ -139,9 +140,10 @@ public final class HttpServer implements AutoCloseable {
                 .bind(builder);
         backups = new BackupEndpoints(config);
         backups.bind(builder, traffic, metrics);
-        NativeApi api = new NativeApi(lifecycle, guard, config.limits().maxBranches());
+        NativeApi api = new NativeApi(lifecycle, guard, config.limits().maxBranches(),
+                new EarlyBinding(workers::onlyFence));
         new RestEndpoints(entrance, api).bind(builder);
-        new GrpcEndpoints(entrance, api, workers, config.maxRequestBytes()).bind(builder, dtm);
+        new GrpcEndpoints(entrance, api, workers, config.token(), config.maxRequestBytes()).bind(builder, dtm);
         new WorkerService(workers).bind(builder);
         new WorkerEndpoints(workers).bind(builder, metrics);
         cluster.bind(builder, metrics);
@@ -270,6 +272,7 @@ public final class HttpServer implements AutoCloseable {
     /** Lets requests in. */
     public void serve(Coordinator coordinator, MeterBinder meters) {
         meters.bindTo(metrics.registry());
+        workers.recordFencesIn(coordinator);
         lifecycle.ready(coordinator);
     }
 

@@ -25,12 +25,6 @@ final class PlayedBranches extends BranchCalls {
         answers.put(branch, value);
     }
 
-    /** The participant that does a branch; null if it is played. */
-    @Nullable
-    Participant real(String branch) {
-        return super.at("branch:" + branch);
-    }
-
     @Override
     protected Participant at(String address) {
         Participant real = super.at(address);

@@ -12,6 +12,8 @@ import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.Page;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -22,6 +24,8 @@ final class TestLink extends EngineLink implements TestCoordinator {
     private final VirtualTime time;
     private final PlayedBranches branches;
     private final Faults faults;
+    /** As offered: a check calls them with gids that the coordinator does not know. */
+    private final Map<String, Participant> offered = new ConcurrentHashMap<>();
 
     private TestLink(VirtualTime time, PlayedBranches branches, Faults faults) {
         super(time, branches, () -> {
@@ -36,6 +40,12 @@ final class TestLink extends EngineLink implements TestCoordinator {
         PlayedBranches[] branches = new PlayedBranches[1];
         VirtualTime time = new VirtualTime(executor -> branches[0] = new PlayedBranches(executor, faults));
         return new TestLink(time, branches[0], faults);
+    }
+
+    @Override
+    public void offer(Participant participant) {
+        offered.put(participant.branch(), participant);
+        super.offer(participant);
     }
 
     @Override
@@ -61,7 +71,7 @@ final class TestLink extends EngineLink implements TestCoordinator {
     @Override
     public <I> Check check(Consumer<? super I> method, I input) {
         BranchMethod checked = BranchMethod.of(method);
-        Participant participant = branches.real(checked.branch());
+        Participant participant = offered.get(checked.branch());
         if (participant == null) {
             throw new IllegalStateException("no participant of this test does the branch " + checked.branch()
                     + ". Offer it, or make it a bean");

@@ -55,8 +55,13 @@ public interface Link extends AutoCloseable {
         FINISHED
     }
 
-    /** Calls the Try of a branch that this process does not do. */
+    /** Calls the Try of a branch that this process does not do. The branch must be registered, and the transaction undecided. */
     Answer callTry(BranchRequest request);
+
+    /** Whether a token that the coordinator accepts has signed the content of a context header. False if it has no tokens, or is too old. */
+    default boolean verifyContext(String content, String signature) {
+        return false;
+    }
 
     /** Lets time pass, in the time of the coordinator. */
     void pause(Duration duration) throws InterruptedException;

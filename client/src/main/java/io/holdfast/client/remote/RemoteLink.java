@@ -38,6 +38,7 @@ import io.holdfast.rpc.v1.TriedBranch;
 import io.holdfast.rpc.v1.TryReply;
 import io.holdfast.rpc.v1.TryRequest;
 import io.holdfast.rpc.v1.TryResult;
+import io.holdfast.rpc.v1.VerifyContextRequest;
 import io.holdfast.rpc.v1.WaitRequest;
 import io.holdfast.rpc.v1.WatchRequest;
 import java.math.BigInteger;
@@ -67,6 +68,8 @@ final class RemoteLink implements Link {
     private static final long NEW_STREAM_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long BETWEEN_ROUNDS_MILLIS = 100;
     private static final int MAX_WAIT_MILLIS = 40_000;
+    /** An incoming request waits for the verification of its header. */
+    private static final Duration VERIFY_LIMIT = Duration.ofSeconds(3);
     private static final int GID_BITS = 128;
     private static final int GID_RADIX = 32;
     private static final Metadata.Key<String> CODE = Metadata.Key.of("holdfast-code",
@@ -456,13 +459,49 @@ final class RemoteLink implements Link {
     }
 
     @Override
+    public boolean verifyContext(String content, String signature) {
+        try {
+            return ask(VERIFY_LIMIT, stub -> stub.verifyContext(
+                    VerifyContextRequest.newBuilder().setContent(content).setSignature(signature).build())).getValid();
+        } catch (RefusedException e) {
+            if (e.code() == ErrorCode.UNSUPPORTED) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** A participant without a fence would run a repeated Try twice, so a retry is marked, and the coordinator decides. */
+    private TryReply relay(BranchRequest request) {
+        long beganNanos = System.nanoTime();
+        TryRequest.Builder wire = TryRequest.newBuilder().setGid(request.gid()).setBranchId(request.branchId())
+                .setAddress(request.address()).setPayload(ByteString.copyFrom(request.payload()));
+        try {
+            return relay(wire, request.timeout());
+        } catch (NoAnswerException lost) {
+            Duration left = request.timeout().minusNanos(System.nanoTime() - beganNanos);
+            if (!lost.mayHaveBeenDone() || left.toMillis() <= 0 || Thread.currentThread().isInterrupted()) {
+                throw lost;
+            }
+            try {
+                return relay(wire.setIsRetry(true), left);
+            } catch (NoAnswerException | RefusedException e) {
+                // Neither says anything about the first attempt. An older coordinator rejects every retry.
+                lost.addSuppressed(e);
+                throw lost;
+            }
+        }
+    }
+
+    private TryReply relay(TryRequest.Builder wire, Duration timeout) {
+        TryRequest request = wire.setTimeoutMillis((int) Math.min(MAX_WAIT_MILLIS, Math.max(1, timeout.toMillis())))
+                .build();
+        return ask(timeout.plusSeconds(1), request.getIsRetry(), false, stub -> stub.try_(request));
+    }
+
+    @Override
     public Answer callTry(BranchRequest request) {
-        // A participant without a fence would do a repeated one twice.
-        TryReply reply = ask(request.timeout().plusSeconds(1), false, false, stub -> stub.try_(TryRequest.newBuilder()
-                .setGid(request.gid()).setBranchId(request.branchId()).setAddress(request.address())
-                .setPayload(ByteString.copyFrom(request.payload()))
-                .setTimeoutMillis((int) Math.min(MAX_WAIT_MILLIS, Math.max(1, request.timeout().toMillis())))
-                .build()));
+        TryReply reply = relay(request);
         switch (reply.getAnswerCase()) {
             case DONE :
                 return new Answer.Done(reply.getDone().getAlreadyDone(),

@@ -73,6 +73,10 @@ class RemoteLinkTest {
 
         @Override
         public void try_(TryRequest request, StreamObserver<TryReply> observer) {
+            if (request.getIsRetry()) {
+                observer.onError(Status.INVALID_ARGUMENT.withDescription("unknown field").asRuntimeException());
+                return;
+            }
             tried.incrementAndGet();
             observer.onError(Status.UNAVAILABLE.withDescription("connection reset").asRuntimeException());
         }
@@ -162,7 +166,7 @@ class RemoteLinkTest {
     }
 
     @Test
-    void aTryThatMayHaveArrivedIsNotRepeated() {
+    void aTryThatMayHaveArrivedIsRepeatedOnlyAsAMarkedRetry() {
         try (RemoteLink link = link(url())) {
             link.find("g");
 

@@ -149,6 +149,10 @@ final class Bench {
 
     static Obligation obligation(String host, String gid, Operation operation, CallPolicy policy) {
         String url = "http://" + host + (host.indexOf('/') < 0 ? "/call?" : "?") + gid;
+        return obligationAt(url, gid, operation, policy);
+    }
+
+    static Obligation obligationAt(String url, String gid, Operation operation, CallPolicy policy) {
         Branch branch = new Branch("01", operation.isForward() ? url : "", operation.isForward() ? "" : url, 0, 0, -1,
                 operation.isForward() ? Progress.OWED : Progress.IDLE,
                 operation.isForward() ? Progress.IDLE : Progress.OWED, false, "", 0, 0);

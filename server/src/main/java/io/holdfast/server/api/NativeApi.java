@@ -36,9 +36,11 @@ public final class NativeApi {
     private final Lifecycle lifecycle;
     private final AddressGuard guard;
     private final int maxBranches;
+    private final EarlyBinding earlyBinding;
 
-    public NativeApi(Lifecycle lifecycle, AddressGuard guard, int maxBranches) {
+    public NativeApi(Lifecycle lifecycle, AddressGuard guard, int maxBranches, EarlyBinding earlyBinding) {
         this.lifecycle = lifecycle;
+        this.earlyBinding = earlyBinding;
         this.guard = guard;
         this.maxBranches = maxBranches;
     }
@@ -55,7 +57,8 @@ public final class NativeApi {
     /** Begins a transaction, or returns the existing one with this gid or business key. */
     public CompletableFuture<Reply.Done> begin(Coordinator coordinator, Beginning beginning) {
         Command.Begin begin = beginning.command(beginning.gid().isEmpty() ? coordinator.newGid() : "", maxBranches);
-        return checked(begin.gid(), begin.branches()).thenCompose(nothing -> submit(coordinator, begin))
+        return checked(begin.gid(), begin.branches())
+                .thenCompose(nothing -> submit(coordinator, canBind(coordinator) ? earlyBinding.apply(begin) : begin))
                 .thenApply(done -> {
                     BranchSpec other = done.changed()
                             ? null
@@ -90,7 +93,22 @@ public final class NativeApi {
         }
         List<BranchSpec> specs = NewBranch.specs(branches);
         return checked(gid, specs)
-                .thenCompose(nothing -> submit(coordinator, new Command.Register(gid, specs, joined, tried)));
+                .thenCompose(nothing -> register(coordinator, new Command.Register(gid, specs, joined, tried)));
+    }
+
+    private CompletableFuture<Reply.Done> register(Coordinator coordinator, Command.Register register) {
+        Command.Register bound = canBind(coordinator) ? earlyBinding.apply(register) : register;
+        return coordinator.submit(bound).thenCompose(reply -> {
+            // The first copy of a repeated request may have been bound differently.
+            boolean mayBeRepeated = reply instanceof Reply.Refused refused
+                    && refused.code() == ErrorCode.BRANCH_CONFLICT && !bound.equals(register);
+            return mayBeRepeated ? submit(coordinator, register) : CompletableFuture.completedFuture(done(reply));
+        });
+    }
+
+    /** Older rules reject the repetition of a registration whose address was completed. */
+    private static boolean canBind(Coordinator coordinator) {
+        return coordinator.activeVersion() >= Command.Bind.SINCE_VERSION;
     }
 
     /** Completes with the address that is now recorded for the branch. */
@@ -149,10 +167,14 @@ public final class NativeApi {
     }
 
     private static CompletableFuture<Reply.Done> submit(Coordinator coordinator, Command command) {
-        return coordinator.submit(command).thenApply(reply -> switch (reply.ofTransaction()) {
+        return coordinator.submit(command).thenApply(NativeApi::done);
+    }
+
+    private static Reply.Done done(Reply reply) {
+        return switch (reply.ofTransaction()) {
             case Reply.Done done -> done;
             case Reply.Refused refused -> throw ApiProblem.refused(refused);
-        });
+        };
     }
 
     public CompletableFuture<TransactionView> find(Coordinator coordinator, String gid) {

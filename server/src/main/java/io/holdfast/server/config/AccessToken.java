@@ -1,5 +1,6 @@
 package io.holdfast.server.config;
 
+import io.holdfast.api.ContextSignature;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
@@ -51,6 +52,15 @@ public final class AccessToken {
         boolean matches = false;
         for (byte[] token : taken) {
             matches |= MessageDigest.isEqual(token, shown);
+        }
+        return matches;
+    }
+
+    /** Whether one of these tokens has signed the content of a context header. */
+    public boolean hasSigned(String content, String signature) {
+        boolean matches = false;
+        for (byte[] token : taken) {
+            matches |= ContextSignature.matches(signature, content, new String(token, StandardCharsets.US_ASCII));
         }
         return matches;
     }

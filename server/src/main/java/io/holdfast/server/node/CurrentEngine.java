@@ -46,6 +46,18 @@ final class CurrentEngine implements Coordinator {
     }
 
     @Override
+    public CompletableFuture<@Nullable Transaction> peek(String gid) {
+        Coordinator now = engine;
+        return now == null ? CompletableFuture.failedFuture(none()) : now.peek(gid);
+    }
+
+    @Override
+    public int activeVersion() {
+        Coordinator now = engine;
+        return now == null ? 0 : now.activeVersion();
+    }
+
+    @Override
     public CompletableFuture<Page> list(ListQuery query) {
         Coordinator now = engine;
         return now == null ? CompletableFuture.failedFuture(none()) : now.list(query);

@@ -1,27 +1,32 @@
 package io.holdfast.server.worker;
 
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Operation;
+import io.holdfast.core.Command;
+import io.holdfast.core.Reply;
+import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
-import io.holdfast.server.participant.AddressRejected;
-import io.holdfast.server.participant.BranchAddress;
-import java.util.ArrayDeque;
+import io.holdfast.rpc.v1.WorkerResult;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The services that take part themselves. A call to a branch goes to the instance with the most free slots among those that do it; while all
- * of them are busy it waits. Thread-safe.
+ * Delivers calls to the services that take part themselves. A call goes to the instance with the most free slots among those with the fence
+ * of its address. While all of them are busy it waits, phase 2 ahead of Trys and actions. If the address of a Try or action has no fence,
+ * that of the chosen instance is recorded first. Thread-safe.
  */
 final class ConnectedServices {
 
@@ -29,56 +34,128 @@ final class ConnectedServices {
     private static final int MOST = 4_096;
     /** How long a Try waits for a service that may connect in a moment; at most half of its time. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long WATCH_MILLIS = 20;
+    private static final Executor SOON = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+    private static final Comparator<Delivery> PHASE_TWO_FIRST = Comparator.comparing(Delivery::isPhaseOne);
 
-    private final List<WorkerSession> sessions = new CopyOnWriteArrayList<>();
+    private final List<ServiceInstance> instances = new CopyOnWriteArrayList<>();
     private final AbsentServices absent = new AbsentServices(System::nanoTime);
-    private final Queue<Waiting> waiting = new ArrayDeque<>();
+    private final List<Delivery> waiting = new ArrayList<>();
     private final AtomicBoolean isWatched = new AtomicBoolean();
     /** Usually false: then an answer costs no lock. */
     private volatile boolean someWait;
+    private volatile @Nullable Coordinator coordinator;
     private volatile Consumer<String> reachable = address -> {
     };
 
-    /**
-     * @param untilNanos  when the time of the call is over: its caller has given it up then
-     * @param absentNanos until when it waits for a service that may come
-     */
-    private record Waiting(BranchAddress branch, Call call, CallListener listener, long untilNanos, long absentNanos) {}
+    /** A call on its way to an instance. One thread at a time works on it. */
+    private final class Delivery implements CallListener {
+
+        final CallListener listener;
+        /** When the time of the call is over: its caller has given it up then. */
+        final long untilNanos;
+        Call call;
+        BranchAddress address;
+        /** Selects the instances; empty for those without a fence, and null while none is chosen. */
+        @Nullable
+        String fence;
+        /** Until when it waits for a service that may come. */
+        long absentNanos;
+        /** Skipped once after it has handed the call back. */
+        @Nullable
+        ServiceInstance sentTo;
+
+        Delivery(Call call, BranchAddress address, CallListener listener) {
+            this.listener = listener;
+            this.untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(call.timeoutMillis());
+            this.call = call;
+            this.address = address;
+            restart();
+        }
+
+        void restart() {
+            long now = System.nanoTime();
+            fence = address.fence().isEmpty() ? null : address.fence();
+            absentNanos = isTry() ? now + Math.min(PATIENCE_NANOS, (untilNanos - now) / 2) : now;
+        }
+
+        boolean isTry() {
+            return call.operation() == Operation.TRY;
+        }
+
+        boolean isPhaseOne() {
+            return ServiceInstance.isPhaseOne(call.operation());
+        }
+
+        void fail(Trouble trouble, String why) {
+            listener.ended(new Result.Unknown(trouble, why));
+        }
+
+        @Override
+        public void answered(WorkerResult answer) {
+            if (answer.hasHandedBack()) {
+                ended(new Result.HandedBack());
+            } else {
+                listener.answered(answer);
+            }
+        }
+
+        /** The engine repeats its own calls. A Try is repeated here. */
+        @Override
+        public void ended(Result result) {
+            if (isTry() && result instanceof Result.HandedBack) {
+                restart();
+                // Not at once: instances without a lease would pass it back and forth.
+                SOON.execute(() -> deliver(this));
+            } else {
+                listener.ended(result);
+            }
+        }
+    }
 
     void whenReachable(Consumer<String> told) {
         reachable = told;
     }
 
+    /** Sets where fences are recorded. Until then, calls that need it fail. */
+    void recordIn(Coordinator started) {
+        coordinator = started;
+    }
+
     /** The engine repeats a call of phase 2 as soon as a service is there. A Try fails if there is none. */
     void call(Call call, CallListener listener) {
-        BranchAddress branch;
-        try {
-            branch = BranchAddress.parse(call.url());
-        } catch (AddressRejected e) {
-            listener.ended(new Result.Unknown(Trouble.NOT_ALLOWED, String.valueOf(e.getMessage())));
-            return;
+        BranchAddress address = BranchAddress.tryParse(call.url());
+        if (address == null) {
+            listener.ended(new Result.Unknown(Trouble.NOT_ALLOWED,
+                    "the address of the branch is malformed; allowed: " + BranchAddress.SYNTAX));
+        } else {
+            deliver(new Delivery(call, address, listener));
         }
-        long now = System.nanoTime();
-        long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(call.timeoutMillis());
-        long patienceNanos = call.operation() == Operation.TRY ? Math.min(PATIENCE_NANOS, timeoutNanos / 2) : 0;
-        Waiting one = new Waiting(branch, call, listener, now + timeoutNanos, now + patienceNanos);
-        if (!give(one, doers(branch))) {
-            synchronized (waiting) {
-                waiting.add(one);
-                someWait = true;
-            }
-            watch();
+    }
+
+    /** The fence that all instances of a branch share; empty if they have none or several, or if none accepts calls. */
+    String onlyFence(String branchName) {
+        BranchOffers offers = BranchOffers.of(branchName, instances);
+        List<String> fences = offers.fences();
+        return fences.size() == 1 && offers.hasLiveInstance() ? fences.getFirst() : "";
+    }
+
+    private void deliver(Delivery one) {
+        if (!give(one, BranchOffers.of(one.address.name(), instances))) {
+            await(List.of(one));
         }
     }
 
     /**
-     * Looks at the waiting calls in a moment. Some have to end when no service says anything; and an instance may have become free, or may
-     * have left, just before a call began to wait.
+     * Looks at the waiting calls again in a moment. Some have to end when no service says anything; and an instance may have become free, or
+     * may have left, just before a call began to wait.
      */
-    private void watch() {
+    private void await(List<Delivery> some) {
+        synchronized (waiting) {
+            waiting.addAll(some);
+            someWait = true;
+        }
         if (isWatched.compareAndSet(false, true)) {
-            CompletableFuture.delayedExecutor(WATCH_MILLIS, TimeUnit.MILLISECONDS).execute(() -> {
+            SOON.execute(() -> {
                 isWatched.set(false);
                 giveWaiting();
             });
@@ -86,28 +163,96 @@ final class ConnectedServices {
     }
 
     /** Returns false if it has to wait: every instance that does the branch is busy, or one may come in a moment. */
-    private boolean give(Waiting one, List<WorkerSession> doers) {
-        WorkerSession free = WorkerPool.freest(doers);
-        if (free != null) {
-            free.give(one.call, one.listener);
+    private boolean give(Delivery one, BranchOffers all) {
+        String fence = one.fence;
+        BranchOffers offers = fence == null ? all : all.with(fence);
+        if (System.nanoTime() - one.untilNanos >= 0) {
+            one.fail(Trouble.TIMED_OUT, "every service that does " + one.address.target() + " was busy");
             return true;
         }
-        if (!doers.isEmpty() || System.nanoTime() - one.absentNanos < 0 && absent.mayCome(one.branch)) {
-            return false;
+        if (!offers.hasLiveInstance()) {
+            boolean mayCome = !offers.instances().isEmpty() || absent.mayCome(one.address.target());
+            if (mayCome && System.nanoTime() - one.absentNanos < 0) {
+                return false;
+            }
+            one.fail(Trouble.NOT_CONNECTED, "no connected service does " + one.address.target()
+                    + ": start one, or look for its name in holdfast.server");
+            return true;
         }
-        one.listener.ended(new Result.Unknown(Trouble.NOT_CONNECTED,
-                "no connected service does " + one.branch + ": start one, or look for its name in holdfast.server"));
+        if (fence != null) {
+            return send(one, offers);
+        }
+        if (one.isPhaseOne()) {
+            return chooseFence(one, offers);
+        }
+        new EachFence(offers.fences(), one.call.operation(), (each, listener) -> {
+            Delivery part = new Delivery(one.call, one.address, listener);
+            part.fence = each;
+            deliver(part);
+        }, one.listener).start();
         return true;
     }
 
-    private List<WorkerSession> doers(BranchAddress branch) {
-        List<WorkerSession> doers = new ArrayList<>();
-        for (WorkerSession session : sessions) {
-            if (session.isLive() && session.branches().contains(branch)) {
-                doers.add(session);
+    private boolean send(Delivery one, BranchOffers offers) {
+        ServiceInstance except = one.sentTo;
+        Operation operation = one.call.operation();
+        // A fence makes it safe to repeat a Try whose response was lost with its stream.
+        boolean isRepeatable = one.isTry() && !one.address.fence().isEmpty();
+        for (ServiceInstance free = offers.freest(operation, except); free != null; free = offers.freest(operation,
+                except)) {
+            one.sentTo = free;
+            if (free.send(one.call, isRepeatable, one)) {
+                return true;
             }
         }
-        return doers;
+        one.sentTo = null;
+        if (!one.isPhaseOne()) {
+            offers.instances().forEach(instance -> instance.phaseTwoWaits(true));
+        }
+        return false;
+    }
+
+    /** Chooses as late as possible: a branch that is bound to a database cannot finish without it. */
+    private boolean chooseFence(Delivery one, BranchOffers offers) {
+        if (offers.isAmbiguous()) {
+            one.fail(Trouble.UNEXPECTED_ANSWER, "branch " + offers.name() + " is ambiguous: services with different"
+                    + " databases offer it. Rename one of the branches, or stop one of " + offers.describe());
+            return true;
+        }
+        ServiceInstance free = offers.freest(one.call.operation(), null);
+        if (free == null) {
+            return false;
+        }
+        String fence = free.fences(offers.name()).getFirst();
+        Coordinator recorder = coordinator;
+        // During the upgrade of a cluster nothing can be recorded yet. With one database, the call is made as before.
+        boolean isUpgrading = recorder != null && recorder.activeVersion() < Command.Bind.SINCE_VERSION;
+        if (fence.isEmpty() || isUpgrading && offers.fences().size() == 1) {
+            one.fence = fence;
+            return send(one, offers.with(fence));
+        }
+        if (recorder == null) {
+            return false;
+        }
+        bind(one, fence, recorder);
+        return true;
+    }
+
+    private void bind(Delivery one, String fence, Coordinator recorder) {
+        Command.Bind bind = new Command.Bind(one.call.gid(), one.call.branchId(),
+                one.address.withFence(fence).toString());
+        var unused = recorder.submit(bind).whenComplete((reply, failure) -> {
+            if (reply instanceof Reply.Done done) {
+                // An earlier attempt may have recorded another fence.
+                one.address = bind.recordedIn(done.transaction());
+                one.call = one.call.at(one.address.toString());
+                one.restart();
+                deliver(one);
+            } else {
+                one.fail(Trouble.UNEXPECTED_ANSWER, "the database of " + one.address + " could not be recorded, so it"
+                        + " was not called: " + (reply instanceof Reply.Refused refused ? refused.message() : failure));
+            }
+        });
     }
 
     /** Gives calls that wait to instances that have become free, and ends those whose time is over. */
@@ -115,61 +260,64 @@ final class ConnectedServices {
         if (!someWait) {
             return;
         }
-        List<Waiting> some;
+        List<Delivery> some;
         synchronized (waiting) {
             some = new ArrayList<>(waiting);
             waiting.clear();
             someWait = false;
         }
-        List<Waiting> left = new ArrayList<>();
+        some.sort(PHASE_TWO_FIRST);
+        instances.forEach(instance -> instance.phaseTwoWaits(false));
+        List<Delivery> left = new ArrayList<>();
         // Looked up once for each branch: thousands of calls may wait for the same one.
-        Map<BranchAddress, List<WorkerSession>> doers = new HashMap<>();
-        long now = System.nanoTime();
-        for (Waiting one : some) {
-            if (now - one.untilNanos >= 0) {
-                one.listener.ended(new Result.Unknown(Trouble.TIMED_OUT,
-                        "every service that does " + one.branch + " was busy: it was not called"));
-            } else if (!give(one, doers.computeIfAbsent(one.branch, this::doers))) {
+        Map<String, BranchOffers> offers = new HashMap<>();
+        for (Delivery one : some) {
+            if (!give(one, offers.computeIfAbsent(one.address.name(), name -> BranchOffers.of(name, instances)))) {
                 left.add(one);
             }
         }
-        synchronized (waiting) {
-            waiting.addAll(left);
-            someWait = !waiting.isEmpty();
-        }
         if (!left.isEmpty()) {
-            watch();
+            await(left);
         }
     }
 
     boolean join(WorkerSession session) {
-        if (sessions.size() >= MOST) {
+        if (instances.size() >= MOST) {
             return false;
         }
         absent.came();
-        sessions.add(session);
+        instances.add(new ServiceInstance(session));
         return true;
     }
 
     /** A service has been welcomed: what waits for it is called now. */
     void arrived(WorkerSession session) {
-        session.branches().forEach(branch -> reachable.accept(branch.toString()));
+        for (ServiceInstance instance : instances) {
+            if (instance.uses(session)) {
+                instance.welcomed();
+                instance.addresses().forEach(address -> reachable.accept(address.toString()));
+            }
+        }
         giveWaiting();
     }
 
     void leave(WorkerSession session) {
-        if (sessions.remove(session)) {
-            absent.left(session.branches());
-            giveWaiting();
+        for (ServiceInstance instance : instances) {
+            if (instance.uses(session)) {
+                List<String> ambiguous = instance.branchNames().stream()
+                        .filter(name -> BranchOffers.of(name, instances).isAmbiguous()).toList();
+                absent.left(instance.addresses());
+                instances.remove(instance);
+                ambiguous.forEach(name -> reachable.accept(new BranchAddress(name, "").toString()));
+                instance.disconnected();
+                giveWaiting();
+            }
         }
     }
 
     Map<String, Integer> branches() {
-        Map<String, Integer> instances = new TreeMap<>();
-        for (WorkerSession session : sessions) {
-            session.branches().stream().map(BranchAddress::name).distinct()
-                    .forEach(name -> instances.merge(name, 1, Integer::sum));
-        }
-        return instances;
+        Map<String, Integer> counts = new TreeMap<>();
+        instances.forEach(instance -> instance.branchNames().forEach(name -> counts.merge(name, 1, Integer::sum)));
+        return counts;
     }
 }

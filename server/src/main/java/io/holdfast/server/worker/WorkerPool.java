@@ -1,8 +1,9 @@
 package io.holdfast.server.worker;
 
+import io.holdfast.api.BranchAddress;
+import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants;
 import io.holdfast.rpc.v1.WorkerResult;
-import io.holdfast.server.participant.BranchAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -57,7 +58,7 @@ public final class WorkerPool implements Participants {
 
     @Override
     public void call(Call call, Consumer<Result> whenDone) {
-        if (BranchAddress.isMeant(call.url())) {
+        if (BranchAddress.hasScheme(call.url())) {
             services.call(call, new Reported(whenDone));
             return;
         }
@@ -80,16 +81,22 @@ public final class WorkerPool implements Participants {
         services.call(call, whenDone);
     }
 
-    private @Nullable WorkerSession freest() {
-        return freest(sessions);
+    /** Sets where the fences of branches are recorded before they run. */
+    public void recordFencesIn(Coordinator coordinator) {
+        services.recordIn(coordinator);
+    }
+
+    /** The fence that all connected instances of a branch share; empty if they have none or several, or if none accepts calls. */
+    public String onlyFence(String branchName) {
+        return services.onlyFence(branchName);
     }
 
     /** Finds the session with the most free slots and reserves one; null if there is none. */
-    static @Nullable WorkerSession freest(List<WorkerSession> among) {
+    private @Nullable WorkerSession freest() {
         while (true) {
             WorkerSession freest = null;
             int most = 0;
-            for (WorkerSession session : among) {
+            for (WorkerSession session : sessions) {
                 int free = session.free();
                 if (free > most) {
                     most = free;

@@ -1,6 +1,7 @@
 package io.holdfast.server.testing;
 
 import io.holdfast.core.Command;
+import io.holdfast.core.Core;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
@@ -114,6 +115,17 @@ public final class RecordingCoordinator implements Coordinator {
         return failure == null
                 ? CompletableFuture.completedFuture(views.get(gid))
                 : CompletableFuture.failedFuture(failure);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Transaction> peek(String gid) {
+        TransactionView view = views.get(gid);
+        return CompletableFuture.completedFuture(view == null ? null : view.transaction());
+    }
+
+    @Override
+    public int activeVersion() {
+        return Core.VERSION;
     }
 
     @Override

@@ -27,17 +27,24 @@ import io.holdfast.rpc.v1.TransactionStatus;
 import io.holdfast.rpc.v1.TransactionSummary;
 import io.holdfast.rpc.v1.TryReply;
 import io.holdfast.rpc.v1.TryRequest;
+import io.holdfast.rpc.v1.VerifyContextReply;
+import io.holdfast.rpc.v1.VerifyContextRequest;
 import io.holdfast.rpc.v1.WaitRequest;
 import io.holdfast.rpc.v1.WatchRequest;
+import io.holdfast.server.api.Bounds;
 import io.holdfast.server.api.NativeApi;
+import io.holdfast.server.config.AccessToken;
 import io.holdfast.server.http.Lifecycle;
 import io.holdfast.server.worker.WorkerPool;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The calls of holdfast.v1. Thread-safe: no state. */
 final class CoordinatorService extends CoordinatorImplBase {
+
+    private static final int MAX_CONTEXT_CHARS = 2_048;
 
     /** Ignores frames that a client sends after its call has ended. */
     private static final StreamObserver<ClientFrame> IGNORED = new StreamObserver<>() {
@@ -58,8 +65,10 @@ final class CoordinatorService extends CoordinatorImplBase {
     private final NativeApi api;
     private final ProtoOperations operations;
     private final TryCalls tries;
+    private final @Nullable AccessToken token;
 
-    CoordinatorService(Lifecycle lifecycle, NativeApi api, WorkerPool workers) {
+    CoordinatorService(Lifecycle lifecycle, NativeApi api, WorkerPool workers, @Nullable AccessToken token) {
+        this.token = token;
         this.tries = new TryCalls(workers);
         this.lifecycle = lifecycle;
         this.api = api;
@@ -98,7 +107,16 @@ final class CoordinatorService extends CoordinatorImplBase {
 
     @Override
     public void try_(TryRequest request, StreamObserver<TryReply> observer) {
-        answer(observer, coordinator -> tries.call(request));
+        answer(observer, coordinator -> tries.call(coordinator, request));
+    }
+
+    @Override
+    public void verifyContext(VerifyContextRequest request, StreamObserver<VerifyContextReply> observer) {
+        answer(observer, coordinator -> {
+            Bounds.text("content", ProtoRequests.known(request).getContent(), 1, MAX_CONTEXT_CHARS);
+            boolean isValid = token != null && token.hasSigned(request.getContent(), request.getSignature());
+            return CompletableFuture.completedFuture(VerifyContextReply.newBuilder().setValid(isValid).build());
+        });
     }
 
     @Override

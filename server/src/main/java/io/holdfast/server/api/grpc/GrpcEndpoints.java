@@ -11,6 +11,7 @@ import com.linecorp.armeria.server.grpc.GrpcService;
 import io.grpc.BindableService;
 import io.grpc.Status;
 import io.holdfast.server.api.NativeApi;
+import io.holdfast.server.config.AccessToken;
 import io.holdfast.server.http.Entrance;
 import io.holdfast.server.http.RequestBodies;
 import io.holdfast.server.worker.WorkerPool;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Serves holdfast.v1, and dtm's service, on the same port as the other interfaces. */
 public final class GrpcEndpoints {
@@ -26,8 +28,11 @@ public final class GrpcEndpoints {
     private final NativeApi api;
     private final int maxMessageBytes;
     private final WorkerPool workers;
+    private final @Nullable AccessToken token;
 
-    public GrpcEndpoints(Entrance entrance, NativeApi api, WorkerPool workers, int maxMessageBytes) {
+    public GrpcEndpoints(Entrance entrance, NativeApi api, WorkerPool workers, @Nullable AccessToken token,
+            int maxMessageBytes) {
+        this.token = token;
         this.workers = workers;
         this.entrance = entrance;
         this.api = api;
@@ -36,7 +41,8 @@ public final class GrpcEndpoints {
 
     /** @param dtm the service for clients of dtm */
     public void bind(ServerBuilder server, BindableService dtm) {
-        List<BindableService> services = List.of(new CoordinatorService(entrance.lifecycle(), api, workers), dtm);
+        List<BindableService> services = List.of(new CoordinatorService(entrance.lifecycle(), api, workers, token),
+                dtm);
         GrpcService service = GrpcService.builder().addServices(services)
                 .supportedSerializationFormats(GrpcSerializationFormats.PROTO).maxRequestMessageLength(maxMessageBytes)
                 .exceptionHandler((context, status, cause, metadata) -> RequestBodies.isRefusal(cause)

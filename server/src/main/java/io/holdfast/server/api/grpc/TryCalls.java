@@ -1,16 +1,20 @@
 package io.holdfast.server.api.grpc;
 
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Payload;
+import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
+import io.holdfast.engine.TryAdmission;
 import io.holdfast.rpc.v1.TryDone;
 import io.holdfast.rpc.v1.TryOngoing;
 import io.holdfast.rpc.v1.TryRefused;
 import io.holdfast.rpc.v1.TryReply;
 import io.holdfast.rpc.v1.TryRequest;
 import io.holdfast.rpc.v1.WorkerResult;
+import io.holdfast.server.api.ApiProblem;
 import io.holdfast.server.api.Bounds;
 import io.holdfast.server.worker.CallListener;
 import io.holdfast.server.worker.WorkerPool;
@@ -26,13 +30,26 @@ final class TryCalls {
         this.workers = workers;
     }
 
-    CompletableFuture<TryReply> call(TryRequest request) {
+    CompletableFuture<TryReply> call(Coordinator coordinator, TryRequest request) {
         TryRequest known = ProtoRequests.known(request);
         Bounds.knownGid("gid", known.getGid());
         Bounds.number("timeoutMillis", known.getTimeoutMillis(), 1, Bounds.MAX_WAIT_MILLIS);
+        return TryAdmission.check(coordinator, known.getGid(), known.getBranchId(), known.getAddress())
+                .thenCompose(admission -> switch (admission) {
+                    case TryAdmission.Admitted admitted -> relay(known, admitted.address());
+                    case TryAdmission.Rejected no ->
+                        throw new ApiProblem(no.code(), no.message(), null, no.transaction());
+                });
+    }
+
+    private CompletableFuture<TryReply> relay(TryRequest request, BranchAddress address) {
+        if (request.getIsRetry() && address.fence().isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    unknown("the response was lost, and a Try without a fence cannot be retried"));
+        }
         CompletableFuture<TryReply> reply = new CompletableFuture<>();
-        workers.callTry(new Call(known.getGid(), Mode.TCC, known.getBranchId(), Operation.TRY, known.getAddress(),
-                Payload.of(known.getPayload().toByteArray()), List.of(), known.getTimeoutMillis(), "", "java", ""),
+        workers.callTry(new Call(request.getGid(), Mode.TCC, request.getBranchId(), Operation.TRY, address.toString(),
+                Payload.of(request.getPayload().toByteArray()), List.of(), request.getTimeoutMillis(), "", "java", ""),
                 new CallListener() {
                     @Override
                     public void answered(WorkerResult answer) {

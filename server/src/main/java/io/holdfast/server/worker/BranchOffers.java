@@ -1,0 +1,65 @@
+package io.holdfast.server.worker;
+
+import io.holdfast.api.Operation;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The connected instances that offer one branch name, including those that are leaving. Immutable. */
+record BranchOffers(String name, List<ServiceInstance> instances) {
+
+    static BranchOffers of(String name, List<ServiceInstance> connected) {
+        return new BranchOffers(name, connected.stream().filter(one -> !one.fences(name).isEmpty()).toList());
+    }
+
+    /** Only the instances with this fence; the empty fence selects those that have none. */
+    BranchOffers with(String fence) {
+        return new BranchOffers(name, instances.stream().filter(one -> one.fences(name).contains(fence)).toList());
+    }
+
+    /** The distinct fences. The empty one comes last. */
+    List<String> fences() {
+        List<String> fences = new ArrayList<>(1);
+        for (ServiceInstance instance : instances) {
+            for (String fence : instance.fences(name)) {
+                if (!fences.contains(fence)) {
+                    fences.add(fence);
+                }
+            }
+        }
+        fences.sort(Comparator.reverseOrder());
+        return fences;
+    }
+
+    /** Whether services with different names and different databases offer the branch, so that its name does not identify one. */
+    boolean isAmbiguous() {
+        return fences().size() > 1 && instances.stream().map(ServiceInstance::service).distinct().count() > 1;
+    }
+
+    boolean hasLiveInstance() {
+        return instances.stream().anyMatch(ServiceInstance::isLive);
+    }
+
+    /** The instance with the most free slots for an operation, other than {@code except}; null if none has any. */
+    @Nullable
+    ServiceInstance freest(Operation operation, @Nullable ServiceInstance except) {
+        ServiceInstance freest = null;
+        int most = 0;
+        for (ServiceInstance instance : instances) {
+            int free = instance == except ? 0 : instance.free(operation);
+            if (free > most) {
+                most = free;
+                freest = instance;
+            }
+        }
+        return freest;
+    }
+
+    /** Services and fences, for error messages. */
+    String describe() {
+        return instances.stream().map(one -> one.service() + " (fence " + String.join(", ", one.fences(name)) + ")")
+                .distinct().sorted().collect(Collectors.joining(", "));
+    }
+}
