@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.aop.Advisor;
@@ -59,11 +60,16 @@ record AdviceChain(List<Advised> proxies, Object target) {
         return proxies.stream().anyMatch(Advised::isExposeProxy);
     }
 
-    /** The method that advice sees: that of the class behind a CGLIB proxy, that of the interface behind a JDK proxy. */
+    /**
+     * The method that advice sees: that of the class behind a CGLIB proxy, that of the interface behind a JDK proxy. A final class has no
+     * choice of proxy, and some advice reads annotations only from the method that it is given.
+     */
     Method advisedMethod(Method declared) {
+        Method implementation = ParticipantDefinition.implementation(declared, targetClass());
         return proxies.stream().anyMatch(AopUtils::isCglibProxy)
-                ? ParticipantDefinition.implementation(declared, targetClass())
-                : declared;
+                || Modifier.isFinal(targetClass().getModifiers()) && implementation.getAnnotations().length > 0
+                        ? implementation
+                        : declared;
     }
 
     /** The advice of a method, outermost first. */

@@ -3,17 +3,20 @@ package io.holdfast.spring;
 import java.lang.reflect.Field;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
- * Recognizes advice that selects the target of a routing data source: it uses a class with a thread-local variable that the data source
- * uses too. Such advice has no effect once a transaction has its connection. For one thread.
+ * Recognizes advice that selects the target of a routing data source: it writes a thread-local variable that the data source reads. Such
+ * advice has no effect once a transaction has its connection. For one thread.
  */
 final class DataSourceSelectors {
 
@@ -24,7 +27,7 @@ final class DataSourceSelectors {
 
     private final ConfigurableListableBeanFactory beans;
     private final ClassCode code;
-    private @Nullable Set<Class<?>> holders;
+    private @Nullable Set<Field> keys;
 
     DataSourceSelectors(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
@@ -35,12 +38,13 @@ final class DataSourceSelectors {
         if (link.kind() != AdviceKind.OTHER || !HAS_JDBC) {
             return link.kind() == AdviceKind.DATA_SOURCE;
         }
-        return !holders().isEmpty()
-                && !Collections.disjoint(holders(), holdersUsedBy(AdviceKind.implementation(link.advisor()), DEPTH));
+        return !keys().isEmpty()
+                && !Collections.disjoint(keys(),
+                        variables(AdviceKind.implementation(link.advisor()), DataSourceSelectors::writes));
     }
 
-    private Set<Class<?>> holders() {
-        Set<Class<?>> known = holders;
+    private Set<Field> keys() {
+        Set<Field> known = keys;
         if (known == null) {
             known = new HashSet<>();
             for (DataSource source : beans.getBeanProvider(DataSource.class)) {
@@ -49,10 +53,10 @@ final class DataSourceSelectors {
                     target = AdviceChain.singletonTarget(wrapper.getTargetDataSource());
                 }
                 if (isRouting(target.getClass())) {
-                    known.addAll(holdersUsedBy(ClassUtils.getUserClass(target), DEPTH));
+                    known.addAll(variables(ClassUtils.getUserClass(target), body -> true));
                 }
             }
-            holders = known;
+            keys = known;
         }
         return known;
     }
@@ -63,25 +67,39 @@ final class DataSourceSelectors {
                 && (type.getSimpleName().equals("AbstractRoutingDataSource") || isRouting(type.getSuperclass()));
     }
 
-    private Set<Class<?>> holdersUsedBy(Class<?> type, int depth) {
-        Set<Class<?>> found = new HashSet<>();
-        if (Stream.of("java.", "org.springframework.", "org.slf4j.", "org.aspectj.", "io.holdfast.client.")
-                .anyMatch(type.getName()::startsWith)) {
-            return found;
+    /** The thread-local fields that are used by the chosen ones among the methods of a class and those that they call. */
+    private Set<Field> variables(Class<?> type, Predicate<ClassCode.Body> isChosen) {
+        Set<ClassCode.Body> bodies = new HashSet<>();
+        for (Class<?> level = type; level != null && !isLibrary(level); level = level.getSuperclass()) {
+            bodies.addAll(code.methods(level).values());
         }
-        if (Stream.of(type.getDeclaredFields()).map(Field::getType).anyMatch(ThreadLocal.class::isAssignableFrom)) {
-            found.add(type);
+        for (int depth = 0; depth < DEPTH; depth++) {
+            for (ClassCode.Member call : bodies.stream().flatMap(body -> body.calls().stream()).distinct().toList()) {
+                Class<?> owner = code.load(call.owner());
+                if (owner != null && !isLibrary(owner)) {
+                    bodies.addAll(code.closure(owner, List.of(call.signature())));
+                }
+            }
         }
-        if (depth > 0) {
-            code.methods(type).values().stream()
-                    .flatMap(body -> Stream.concat(body.calls().stream(), body.fields().stream()))
-                    .map(ClassCode.Member::owner).distinct().forEach(name -> {
-                        Class<?> used = code.load(name);
-                        if (used != null && used != type) {
-                            found.addAll(holdersUsedBy(used, depth - 1));
-                        }
-                    });
-        }
+        Set<Field> found = new HashSet<>();
+        bodies.stream().filter(isChosen).flatMap(body -> body.fields().stream()).forEach(member -> {
+            Class<?> owner = code.load(member.owner());
+            Field field = owner == null ? null : ReflectionUtils.findField(owner, member.signature());
+            if (field != null && ThreadLocal.class.isAssignableFrom(field.getType())) {
+                found.add(field);
+            }
+        });
         return found;
+    }
+
+    /** The variable holds the key itself, or a stack of keys. */
+    private static boolean writes(ClassCode.Body body) {
+        return body.calls().stream().anyMatch(call -> call.signature().startsWith("push(")
+                || call.owner().endsWith("ThreadLocal") && call.signature().startsWith("set("));
+    }
+
+    private static boolean isLibrary(Class<?> type) {
+        return Stream.of("java.", "org.springframework.", "org.slf4j.", "org.aspectj.", "io.holdfast.client.")
+                .anyMatch(type.getName()::startsWith);
     }
 }

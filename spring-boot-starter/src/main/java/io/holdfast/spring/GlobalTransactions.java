@@ -85,15 +85,18 @@ final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPostProce
                         value.set(proceed(invocation));
                         return value.get();
                     });
-            attempts.setUserAttribute(ATTEMPT,
-                    outcome instanceof Outcome.Pending<?> ? new Undecided(outcome.gid(), value.get()) : null);
             if (outcome instanceof Outcome.Cancelled<?> cancelled) {
                 Throwable cause = cancelled.cause();
                 throw cause == null
                         ? new CancelledException(outcome.gid(), "cancelled: " + cancelled.reason(), null)
                         : cause;
             }
-            return outcome.get();
+            try {
+                return outcome.get();
+            } catch (UnknownOutcomeException e) {
+                attempts.setUserAttribute(ATTEMPT, new Undecided(outcome.gid(), value.get()));
+                throw e;
+            }
         }
 
         /**

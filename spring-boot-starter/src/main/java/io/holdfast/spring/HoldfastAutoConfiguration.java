@@ -93,6 +93,11 @@ public class HoldfastAutoConfiguration {
     }
 
     @Bean
+    static FinalParticipants holdfastFinalParticipants() {
+        return new FinalParticipants();
+    }
+
+    @Bean
     static EagerParticipants holdfastEagerParticipants() {
         return new EagerParticipants();
     }

@@ -122,7 +122,7 @@ final class NonTransactionalClientCheck {
     private static @Nullable String client(Class<?> type) {
         // A class that implements an annotated interface is the server side.
         boolean mayBeDeclarative = type.isInterface() || Proxy.isProxyClass(type);
-        return supertypes(type).filter(one -> CLIENTS.contains(one.getName())
+        return supertypes(type).distinct().filter(one -> CLIENTS.contains(one.getName())
                 || mayBeDeclarative && one.isInterface() && hasDeclarativeMethods(one)).findFirst()
                 .map(found -> CLIENTS.contains(found.getName())
                         ? ClassUtils.getShortName(Proxy.isProxyClass(type) ? found : type)

@@ -66,7 +66,9 @@ final class ParticipantProxy implements MethodInterceptor {
         factory.addInterface(ReplacedParticipant.class);
         factory.addAdvice(new ParticipantProxy(definition, participant, type, standIn));
         if (!Proxy.isProxyClass(participant.getClass()) && !NativeDetector.inNativeImage()) {
-            if (AopUtils.isCglibProxy(participant) || canSubclass(type)) {
+            boolean hasFinalOperation = definition.operations().stream().anyMatch(
+                    method -> Modifier.isFinal(ParticipantDefinition.implementation(method, type).getModifiers()));
+            if (AopUtils.isCglibProxy(participant) ? !hasFinalOperation : canSubclass(type)) {
                 factory.setProxyTargetClass(true);
             } else if (RoleInterface.isNeededBy(type)) {
                 factory.addInterface(RoleInterface.of(type));

@@ -33,12 +33,16 @@ final class SelfCallCheck {
         }
     }
 
+    /** Whether an annotation may make a method a listener, a scheduled task or the like. */
+    static boolean hasRole(Method method) {
+        return !Modifier.isStatic(method.getModifiers()) && !method.isSynthetic() && Stream.of(method.getAnnotations())
+                .anyMatch(annotation -> !HARMLESS.contains(annotation.annotationType().getSimpleName()));
+    }
+
     /** Checks listeners, scheduled methods and the like at start-up: some of them are not invoked through the proxy. */
     void verifyAnnotatedMethods() {
         for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
-            if (!Modifier.isStatic(method.getModifiers()) && !operations.containsKey(ClassCode.signature(method))
-                    && Stream.of(method.getAnnotations())
-                            .anyMatch(annotation -> !HARMLESS.contains(annotation.annotationType().getSimpleName()))) {
+            if (hasRole(method) && !operations.containsKey(ClassCode.signature(method))) {
                 verifyCall(method);
             }
         }

@@ -18,6 +18,8 @@ import io.holdfast.client.link.NoAnswerException;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -27,11 +29,15 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.retry.annotation.Backoff;
+import org.springframework.retry.annotation.EnableRetry;
+import org.springframework.retry.annotation.Retryable;
 
 /** The table of outcomes in docs/java.md, as the caller of an annotated method sees it. */
 class GlobalTransactionTest {
 
     private static @Nullable String silent;
+    private static boolean losesConfirmation;
 
     /** Its body is whatever a test wants. */
     static class Shop {
@@ -75,7 +81,12 @@ class GlobalTransactionTest {
                             throw new NoAnswerException(true, "the network is gone", null);
                         }
                         try {
-                            return method.invoke(link, arguments);
+                            Object result = method.invoke(link, arguments);
+                            if (losesConfirmation && method.getName().equals("decide")) {
+                                losesConfirmation = false;
+                                throw new NoAnswerException(true, "the response is lost", null);
+                            }
+                            return result;
                         } catch (InvocationTargetException e) {
                             throw e.getCause();
                         }
@@ -90,6 +101,37 @@ class GlobalTransactionTest {
                 .run(context -> {
                     assertThat(context).hasNotFailed();
                     test.accept(context);
+                });
+    }
+
+    @EnableRetry(proxyTargetClass = true)
+    static class RetryingShop {
+        private final Stock stock;
+
+        RetryingShop(Stock stock) {
+            this.stock = stock;
+        }
+
+        /** The decision arrives, and its response does not. */
+        @GlobalTransaction
+        @Retryable(backoff = @Backoff(delay = 1))
+        String order(List<String> attempts) {
+            stock.reserve("tea");
+            attempts.add(TransactionContext.current().gid());
+            losesConfirmation = true;
+            return "sold";
+        }
+    }
+
+    @Test
+    void aRetryAfterAnUnknownOutcomeDoesNotOrderTwice() {
+        silent = null;
+        Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=embedded")
+                .withUserConfiguration(Application.class, RetryingShop.class).run(context -> {
+                    List<String> attempts = new ArrayList<>();
+                    assertThat(context.getBean(RetryingShop.class).order(attempts)).isEqualTo("sold");
+                    assertThat(attempts).hasSize(1);
+                    assertThat(losesConfirmation).isFalse();
                 });
     }
 

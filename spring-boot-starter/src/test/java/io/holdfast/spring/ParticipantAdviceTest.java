@@ -66,15 +66,26 @@ class ParticipantAdviceTest {
     }
 
     @Validated
-    static class ValidatedTill extends Till {
+    static final class ValidatedTill extends Till {
         ValidatedTill(DataSource db) {
             super(db);
         }
     }
 
+    /** As Spring Boot configures it. */
+    @Configuration(proxyBeanMethods = false)
+    static class ClassValidation {
+        @Bean
+        static MethodValidationPostProcessor validation() {
+            MethodValidationPostProcessor validation = new MethodValidationPostProcessor();
+            validation.setProxyTargetClass(true);
+            return validation;
+        }
+    }
+
     @Test
     void invalidPayloadsHaveNoEffect() {
-        Banks.with(MethodValidationPostProcessor.class, ValidatedBank.class, ValidatedTill.class).run(context -> {
+        Banks.with(ClassValidation.class, ValidatedBank.class, ValidatedTill.class).run(context -> {
             assertThat(Banks.hold(context, -30)).isInstanceOf(Outcome.Cancelled.class);
             assertThatThrownBy(Banks.pay(context, -30)::get).isInstanceOf(RejectedException.class);
             assertThat(Banks.hold(context, 30)).isInstanceOf(Outcome.Confirmed.class);
@@ -196,7 +207,9 @@ class ParticipantAdviceTest {
         @Around("execution(* hold(int))")
         @Nullable
         Object around(ProceedingJoinPoint call) throws Throwable {
-            inTransaction.add(TransactionSynchronizationManager.isActualTransactionActive());
+            // Reading the key does not make it a selector.
+            inTransaction
+                    .add(Routes.KEY.get() != null && TransactionSynchronizationManager.isActualTransactionActive());
             return call.proceed();
         }
     }
