@@ -13,6 +13,7 @@ import io.holdfast.client.link.Participant;
 import io.holdfast.client.link.RefusedException;
 import io.holdfast.client.link.TransactionStatus;
 import io.holdfast.fence.Fence;
+import io.holdfast.fence.OpenTransactions;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ public final class Client implements Holdfast {
     private final Link link;
     private final ClientSettings settings;
     private final Surroundings surroundings;
+    private final OpenTransactions.Registration forCleanUp;
     private final ConcurrentMap<String, Offer> offers = new ConcurrentHashMap<>();
     private final Watchers watchers = new Watchers();
     private final AtomicBoolean hasMessages = new AtomicBoolean();
@@ -56,6 +58,7 @@ public final class Client implements Holdfast {
         this.link = link;
         this.settings = settings;
         this.surroundings = surroundings;
+        this.forCleanUp = OpenTransactions.register(new CoordinatorTransactions(link));
     }
 
     static Client connect(Map<String, String> settings) {
@@ -369,6 +372,7 @@ public final class Client implements Holdfast {
 
     @Override
     public void close() {
+        forCleanUp.close();
         link.close();
         callers.shutdown();
     }

@@ -182,23 +182,29 @@ final class BarrierTable implements BranchRows {
     }
 
     @Override
-    public int deleteFinished(Connection connection, Duration keep, int limit) throws SQLException {
-        List<String[]> finished = new ArrayList<>();
-        try (PreparedStatement select = connection.prepareStatement("select gid, branch_id from " + table
+    public List<Expired> expired(Connection connection, Duration keep, int limit) throws SQLException {
+        List<Expired> finished = new ArrayList<>();
+        try (PreparedStatement select = connection.prepareStatement("select gid, branch_id, op from " + table
                 + " where op in ('confirm', 'cancel', 'compensate') and reason <> 'running'"
                 + " and create_time < ? order by create_time limit ?")) {
             select.setObject(1, now(connection).minus(keep));
             select.setInt(2, limit);
             try (ResultSet rows = select.executeQuery()) {
                 while (rows.next()) {
-                    finished.add(new String[]{rows.getString(1), rows.getString(2)});
+                    finished.add(new Expired(rows.getString(1), rows.getString(2), rows.getString(3), Long.MAX_VALUE));
                 }
             }
         }
-        for (String[] branch : finished) {
-            execute(connection, "delete from " + table + KEY, branch[0], branch[1]);
+        return finished;
+    }
+
+    /** Rows of this table never change once their branch has finished. */
+    @Override
+    public int delete(Connection connection, List<Expired> branches) throws SQLException {
+        for (Expired branch : branches) {
+            execute(connection, "delete from " + table + KEY, branch.gid(), branch.branchId());
         }
-        return finished.size();
+        return branches.size();
     }
 
     /** The columns have no time zone, so they are compared with the clock that wrote them. */

@@ -169,6 +169,9 @@ public interface Fence {
     /**
      * Deletes finished branches that are older than {@link FenceSettings#keep}, {@value FenceSettings#CLEAN_ROWS} at most. Call it
      * regularly, and again while it returns that many.
+     * <p>
+     * It keeps the rows of global transactions that are still open, which it learns from the {@code Holdfast} client of this process. Without
+     * a client or another source of {@link OpenTransactions} it deletes nothing.
      *
      * @return how many it has deleted
      */

@@ -4,7 +4,6 @@ import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The table of a fence in its database; looked for, or created, at the first use. Thread-safe. */
 final class FenceDatabase<R extends OwnTable> {
-    private static final Duration CLEAN_TIMEOUT = Duration.ofMinutes(1);
 
     private final DataSource db;
     private final boolean isFixed;
@@ -186,9 +184,7 @@ final class FenceDatabase<R extends OwnTable> {
     }
 
     int clean() throws Exception {
-        R table = rows();
-        return Transactions.of(db).run(CLEAN_TIMEOUT,
-                connection -> table.deleteFinished(connection, settings.keep(), FenceSettings.CLEAN_ROWS));
+        return new Retention(rows(), Transactions.of(db), settings.keep()).clean();
     }
 
     interface Use<T extends @Nullable Object> {

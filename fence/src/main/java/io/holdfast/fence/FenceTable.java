@@ -82,6 +82,11 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
         return id;
     }
 
+    /** The inverse of {@link #column}. */
+    String id(String column) {
+        return column;
+    }
+
     /** The row of a branch. {@code met} counts the inserts that found the row: 0 means that it is new. */
     record Row(BranchState state, int met) {
         /** The state that an insert found; null if it created the row. */
@@ -201,8 +206,15 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
     }
 
     @Override
-    public final int deleteFinished(Connection connection, Duration keep, int limit) throws SQLException {
-        return deleteFinished(connection, System.currentTimeMillis() - keep.toMillis(), limit);
+    public final List<Expired> expired(Connection connection, Duration keep, int limit) throws SQLException {
+        long beforeMillis = System.currentTimeMillis() - keep.toMillis();
+        List<Expired> found = new ArrayList<>();
+        for (BranchState state : BranchState.values()) {
+            if (state.isFinished() && found.size() < limit) {
+                found.addAll(expired(connection, state, beforeMillis, limit - found.size()));
+            }
+        }
+        return found;
     }
 
     /** Deletes up to {@code limit} rows of finished branches; returns how many. */
@@ -218,18 +230,22 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
 
     /** Deletes up to {@code limit} rows in one state, each by its key: a range delete would lock the whole range. */
     final int delete(Connection connection, BranchState state, long beforeMillis, int limit) throws SQLException {
-        List<RowKey> expired = expired(connection, state, beforeMillis, limit);
+        List<Expired> expired = expired(connection, state, beforeMillis, limit);
         if (expired.isEmpty()) {
             return 0;
         }
-        // All sweepers use the same order, so that two of them wait for each other instead of deadlocking.
-        expired.sort(null);
+        expired.sort(Expired.BY_KEY);
+        return delete(connection, expired);
+    }
+
+    @Override
+    public final int delete(Connection connection, List<Expired> branches) throws SQLException {
         try (PreparedStatement delete = connection.prepareStatement(deleteSql)) {
-            for (RowKey key : expired) {
-                delete.setString(1, key.gid);
-                delete.setString(2, key.branchId);
-                delete.setString(3, state.column());
-                delete.setLong(4, beforeMillis);
+            for (Expired branch : branches) {
+                delete.setString(1, column(branch.gid()));
+                delete.setString(2, column(branch.branchId()));
+                delete.setString(3, branch.state());
+                delete.setLong(4, branch.beforeMillis());
                 delete.addBatch();
             }
             int deleted = 0;
@@ -242,16 +258,16 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
         }
     }
 
-    private List<RowKey> expired(Connection connection, BranchState state, long beforeMillis, int limit)
+    private List<Expired> expired(Connection connection, BranchState state, long beforeMillis, int limit)
             throws SQLException {
         try (PreparedStatement select = connection.prepareStatement(expiredSql)) {
             select.setString(1, state.column());
             select.setLong(2, beforeMillis);
             select.setInt(3, limit);
-            List<RowKey> keys = new ArrayList<>();
+            List<Expired> keys = new ArrayList<>();
             try (ResultSet rows = select.executeQuery()) {
                 while (rows.next()) {
-                    keys.add(new RowKey(rows.getString(1), rows.getString(2)));
+                    keys.add(new Expired(id(rows.getString(1)), id(rows.getString(2)), state.column(), beforeMillis));
                 }
             }
             return keys;
@@ -264,13 +280,5 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
         insert.setString(2, column(call.branchId()));
         insert.setString(3, opening.column());
         insert.setLong(4, nowMillis);
-    }
-
-    private record RowKey(String gid, String branchId) implements Comparable<RowKey> {
-        @Override
-        public int compareTo(RowKey other) {
-            int byGid = gid.compareTo(other.gid);
-            return byGid != 0 ? byGid : branchId.compareTo(other.branchId);
-        }
     }
 }

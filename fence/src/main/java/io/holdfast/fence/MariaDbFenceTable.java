@@ -51,6 +51,11 @@ final class MariaDbFenceTable extends FenceTable {
         return id.charAt(last) == ' ' ? id.substring(0, last) + BLANK_AT_THE_END : id;
     }
 
+    @Override
+    String id(String column) {
+        return column.replace(BLANK_AT_THE_END, ' ');
+    }
+
     /**
      * One statement instead of two. It leaves a shared lock on an existing row, so the transaction has to end then: see the class.
      */

@@ -37,6 +37,26 @@ public final class RecordedSteps {
     public interface Undo {
         /** @param result what the step has returned */
         void run(String result) throws Exception;
+
+        /** Whether it uses the result, which a waiting step does not have yet. */
+        default boolean needsResult() {
+            return true;
+        }
+
+        /** Runs it for a waiting step that has written nothing. What it writes is rolled back. */
+        default void runEmpty() throws Exception {
+            run("");
+        }
+
+        /** Whether this run of the step has started a global transaction. */
+        default boolean hasStartedTransaction() {
+            return false;
+        }
+
+        /** Whether such a transaction is not confirmed, so that the effect of the step is not known. */
+        default boolean awaitsOwnTransaction() {
+            return false;
+        }
     }
 
     private record Undoable(Row step, Undo undo) {}
@@ -109,6 +129,11 @@ public final class RecordedSteps {
         while (!undoable.isEmpty()) {
             requireTime();
             Undoable next = undoable.pop();
+            if (WaitingStep.isCancelled(next.step())) {
+                new WaitingStep(log, next.step().step(), next.undo()).takeBack(next.step(), askAgain());
+                hasMoved = true;
+                continue;
+            }
             log.change(askAgain(), (connection, now) -> {
                 Row row = log.table().find(connection, log.call(), next.step().step());
                 if (row != null && row.state() == StepState.DONE) {
@@ -181,7 +206,7 @@ public final class RecordedSteps {
         raise(end);
         isInStep = true;
         try {
-            Row row = next(name, work, undo != null);
+            Row row = next(name, work, undo);
             if (row.state() == StepState.REFUSED) {
                 int line = row.result().indexOf('\n');
                 throw new RejectedException(row.result().substring(0, line), row.result().substring(line + 1));
@@ -200,7 +225,7 @@ public final class RecordedSteps {
         }
     }
 
-    private Row next(String name, Callable<String> work, boolean canBeTakenBack) throws Exception {
+    private Row next(String name, Callable<String> work, @Nullable Undo undo) throws Exception {
         if (name.isBlank() || name.length() > MAX_NAME_CHARS) {
             throw new IllegalArgumentException("the name of a step has " + name.length() + " characters; allowed: 1 to "
                     + MAX_NAME_CHARS + ", not only blanks");
@@ -217,17 +242,24 @@ public final class RecordedSteps {
                         + " the rest");
             }
             requireTime();
-            if (found == null && canBeTakenBack) {
+            if (found == null && undo != null) {
                 // If the process dies in this step, a Compensate knows that it may have run.
-                found = record(new Row(number, name, StepState.BEGUN, ""), null);
+                found = record(new Row(number, name, StepState.BEGUN, StepProgress.UNCHANGED.column()), null, null);
             }
             if (found == null || found.state() == StepState.BEGUN) {
                 requireSame(number, name, found);
-                found = run(number, name, work);
-                hasMoved = true;
+                found = runUnlessCancelled(number, name, work, undo);
             }
         }
         requireSame(number, name, found);
+        if (WaitingStep.isCancelled(found)) {
+            if (undo == null) {
+                throw changed("has no undo for step " + number + ", \"" + name + "\", which had one");
+            }
+            undoable.push(new Undoable(found, undo));
+            hasSeenAll = true;
+            throw new OngoingException();
+        }
         last = number;
         recordedAtMillis = found.changedAtMillis();
         return found;
@@ -239,30 +271,56 @@ public final class RecordedSteps {
         }
     }
 
-    private Row run(int number, String name, Callable<String> work) throws Exception {
+    /** A step that still waits when its workflow is cancelled is not finished first: what it waits for may never come. */
+    private Row runUnlessCancelled(int number, String name, Callable<String> work, @Nullable Undo undo)
+            throws Exception {
         try {
-            return record(new Row(number, name, StepState.DONE, ""), work);
+            Row row = run(number, name, work, undo);
+            hasMoved |= !WaitingStep.isCancelled(row);
+            return row;
+        } catch (OngoingException waits) {
+            List<Row> rows = takesBack ? log.read() : List.of();
+            if (number < rows.size() && WaitingStep.isCancelled(rows.get(number))) {
+                return rows.get(number);
+            }
+            throw waits;
+        }
+    }
+
+    private Row run(int number, String name, Callable<String> work, @Nullable Undo undo) throws Exception {
+        try {
+            return record(new Row(number, name, StepState.DONE, ""), work, undo);
         } catch (RejectedException no) {
             String why = String.valueOf(no.getMessage()).replace('\0', ' ');
             why = why.substring(0, Math.min(MAX_REASON_CHARS, why.length()));
             // Repairs a character that was cut in two.
             why = new String(why.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
-            return record(new Row(number, name, StepState.REFUSED, no.code() + "\n" + why), null);
+            return record(new Row(number, name, StepState.REFUSED, no.code() + "\n" + why), null, undo);
         }
     }
 
     /** Records a step, unless another run was faster. Returns what is recorded. */
-    private Row record(Row row, @Nullable Callable<String> work) throws Exception {
+    private Row record(Row row, @Nullable Callable<String> work, @Nullable Undo undo) throws Exception {
         return Objects.requireNonNull(log.change(askAgain(), (connection, now) -> {
             if (now != (takesBack ? StepState.CANCELLING : StepState.RUNNING)) {
                 // It has ended, or is taken back: the next call finds that out.
                 throw new OngoingException(AT_ONCE);
             }
             Row before = log.table().find(connection, log.call(), row.step());
-            if (before != null && before.state() != StepState.BEGUN) {
+            if (before != null && (before.state() != StepState.BEGUN || WaitingStep.isCancelled(before))) {
                 return before;
             }
-            Row complete = work == null ? row : new Row(row.step(), row.name(), row.state(), result(row, work));
+            if (before != null && row.state() == StepState.BEGUN) {
+                // Another run has begun it, and may have recorded its progress.
+                return before;
+            }
+            if (before != null && undo != null && row.state() == StepState.REFUSED) {
+                new WaitingStep(log, row.step(), undo).rejected(before);
+            }
+            Callable<String> step = work == null || before == null || undo == null
+                    ? work
+                    : () -> new WaitingStep(log, row.step(), undo).run(connection, before, work, takesBack);
+            Row complete = step == null ? row : new Row(row.step(), row.name(), row.state(), result(row, step));
             if (before == null) {
                 log.table().insert(connection, log.call(), complete);
             } else {

@@ -40,6 +40,10 @@ final class StepTable implements OwnTable {
         return table;
     }
 
+    Dialect dialect() {
+        return dialect;
+    }
+
     @Override
     public List<String> createSql() {
         boolean isMariaDb = dialect == Dialect.MARIADB;
@@ -141,29 +145,36 @@ final class StepTable implements OwnTable {
     }
 
     @Override
-    public int deleteFinished(Connection connection, Duration keep, int limit) throws SQLException {
-        List<String[]> finished = new ArrayList<>();
+    public List<Expired> expired(Connection connection, Duration keep, int limit) throws SQLException {
+        long beforeMillis = System.currentTimeMillis() - keep.toMillis();
+        List<Expired> finished = new ArrayList<>();
         for (StepState state : List.of(StepState.ENDED, StepState.CANCELLED)) {
             try (PreparedStatement select = connection.prepareStatement("select gid, branch_id from " + table
                     + " where state = ? and changed_at_millis < ? order by changed_at_millis limit ?")) {
                 select.setString(1, state.column());
-                select.setLong(2, System.currentTimeMillis() - keep.toMillis());
+                select.setLong(2, beforeMillis);
                 select.setInt(3, limit - finished.size());
                 try (ResultSet rows = select.executeQuery()) {
                     while (rows.next()) {
-                        finished.add(new String[]{rows.getString(1), rows.getString(2)});
+                        finished.add(new Expired(branches.id(rows.getString(1)), branches.id(rows.getString(2)),
+                                state.column(), beforeMillis));
                     }
                 }
             }
         }
+        return finished;
+    }
+
+    @Override
+    public int delete(Connection connection, List<Expired> workflows) throws SQLException {
         try (PreparedStatement delete = connection.prepareStatement("delete from " + table + KEY)) {
-            for (String[] workflow : finished) {
-                delete.setString(1, workflow[0]);
-                delete.setString(2, workflow[1]);
+            for (Expired workflow : workflows) {
+                delete.setString(1, branches.column(workflow.gid()));
+                delete.setString(2, branches.column(workflow.branchId()));
                 delete.executeUpdate();
             }
         }
-        return finished.size();
+        return workflows.size();
     }
 
     /** The id stands in the column {@code name}. */

@@ -541,7 +541,7 @@ abstract class FenceContract {
         Set<String> ids = new TreeSet<>(atOnce(askers));
         assertThat(ids).singleElement().asString().matches("[0-9a-f]{16}");
         execute("update " + fresh.table() + " set changed_at_millis = 0");
-        assertThat(Fence.intent(db, fresh).clean()).isZero();
+        assertThat(CleanUps.allFinished(Fence.intent(db, fresh))).isZero();
         assertThat(Fence.intent(db, fresh).id()).isIn(ids);
         assertThat(Fence.dtm(db, settings).id()).isNotIn(ids).isEqualTo(Fence.dtm(db, settings).id());
     }
@@ -586,8 +586,10 @@ abstract class FenceContract {
             execute(fence.kind().equals("local")
                     ? "update " + fresh.table() + " set changed_at_millis = 0 where gid like 'old%'"
                     : "update dtm_barrier.barrier set create_time = timestamp '2001-01-01 00:00:00' where gid like 'old%'");
-            assertThat(fence.clean()).isEqualTo(2);
-            assertThat(fence.clean()).isZero();
+            assertThat(fence.clean()).as("without a coordinator").isZero();
+            assertThat(CleanUps.run(fence, open -> true)).isZero();
+            assertThat(CleanUps.allFinished(fence)).isEqualTo(2);
+            assertThat(CleanUps.allFinished(fence)).isZero();
             assertThat(deliver(fence, "old" + gid + "confirmed", CONFIRM)).isEqualTo(NOT_TRIED);
             assertThat(deliver(fence, "young" + gid + "confirmed", CONFIRM)).isEqualTo(ALREADY_DONE);
             assertThat(deliver(fence, "old" + gid + "tried", TRY)).isEqualTo(ALREADY_DONE);

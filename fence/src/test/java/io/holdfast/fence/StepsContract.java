@@ -224,6 +224,92 @@ abstract class StepsContract {
         assertThat(done(gid)).containsExactly("flight", "-receipt", "-flight", "compensate");
     }
 
+    /** An undo that needs no result. */
+    private static RecordedSteps.Undo undo(Code code) {
+        return new RecordedSteps.Undo() {
+            @Override
+            public void run(String result) throws Exception {
+                code.run();
+            }
+
+            @Override
+            public boolean needsResult() {
+                return false;
+            }
+        };
+    }
+
+    private Code waitingAfterFlight(Code beforeWaiting, RecordedSteps.Undo undo) {
+        return () -> {
+            undoable(gid, "flight");
+            steps().step("seat", () -> {
+                beforeWaiting.run();
+                throw new OngoingException();
+            }, undo);
+        };
+    }
+
+    private Code writesOnce(String name) {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        return () -> {
+            if (isFirst.getAndSet(false)) {
+                write(gid, name);
+            }
+        };
+    }
+
+    @Test
+    void aWaitingStepThatHasWrittenNothingIsUndoneOutsideTheDatabaseOnly() throws Exception {
+        AtomicInteger externalCancels = new AtomicInteger();
+        Code code = waitingAfterFlight(() -> {
+        }, undo(() -> {
+            externalCancels.incrementAndGet();
+            write(gid, "-seat");
+        }));
+        assertThatThrownBy(() -> act(gid, code)).isInstanceOf(OngoingException.class);
+        assertThat(compensate(gid, code)).isEqualTo(FenceResult.RAN);
+        assertThat(done(gid)).containsExactly("flight", "-flight", "compensate");
+        assertThat(externalCancels).hasValue(1);
+    }
+
+    @Test
+    void theWritesOfAWaitingStepAreUndoneOnceAlthoughTheUndoFails() throws Exception {
+        AtomicBoolean fails = new AtomicBoolean(true);
+        Code code = waitingAfterFlight(writesOnce("seat"), undo(() -> {
+            write(gid, "-seat");
+            if (fails.getAndSet(false)) {
+                throw new IllegalStateException("the undo fails");
+            }
+        }));
+        assertThatThrownBy(() -> act(gid, code)).isInstanceOf(OngoingException.class);
+        assertThatThrownBy(() -> compensate(gid, code)).hasMessage("the undo fails");
+        assertThat(compensate(gid, code)).isEqualTo(FenceResult.RAN);
+        assertThat(done(gid)).containsExactly("flight", "seat", "-seat", "-flight", "compensate");
+    }
+
+    @Test
+    void aWaitingStepThatHasWrittenFinishesFirstIfItsUndoNeedsTheResult() throws Exception {
+        Code code = waitingAfterFlight(writesOnce("seat"), result -> write(gid, "-" + result));
+        assertThatThrownBy(() -> act(gid, code)).isInstanceOf(OngoingException.class);
+        assertThatThrownBy(() -> compensate(gid, code)).isInstanceOf(OngoingException.class);
+        assertThat(done(gid)).containsExactly("flight", "seat");
+    }
+
+    @Test
+    void aStepThatRejectsAfterWaitingLeavesNoWrites() throws Exception {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        Code code = waitingAfterFlight(() -> {
+            if (!isFirst.getAndSet(false)) {
+                throw new RejectedException("no seat");
+            }
+            write(gid, "seat");
+        }, undo(() -> write(gid, "-seat")));
+        assertThatThrownBy(() -> act(gid, code)).isInstanceOf(OngoingException.class);
+        assertThatThrownBy(() -> act(gid, code)).isInstanceOf(RejectedException.class);
+        assertThat(compensate(gid, code)).isEqualTo(FenceResult.RAN);
+        assertThat(done(gid)).containsExactly("flight", "seat", "-seat", "-flight", "compensate");
+    }
+
     @Test
     void eachCallDoesAStepHoweverLittleTimeItHas() throws Exception {
         Code code = () -> {
@@ -443,12 +529,14 @@ abstract class StepsContract {
             step(gid, "flight");
             throw new OngoingException();
         })).isInstanceOf(OngoingException.class);
-        fence.clean();
+        CleanUps.allFinished(fence);
         assertThat(rows()).isEqualTo(4);
         execute("update holdfast_fence_steps set changed_at_millis = changed_at_millis - 2700000000 where gid like '"
                 + gid
                 + "%'");
-        assertThat(fence.clean()).isPositive();
+        CleanUps.run(fence, gid::equals);
+        assertThat(rows()).as("its Saga may still compensate the workflow").isEqualTo(4);
+        assertThat(CleanUps.allFinished(fence)).isPositive();
         assertThat(rows()).as("the rows of the unfinished workflow").isEqualTo(2);
     }
 

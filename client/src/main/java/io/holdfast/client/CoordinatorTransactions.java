@@ -1,0 +1,23 @@
+package io.holdfast.client;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.client.link.Link;
+import io.holdfast.client.link.RefusedException;
+import io.holdfast.fence.OpenTransactions;
+
+/** Answers the clean-up of fences. The coordinator never deletes an unfinished transaction, so an unknown one has finished. */
+record CoordinatorTransactions(Link link) implements OpenTransactions.Source {
+
+    @Override
+    public boolean isOpen(String gid) {
+        try {
+            return !link.find(gid).state().isFinished();
+        } catch (RefusedException e) {
+            // The coordinator cannot have a transaction with a gid that it does not accept.
+            if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.INVALID) {
+                return false;
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.holdfast.fence;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * Tells {@link Fence#clean} which global transactions are still open. The age of a row does not: a Saga may wait for months, and may then
+ * compensate its first action. Each {@code Holdfast} client registers its coordinator while it is connected, so all fences of the process
+ * can query it. A process without a client registers a source of its own. Thread-safe.
+ */
+public final class OpenTransactions {
+
+    /** Usually a coordinator. Thread-safe. */
+    @FunctionalInterface
+    public interface Source {
+
+        /**
+         * Whether a transaction may still call its branches; false for an unknown one.
+         *
+         * @throws Exception if there is no answer; the clean-up then fails
+         */
+        boolean isOpen(String gid) throws Exception;
+    }
+
+    /** Removes a source when it is closed. */
+    public interface Registration extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    private static final List<Source> SOURCES = new CopyOnWriteArrayList<>();
+
+    private OpenTransactions() {
+    }
+
+    /** Adds a source. Rows are deleted only if no source reports their transaction as open. */
+    public static Registration register(Source source) {
+        SOURCES.add(source);
+        return () -> SOURCES.remove(source);
+    }
+
+    static boolean hasSource() {
+        return !SOURCES.isEmpty();
+    }
+
+    /** Without a source, any transaction may be open. */
+    static boolean mayBeOpen(String gid) throws Exception {
+        List<Source> sources = List.copyOf(SOURCES);
+        for (Source source : sources) {
+            if (source.isOpen(gid)) {
+                return true;
+            }
+        }
+        return sources.isEmpty();
+    }
+}

@@ -1,0 +1,48 @@
+package io.holdfast.fence;
+
+/**
+ * What the runs of an unfinished step have committed by throwing {@link io.holdfast.api.OngoingException}. It is stored in the column
+ * {@code result} while the step is {@link StepState#BEGUN}: never rename a value.
+ */
+enum StepProgress {
+    /** An earlier version has begun the step, or the database cannot tell. The step has to finish before it is undone. */
+    UNKNOWN(""),
+    UNCHANGED("unchanged"),
+    WRITTEN("written"),
+    /** Cancelled without having written. The step never runs again. */
+    CANCELLED_UNCHANGED("cancelled-unchanged"),
+    /** Cancelled after having written. The step never runs again. */
+    CANCELLED_WRITTEN("cancelled-written");
+
+    private final String column;
+
+    StepProgress(String column) {
+        this.column = column;
+    }
+
+    String column() {
+        return column;
+    }
+
+    boolean isCancelled() {
+        return this == CANCELLED_UNCHANGED || this == CANCELLED_WRITTEN;
+    }
+
+    /** The progress after the cancellation of the workflow; the same if the step has to finish first. */
+    StepProgress cancelled(boolean undoNeedsResult) {
+        return switch (this) {
+            case UNCHANGED -> CANCELLED_UNCHANGED;
+            case WRITTEN -> undoNeedsResult ? this : CANCELLED_WRITTEN;
+            default -> this;
+        };
+    }
+
+    static StepProgress ofColumn(String column) {
+        for (StepProgress progress : values()) {
+            if (progress.column.equals(column)) {
+                return progress;
+            }
+        }
+        return UNKNOWN;
+    }
+}

@@ -1,0 +1,125 @@
+package io.holdfast.fence;
+
+import io.holdfast.api.OngoingException;
+import io.holdfast.fence.RecordedSteps.Undo;
+import io.holdfast.fence.StepTable.Row;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A step with an undo that may wait by throwing {@link OngoingException}, and may be cancelled meanwhile. Its undo must revert what the step
+ * has written so far, but must not refund a payment that the step has not reached. So each wait records whether the step has written.
+ */
+record WaitingStep(StepLog log, int number, Undo undo) {
+
+    /** The result of a cancelled step: a replay sees a rejection with this code and message. */
+    private static final String CANCELLED = "cancelled\nthe workflow was cancelled while this step was waiting";
+
+    /** Rolls back the transaction of an undo. */
+    private static final class DiscardException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        DiscardException(@Nullable OngoingException ongoing) {
+            super("", ongoing, false, false);
+        }
+    }
+
+    static boolean isCancelled(Row row) {
+        return row.state() == StepState.BEGUN && StepProgress.ofColumn(row.result()).isCancelled();
+    }
+
+    /**
+     * Runs the step, and records its progress if it waits.
+     *
+     * @param cancels whether the workflow is being cancelled, so that a step that still waits is given up
+     */
+    String run(Connection connection, Row begun, Callable<String> work, boolean cancels) throws Exception {
+        StepProgress before = StepProgress.ofColumn(begun.result());
+        OptionalLong writes = before == StepProgress.UNCHANGED ? writes(connection) : OptionalLong.empty();
+        try {
+            return work.call();
+        } catch (OngoingException waits) {
+            // After the flush of an ORM.
+            log.transactions().beforeCommit(() -> {
+                StepProgress now = before == StepProgress.UNCHANGED ? progressSince(writes, connection) : before;
+                if (cancels && !undo.awaitsOwnTransaction()) {
+                    now = now.cancelled(undo.needsResult());
+                }
+                if (now != before) {
+                    log.table().update(connection, log.call(),
+                            new Row(number, begun.name(), StepState.BEGUN, now.column()));
+                }
+            });
+            throw waits;
+        }
+    }
+
+    private OptionalLong writes(Connection connection) {
+        return WriteCounter.read(connection, log.table().dialect());
+    }
+
+    private StepProgress progressSince(OptionalLong before, Connection connection) {
+        if (undo.hasStartedTransaction()) {
+            return StepProgress.WRITTEN;
+        }
+        OptionalLong now = writes(connection);
+        if (before.isEmpty() || now.isEmpty()) {
+            return StepProgress.UNKNOWN;
+        }
+        return now.equals(before) ? StepProgress.UNCHANGED : StepProgress.WRITTEN;
+    }
+
+    /** A rejection rolls back only the last run. A step that has started a Saga usually rejects because that has compensated itself. */
+    void rejected(Row begun) throws Exception {
+        if (StepProgress.ofColumn(begun.result()) == StepProgress.WRITTEN && !undo.needsResult()
+                && !undo.hasStartedTransaction()) {
+            undo.run("");
+        }
+    }
+
+    /** Runs the undo of a cancelled step, and records the step as rejected. */
+    void takeBack(Row cancelled, Duration askAgain) throws Exception {
+        boolean hasWritten = StepProgress.ofColumn(cancelled.result()) == StepProgress.CANCELLED_WRITTEN;
+        if (!hasWritten && !undo.needsResult()) {
+            undoOutsideDatabase(askAgain);
+        }
+        log.change(askAgain, (connection, now) -> {
+            if (isPending(connection)) {
+                if (hasWritten) {
+                    undo.run("");
+                }
+                log.table().update(connection, log.call(),
+                        new Row(number, cancelled.name(), StepState.REFUSED, CANCELLED));
+            }
+            return now;
+        });
+    }
+
+    /** The step may have sent a request to another service, which the undo cancels by its key. */
+    private void undoOutsideDatabase(Duration askAgain) throws Exception {
+        try {
+            log.change(askAgain, (connection, now) -> {
+                try {
+                    if (isPending(connection)) {
+                        undo.runEmpty();
+                    }
+                } catch (OngoingException e) {
+                    throw new DiscardException(e);
+                }
+                throw new DiscardException(null);
+            });
+        } catch (DiscardException discarded) {
+            if (discarded.getCause() instanceof OngoingException ongoing) {
+                throw ongoing;
+            }
+        }
+    }
+
+    private boolean isPending(Connection connection) throws Exception {
+        Row row = log.table().find(connection, log.call(), number);
+        return row != null && isCancelled(row);
+    }
+}
