@@ -12,9 +12,16 @@ final class Capture {
     /**
      * A call that was noted.
      *
-     * @param input null for nothing
+     * @param payload the argument as it was at the call
      */
-    record Call(Contract contract, Method method, @Nullable Object input) {}
+    record Call(Contract contract, Method method, Payloads.Snapshot payload) {
+
+        /** A copy of the argument; null for nothing. */
+        @Nullable
+        Object input() {
+            return payload.value();
+        }
+    }
 
     private static final ThreadLocal<@Nullable Capture> CURRENT = new ThreadLocal<>();
 
@@ -41,13 +48,19 @@ final class Capture {
         return call;
     }
 
-    /** Notes a call if one is being looked for on this thread; returns whether it did. */
+    /**
+     * Notes a call if one is being looked for on this thread; returns whether it did.
+     *
+     * @throws IllegalArgumentException if the argument does not survive serialization, whether or not the call is noted
+     */
     static boolean note(Contract contract, Method method, @Nullable Object input) {
+        Payloads.Snapshot payload = Payloads.snapshot(input,
+                input == null ? Void.class : method.getGenericParameterTypes()[0]);
         Capture capture = CURRENT.get();
         if (capture == null) {
             return false;
         }
-        capture.call = new Call(contract, method, input);
+        capture.call = new Call(contract, method, payload);
         capture.calls++;
         return true;
     }

@@ -1,10 +1,12 @@
 package io.holdfast.client;
 
 import java.lang.reflect.Type;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -43,6 +45,56 @@ final class Payloads {
         } catch (JacksonException e) {
             throw new IllegalArgumentException("a payload cannot be written as JSON: " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * A value as it was serialized.
+     *
+     * @param value the deserialized copy, which later changes to the original do not affect
+     */
+    record Snapshot(byte[] json, @Nullable Object value) {}
+
+    /**
+     * Serializes a value, and verifies that a reader of the declared type gets the same content.
+     *
+     * @throws IllegalArgumentException if it would not; the message names the field
+     */
+    static Snapshot snapshot(@Nullable Object value, Type declared) {
+        if (value == null || value instanceof String && declared.equals(String.class)
+                || declared instanceof Class<?> plain && plain.isPrimitive()) {
+            return new Snapshot(write(value), value);
+        }
+        JavaType type = type(declared);
+        byte[] json;
+        Object copy;
+        try {
+            // Only the declared type tells whether the elements of a collection need type ids.
+            json = type.isContainerType() ? JSON.writerFor(type).writeValueAsBytes(value) : write(value);
+            copy = JSON.readValue(json, type);
+        } catch (JacksonException e) {
+            List<String> fields = PayloadComparison.fieldNames(value.getClass());
+            throw new IllegalArgumentException("a payload cannot be read back from JSON as " + type.toCanonical()
+                    + (fields.isEmpty() ? "" : " with the fields " + fields) + ". Use a record (in Kotlin:"
+                    + " @JvmRecord), or add @JsonCreator (with Lombok: @Jacksonized). " + e.getMessage(), e);
+        }
+        PayloadComparison.Difference difference = PayloadComparison.between(value, copy);
+        if (difference != null) {
+            throw new IllegalArgumentException("a payload does not survive serialization to JSON: "
+                    + type.getRawClass().getSimpleName() + difference.path() + " " + difference.problem()
+                    + ". Pass a record that declares the exact type of each field, without @JsonIgnore or read-only"
+                    + " properties");
+        }
+        return new Snapshot(json, copy);
+    }
+
+    /** The same JSON with sorted keys: the iteration order of a map may differ between processes. */
+    static byte[] canonical(byte[] payload) {
+        if (payload.length == 0) {
+            return payload;
+        }
+        Object tree = JSON.readerFor(Object.class).with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                .readValue(payload);
+        return JSON.writer().with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).writeValueAsBytes(tree);
     }
 
     /** @throws IllegalArgumentException if the text does not fit the type */

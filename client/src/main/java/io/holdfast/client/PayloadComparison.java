@@ -1,0 +1,214 @@
+package io.holdfast.client;
+
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Calendar;
+import java.util.Collection;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares a value with its deserialized copy, field by field. It does not rely on {@code equals} of application classes, which may be
+ * missing or may ignore fields. Each instance is used for one comparison.
+ */
+final class PayloadComparison {
+
+    /**
+     * The first field that differs. It never contains the value, which may be confidential.
+     *
+     * @param path for example {@code .lines[0].fee}; empty for the value itself
+     */
+    record Difference(String path, String problem) {
+
+        private Difference under(String parent) {
+            return new Difference(parent + path, problem);
+        }
+    }
+
+    private static final Difference CHANGED = new Difference("", "is lost or changed");
+    private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            List<Field> fields = new ArrayList<>();
+            for (Class<?> owner = type; owner != null && !isPlatformClass(owner); owner = owner.getSuperclass()) {
+                for (Field field : owner.getDeclaredFields()) {
+                    // Compilers and bytecode enhancers use a dollar sign for their own fields.
+                    if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
+                            && field.getName().indexOf('$') < 0) {
+                        fields.add(field);
+                    }
+                }
+            }
+            return List.copyOf(fields);
+        }
+    };
+
+    /** The objects whose fields are being compared; back references lead to them again. */
+    private final IdentityHashMap<Object, Object> enclosing = new IdentityHashMap<>(4);
+
+    private PayloadComparison() {
+    }
+
+    /** Returns null if the copy has the same content. */
+    static @Nullable Difference between(@Nullable Object original, @Nullable Object copy) {
+        return new PayloadComparison().compare(original, copy);
+    }
+
+    /** The names of the fields that hold the content of a class. */
+    static List<String> fieldNames(Class<?> type) {
+        return FIELDS.get(type).stream().map(Field::getName).toList();
+    }
+
+    private static boolean isPlatformClass(Class<?> type) {
+        return type.getName().startsWith("java.");
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a shortcut, and the comparison of null and of enum constants
+    private @Nullable Difference compare(@Nullable Object original, @Nullable Object copy) {
+        Object left = original instanceof Optional<?> optional ? optional.orElse(null) : original;
+        Object right = copy instanceof Optional<?> optional ? optional.orElse(null) : copy;
+        if (left == right) {
+            return null;
+        }
+        if (left == null || right == null || left instanceof Enum && right instanceof Enum) {
+            return CHANGED;
+        }
+        if (left instanceof Map<?, ?> map && right instanceof Map<?, ?> other) {
+            return compareMaps(map, other);
+        }
+        if (left instanceof Collection<?> items && right instanceof Collection<?> other) {
+            return compareCollections(items, other);
+        }
+        if (left instanceof Date date && right instanceof Date other) {
+            return millis(date) == millis(other) ? null : CHANGED;
+        }
+        if (left.getClass() != right.getClass()) {
+            return new Difference("", "has the type " + left.getClass().getName() + " but would arrive as "
+                    + right.getClass().getName());
+        }
+        if (left.getClass().isArray()) {
+            return compareArrays(left, right);
+        }
+        if (isPlatformClass(left.getClass())) {
+            return isSamePlatformValue(left, right) ? null : CHANGED;
+        }
+        return compareFields(left, right);
+    }
+
+    @SuppressWarnings("JavaUtilDate") // payloads may contain one, or one of its subclasses from JDBC
+    private static long millis(Date date) {
+        return date.getTime();
+    }
+
+    private static boolean isSamePlatformValue(Object left, Object right) {
+        if (left instanceof ZonedDateTime time && right instanceof ZonedDateTime other) {
+            return time.isEqual(other) && time.getZone().normalized().equals(other.getZone().normalized());
+        }
+        if (left instanceof Calendar time && right instanceof Calendar other) {
+            return time.compareTo(other) == 0;
+        }
+        // StringBuilder and the atomic numbers have no equals.
+        return left.equals(right) || left.toString().equals(right.toString());
+    }
+
+    private @Nullable Difference compareMaps(Map<?, ?> map, Map<?, ?> copy) {
+        Map<?, ?> copied = copy instanceof HashMap ? copy : new HashMap<>(copy);
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+            Difference found = copied.containsKey(entry.getKey())
+                    ? compare(entry.getValue(), copied.get(entry.getKey()))
+                    : CHANGED;
+            if (found != null) {
+                return found.under("[" + entry.getKey() + "]");
+            }
+        }
+        return map.size() == copy.size() ? null : CHANGED;
+    }
+
+    private @Nullable Difference compareCollections(Collection<?> items, Collection<?> copy) {
+        if (items.size() != copy.size()) {
+            return CHANGED;
+        }
+        if (copy instanceof Set<?> set) {
+            return compareUnordered(items, set);
+        }
+        Iterator<?> copied = copy.iterator();
+        int index = 0;
+        for (Object item : items) {
+            Difference found = compare(item, copied.next());
+            if (found != null) {
+                return found.under("[" + index + "]");
+            }
+            index++;
+        }
+        return null;
+    }
+
+    private @Nullable Difference compareUnordered(Collection<?> items, Set<?> copy) {
+        Map<@Nullable Object, @Nullable Object> byEquality = new HashMap<>();
+        copy.forEach(item -> byEquality.put(item, item));
+        for (Object item : items) {
+            Difference found = byEquality.containsKey(item) ? compare(item, byEquality.get(item)) : search(item, copy);
+            if (found != null) {
+                return found.under("[]");
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Difference search(@Nullable Object item, Set<?> candidates) {
+        Difference found = CHANGED;
+        for (Object candidate : candidates) {
+            found = compare(item, candidate);
+            if (found == null) {
+                return null;
+            }
+        }
+        return found;
+    }
+
+    private @Nullable Difference compareArrays(Object array, Object copy) {
+        int length = Array.getLength(array);
+        if (length != Array.getLength(copy)) {
+            return CHANGED;
+        }
+        for (int index = 0; index < length; index++) {
+            Difference found = compare(Array.get(array, index), Array.get(copy, index));
+            if (found != null) {
+                return found.under("[" + index + "]");
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Difference compareFields(Object value, Object copy) {
+        if (enclosing.put(value, copy) != null) {
+            return null;
+        }
+        try {
+            for (Field field : FIELDS.get(value.getClass())) {
+                field.trySetAccessible();
+                Difference found = compare(field.get(value), field.get(copy));
+                if (found != null) {
+                    return found.under("." + field.getName());
+                }
+            }
+            return null;
+        } catch (IllegalAccessException e) {
+            return value.equals(copy)
+                    ? null
+                    : new Difference("", "is not equal to its copy, and its module does not open the package");
+        } finally {
+            enclosing.remove(value);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.holdfast.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.holdfast.api.Action;
+import io.holdfast.api.Branch;
+import io.holdfast.api.Compensate;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** A payload arrives as it was at the call, or is refused by the name of a field. */
+class PayloadSnapshotTest {
+
+    record Ignored(int amount, @JsonIgnore int margin) {}
+
+    record ReadOnly(int amount, @JsonProperty(access = JsonProperty.Access.READ_ONLY) int fee) {}
+
+    record Basket(List<Ignored> lines) {}
+
+    record Untyped(Map<String, Object> values) {}
+
+    record Supported(BigDecimal price, BigDecimal round, Set<Ignored> set, Map<String, List<Long>> map,
+            Optional<String> note, Instant at, ZonedDateTime utc, Duration time, double ratio) {}
+
+    static class Payment {
+        public int amount = 1;
+    }
+
+    static final class CardPayment extends Payment {
+        public int fee = 2;
+    }
+
+    record Order(Payment payment) {}
+
+    static final class WithoutSetter {
+        private int cents;
+
+        public int getAmount() {
+            return cents;
+        }
+    }
+
+    static final class WithoutCreator {
+        public final int amount;
+
+        WithoutCreator(int euros, int cents) {
+            amount = euros * 100 + cents;
+        }
+    }
+
+    @Branch("mail")
+    interface Mail {
+        @Action
+        void send(List<String> lines);
+
+        @Compensate
+        void retract(List<String> lines);
+    }
+
+    private static void assertRefused(Object value, Class<?> declared, String message) {
+        assertThatIllegalArgumentException().isThrownBy(() -> Payloads.snapshot(value, declared))
+                .withMessageContaining(message);
+    }
+
+    @Test
+    void aFieldThatIsLostIsNamed() {
+        assertRefused(new Ignored(30, 2), Ignored.class, "Ignored.margin");
+        assertRefused(new ReadOnly(30, 5), ReadOnly.class, "ReadOnly.fee");
+        assertRefused(new Basket(List.of(new Ignored(1, 0), new Ignored(1, 2))), Basket.class,
+                "Basket.lines[1].margin");
+        WithoutSetter hidden = new WithoutSetter();
+        hidden.cents = 5;
+        assertRefused(hidden, WithoutSetter.class, "WithoutSetter.cents");
+        assertRefused(new WithoutCreator(1, 2), WithoutCreator.class, "amount");
+    }
+
+    @Test
+    void aValueThatChangesItsTypeIsRefused() {
+        assertRefused(new CardPayment(), Payment.class, "CardPayment");
+        assertRefused(new Order(new CardPayment()), Order.class, "Order.payment");
+        assertRefused(new Untyped(Map.of("price", new BigDecimal("4.50"))), Untyped.class, "values[price]");
+        assertRefused(new Untyped(Map.of("cents", 450L)), Untyped.class, "values[cents]");
+    }
+
+    @Test
+    void supportedValuesSurviveInTheStoredFormat() {
+        Supported value = new Supported(new BigDecimal("4.50"), new BigDecimal("1E+3"),
+                Set.of(new Ignored(1, 0), new Ignored(2, 0)), Map.of("a", List.of(1L)), Optional.empty(),
+                Instant.parse("2026-12-24T00:30:00.123456789Z"), ZonedDateTime.parse("2026-12-24T00:30:00Z"),
+                Duration.ofNanos(5), Double.NaN);
+
+        Payloads.Snapshot snapshot = Payloads.snapshot(value, Supported.class);
+
+        assertThat(snapshot.value()).isEqualTo(value);
+        assertThat(snapshot.json()).isEqualTo(Payloads.write(value));
+    }
+
+    @Test
+    void aPlanKeepsTheValueOfTheCall() {
+        List<String> lines = new ArrayList<>(List.of("pay ann"));
+        Capture.Call call = Capture.of(() -> StandIn.of(Mail.class).send(lines));
+        lines.clear();
+
+        assertThat(call.input()).isEqualTo(List.of("pay ann"));
+        assertThat(call.payload().json()).asString(StandardCharsets.UTF_8).isEqualTo("[\"pay ann\"]");
+    }
+
+    @Test
+    void theCanonicalFormIgnoresTheOrderOfKeys() {
+        assertThat(Payloads.canonical("{\"b\":1.50,\"a\":{\"d\":1,\"c\":2}}".getBytes(StandardCharsets.UTF_8)))
+                .asString(StandardCharsets.UTF_8).isEqualTo("{\"a\":{\"c\":2,\"d\":1},\"b\":1.50}");
+    }
+}
