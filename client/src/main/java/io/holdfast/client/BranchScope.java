@@ -8,6 +8,12 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The scope of a branch while one of its methods runs. */
@@ -16,23 +22,57 @@ final class BranchScope extends Scope {
     private static final int KEY_BYTES = 16;
 
     private final BranchRequest request;
-    private final boolean isStep;
+    private final Part part;
     private final long beganNanos = System.nanoTime();
-    private int begun;
+    private final Set<String> sent = ConcurrentHashMap.newKeySet(0);
+    private final AtomicInteger begun = new AtomicInteger();
+    private final Queue<BooleanSupplier> sagas = new ConcurrentLinkedQueue<>();
 
-    BranchScope(BranchRequest request) {
-        this(request, false);
+    /** The code that runs in a scope. */
+    private enum Part {
+        METHOD,
+        STEP,
+        UNDO,
+        /** The undo of a waiting step that has written nothing. Its writes are rolled back. */
+        EMPTY_UNDO
     }
 
-    private BranchScope(BranchRequest request, boolean isStep) {
+    /** Ends an undo that tries to start a transaction although its step has started none. */
+    static final class NothingToUndoException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private NothingToUndoException() {
+            super("the step was cancelled before it had any effect, so its undo starts no transaction");
+        }
+    }
+
+    BranchScope(BranchRequest request) {
+        this(request, Part.METHOD);
+    }
+
+    private BranchScope(BranchRequest request, Part part) {
         this.request = request;
-        this.isStep = isStep;
+        this.part = part;
     }
 
     /** The scope of a step of this workflow. Its key is the same in each run. */
     BranchScope step(int number) {
+        return ofStep(number, Part.STEP);
+    }
+
+    /** The scope of the undo of a step. It has the key of the step. */
+    BranchScope undo(int number) {
+        return ofStep(number, Part.UNDO);
+    }
+
+    /** As {@link #undo}, for a waiting step that has written nothing. */
+    BranchScope emptyUndo(int number) {
+        return ofStep(number, Part.EMPTY_UNDO);
+    }
+
+    private BranchScope ofStep(int number, Part stepPart) {
         return new BranchScope(new BranchRequest(request.gid(), request.branchId() + "." + number, request.operation(),
-                request.address(), request.payload(), request.timeout()), true);
+                request.address(), request.payload(), request.timeout()), stepPart);
     }
 
     @Override
@@ -42,9 +82,43 @@ final class BranchScope extends Scope {
     }
 
     /** The gid of the next transaction that this branch begins, the same at every delivery, so that it is found again. */
-    String nextGid() {
-        begun++;
-        return gidPrefix() + begun;
+    DerivedGid nextGid() {
+        String role = switch (part) {
+            case UNDO, EMPTY_UNDO -> "undo";
+            case METHOD, STEP -> operation().wireName();
+        };
+        boolean isForward = part == Part.STEP
+                || part == Part.METHOD && (operation() == Operation.TRY || operation() == Operation.ACTION);
+        return new DerivedGid(gidPrefix(), role, isForward, begun.incrementAndGet());
+    }
+
+    /**
+     * Called before a Saga is submitted, which no rollback reverts.
+     *
+     * @param isConfirmed queries its outcome
+     */
+    void startingSaga(BooleanSupplier isConfirmed) {
+        if (part == Part.EMPTY_UNDO) {
+            throw new NothingToUndoException();
+        }
+        sagas.add(isConfirmed);
+    }
+
+    boolean hasStartedSaga() {
+        return !sagas.isEmpty();
+    }
+
+    boolean areSagasConfirmed() {
+        return sagas.stream().allMatch(BooleanSupplier::getAsBoolean);
+    }
+
+    /** Notes a message that is sent with the branch's own database transaction. */
+    void sent(String gid) {
+        sent.add(gid);
+    }
+
+    boolean hasSent(String gid) {
+        return sent.contains(gid);
     }
 
     private String gidPrefix() {
@@ -62,7 +136,7 @@ final class BranchScope extends Scope {
      * may begin inside its database transaction.
      */
     boolean isCalledUntilDone() {
-        return isStep || operation() != Operation.TRY && operation() != Operation.ACTION;
+        return part != Part.METHOD || operation() != Operation.TRY && operation() != Operation.ACTION;
     }
 
     Operation operation() {
@@ -86,10 +160,13 @@ final class BranchScope extends Scope {
 
     /** Stored by banks and others: it never changes. */
     static String keyOf(String gid, String branchId) {
+        return HexFormat.of().formatHex(sha256().digest((gid + "\n" + branchId).getBytes(StandardCharsets.UTF_8)), 0,
+                KEY_BYTES);
+    }
+
+    static MessageDigest sha256() {
         try {
-            byte[] hash = MessageDigest.getInstance("SHA-256")
-                    .digest((gid + "\n" + branchId).getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(hash, 0, KEY_BYTES);
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java has SHA-256", e);
         }

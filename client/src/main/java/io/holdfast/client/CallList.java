@@ -77,9 +77,20 @@ abstract class CallList<P> implements Calls<P> {
 
     /** The id of a new transaction: that of the plan, or one that a repeated branch finds again, or a new one. */
     final String gidFor(@Nullable Scope scope) {
-        return gid != null
-                ? client.ofTenant(gid)
-                : scope instanceof BranchScope branch ? branch.nextGid() : client.ofTenant(client.link().newGid());
+        if (gid != null) {
+            return client.ofTenant(gid);
+        }
+        if (!(scope instanceof BranchScope branch)) {
+            return client.ofTenant(client.link().newGid());
+        }
+        DerivedGid derived = branch.nextGid();
+        if (derived.isForward()) {
+            LegacyTransactions.distinguish(labels);
+            return derived.unqualified();
+        }
+        return new LegacyTransactions(client).exists(derived.unqualified(), this instanceof Saga, stages)
+                ? derived.unqualified()
+                : derived.qualified();
     }
 
     /** @throws IllegalStateException if this plan has run before */

@@ -9,13 +9,14 @@ import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.FenceResult;
-import java.sql.Connection;
-import java.sql.SQLException;
+import io.holdfast.fence.MessageMarkers;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -27,14 +28,21 @@ import org.slf4j.LoggerFactory;
  */
 final class CommitCheck implements Participant, Messages {
 
-    static final String STEP = "commit";
+    static final String STEP = MessageMarkers.BRANCH_ID;
     private static final String BRANCH = "holdfast-commit";
     private static final Duration SOON = Duration.ofMillis(5);
+    private static final Duration BUSY = Duration.ofMillis(20);
+    private static final Duration LOCKED = Duration.ofSeconds(1);
+    /** Starts the payload of the check if a Try has sent the message. */
+    private static final String FROM_TRY = "\"try:";
     private static final Logger LOG = LoggerFactory.getLogger(CommitCheck.class);
 
     private final Client client;
     private final Fence fence;
     private final Commits framework;
+    private final MessageMarkers markers;
+    /** An XA Try locks its marker until its Confirm, which needs a thread and a connection that waiting checks must leave free. */
+    private final Semaphore checkOfTry = new Semaphore(1);
     /** Messages whose transactions are about to end in this process. A second connection must not wait for them. */
     private final Set<String> open = ConcurrentHashMap.newKeySet();
 
@@ -42,6 +50,19 @@ final class CommitCheck implements Participant, Messages {
         this.client = client;
         this.fence = fence;
         this.framework = framework;
+        this.markers = new MessageMarkers(fence);
+        if (framework.equals(Commits.NONE)) {
+            prepareTable();
+        }
+    }
+
+    /** The first sender may hold the only connection of the pool. A framework does this after its database migrations. */
+    private void prepareTable() {
+        try {
+            fence.id();
+        } catch (Exception e) {
+            LOG.debug("The fence of messages cannot be reached yet", e);
+        }
     }
 
     Commits framework() {
@@ -56,13 +77,24 @@ final class CommitCheck implements Participant, Messages {
         open.remove(gid);
     }
 
-    /** Notes the message in its transaction. Returns false if it was sent before. */
-    boolean enter(String gid, Connection transaction) throws SQLException {
-        return fence.enter(new BranchCall(gid, STEP, Operation.TRY), transaction);
+    MessageMarkers markers() {
+        return markers;
     }
 
-    NewBranch step() {
-        return new NewBranch(STEP, "branch:" + BRANCH + "@" + fence(), new byte[0], List.of());
+    /**
+     * The first step of a message. Its payload makes the coordinator refuse the same gid with other content.
+     *
+     * @param digest of the content; empty if no other message can have the gid
+     */
+    NewBranch step(String digest) {
+        String payload = (Client.operation() == Operation.TRY ? FROM_TRY : "\"") + digest + "\"";
+        return new NewBranch(STEP, "branch:" + BRANCH + "@" + fence(),
+                payload.getBytes(StandardCharsets.UTF_8), List.of());
+    }
+
+    /** The first step as earlier versions registered it, on any database. */
+    static NewBranch legacyStep() {
+        return new NewBranch(STEP, "branch:" + BRANCH, new byte[0], List.of());
     }
 
     @Override
@@ -103,6 +135,20 @@ final class CommitCheck implements Participant, Messages {
         if (open.contains(request.gid())) {
             return new Answer.Ongoing(SOON);
         }
+        if (!new String(request.payload(), StandardCharsets.UTF_8).startsWith(FROM_TRY)) {
+            return check(request);
+        }
+        if (!checkOfTry.tryAcquire()) {
+            return new Answer.Ongoing(BUSY);
+        }
+        try {
+            return check(request);
+        } finally {
+            checkOfTry.release();
+        }
+    }
+
+    private Answer check(BranchRequest request) {
         try {
             // It waits for the transaction. Without its row, one is left that refuses a later attempt with this gid: its message would be lost.
             if (fence.pass(delivery(request, Operation.CANCEL), () -> {
@@ -130,6 +176,9 @@ final class CommitCheck implements Participant, Messages {
     }
 
     private static Answer failed(BranchRequest request, Exception why) {
+        if (MessageMarkers.isStillLocked(why)) {
+            return new Answer.Ongoing(LOCKED);
+        }
         LOG.atWarn().addKeyValue("gid", request.gid()).setCause(why)
                 .log("the database does not say whether a message is to be sent");
         return new Answer.Failed(why.toString());

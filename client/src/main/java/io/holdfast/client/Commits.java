@@ -7,24 +7,42 @@ import java.sql.SQLException;
 public interface Commits {
 
     /** Plain Java has none. */
-    Commits NONE = part -> {
+    Commits NONE = sender -> {
         throw new IllegalStateException("no framework opens database transactions here. Use send(connection)");
     };
 
-    /** What belongs to a transaction. */
+    /** Where in a transaction a message is sent. */
+    enum Phase {
+        /** The commit has not started. The framework calls {@link Part#submit} before it. */
+        BODY,
+        /** In a callback of a commit or a rollback. No later callback could prevent the commit, so the message is submitted at once. */
+        CALLBACK
+    }
+
+    /** Writes a message. */
+    interface Sender {
+
+        /** Writes the marker of the message in a transaction. */
+        Part write(Connection transaction, Phase phase) throws SQLException;
+    }
+
+    /** A message whose marker is written. */
     interface Part {
 
-        /** Called right before the commit, on the connection of the transaction. What it throws rolls everything back. */
-        void beforeCommit(Connection transaction) throws SQLException;
+        String gid();
+
+        /** Submits the message to the coordinator, unless that has happened. If it throws, the transaction must roll back. */
+        void submit();
 
         /** Called when the transaction has ended, however it has. */
         void ended();
     }
 
     /**
-     * Adds a part to the transaction of this thread.
+     * Sends a message with the transaction of this thread.
      *
-     * @throws IllegalStateException if there is none that writes
+     * @return the gid
+     * @throws IllegalStateException if there is no transaction that writes to the database of the fence
      */
-    void join(Part part);
+    String send(Sender sender);
 }

@@ -10,10 +10,11 @@ public interface Message extends Calls<Message> {
 
     /**
      * Sends it with the database transaction of this thread, which Spring has opened. If no coordinator takes the message, that transaction
-     * does not commit.
+     * does not commit. After the commit, for example in a transactional event listener, the message is sent on its own.
      *
      * @return the gid
-     * @throws IllegalStateException if there is no such transaction
+     * @throws IllegalStateException if there is no such transaction on the database of the fence, or if the gid is taken by a message with
+     *                               other content
      */
     String send();
 

@@ -1,22 +1,34 @@
 package io.holdfast.client;
 
-import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
-import io.holdfast.api.Mode;
-import io.holdfast.api.UnavailableException;
+import io.holdfast.client.Commits.Phase;
 import io.holdfast.client.link.NewBranch;
 import io.holdfast.client.link.NewTransaction;
 import io.holdfast.client.link.NoAnswerException;
 import io.holdfast.client.link.RefusedException;
-import io.holdfast.client.link.TransactionStatus;
+import io.holdfast.fence.MessageMarkers.Claim;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
-/** Begins a Saga right before a database transaction commits. Its first step finds out whether that has committed. */
+/**
+ * Chooses the gid of a message and writes its marker. The message is a Saga whose first step checks whether the marker has committed.
+ * <p>
+ * A message normally gets a unique gid, so it is delivered once for each commit. Two kinds of gids are reused, to deliver a message once
+ * although the code runs again: an explicit one, and the one of a message that a branch sends outside the transaction of its fence.
+ */
 final class MessagePlan extends CallList<Message> implements Message {
+
+    private static final int DIGEST_BYTES = 12;
+    private static final int MAX_ATTEMPTS = 1_000;
 
     private final CommitCheck commits;
 
@@ -39,20 +51,7 @@ final class MessagePlan extends CallList<Message> implements Message {
     public String send() {
         begin();
         requireNoBody();
-        String id = gidFor(Scope.current());
-        commits.framework().join(new Commits.Part() {
-            @Override
-            public void beforeCommit(Connection transaction) throws SQLException {
-                commits.open(id);
-                sendAs(id, transaction);
-            }
-
-            @Override
-            public void ended() {
-                commits.ended(id);
-            }
-        });
-        return id;
+        return commits.framework().send((transaction, phase) -> write(transaction, phase, phase == Phase.CALLBACK));
     }
 
     @Override
@@ -63,9 +62,10 @@ final class MessagePlan extends CallList<Message> implements Message {
             throw new IllegalStateException("this connection commits each statement by itself, so nothing belongs to"
                     + " the message. Call setAutoCommit(false) before your first statement");
         }
-        String id = gidFor(Scope.current());
-        sendAs(id, transaction);
-        return id;
+        OutgoingMessage message = write(transaction, Phase.BODY, true);
+        // Nothing reports the end of this transaction, so the check waits for the lock of the marker.
+        message.ended();
+        return message.gid();
     }
 
     private static void requireNoBody() {
@@ -75,28 +75,141 @@ final class MessagePlan extends CallList<Message> implements Message {
         }
     }
 
-    private void sendAs(String id, Connection transaction) throws SQLException {
-        if (!commits.enter(id, transaction)) {
-            // The same message was sent before.
-            return;
-        }
-        List<NewBranch> branches = new ArrayList<>();
-        branches.add(commits.step());
-        branches.addAll(Steps.of(client, stages, List.of(CommitCheck.STEP)));
-        client.watchers().during(id, Mode.SAGA, () -> {
-            try {
-                TransactionStatus begun = client.link().begin(
-                        new NewTransaction(id, true, Duration.ZERO, labels, branches, Client.ANSWER_LIMIT));
-                if (begun.decision() == Decision.CANCEL) {
-                    throw new IllegalStateException(id + " was cancelled before. Send with another gid");
-                }
-            } catch (RefusedException e) {
-                throw OpenTransaction.refusedBegin(e);
-            } catch (NoAnswerException e) {
-                // If it has begun, it finds that nothing was committed.
-                throw new UnavailableException(ErrorCode.NO_LEADER, "no coordinator answers: " + e.getMessage(), e);
+    private OutgoingMessage write(Connection transaction, Phase phase, boolean submitsNow) throws SQLException {
+        if (gid == null && !(Scope.current() instanceof BranchScope)) {
+            OutgoingMessage message = withUniqueGid(gidFor(null), transaction);
+            if (submitsNow) {
+                message.submit();
             }
-            return new Outcomes.Pending<>(id, "it has only begun");
-        });
+            return message;
+        }
+        // A caller that catches a refusal and commits must not leave a marker for another message with this gid.
+        Savepoint before = transaction.setSavepoint();
+        OutgoingMessage message;
+        try {
+            message = Scope.current() instanceof BranchScope branch
+                    ? fromBranch(branch, transaction, phase)
+                    : withExplicitGid(transaction);
+            if (submitsNow) {
+                message.submit();
+            }
+        } catch (SQLException | RuntimeException e) {
+            try {
+                transaction.rollback(before);
+            } catch (SQLException later) {
+                e.addSuppressed(later);
+            }
+            throw e;
+        }
+        transaction.releaseSavepoint(before);
+        return message;
+    }
+
+    private OutgoingMessage withExplicitGid(Connection transaction) throws SQLException {
+        String id = gidFor(null);
+        OutgoingMessage message = withReusedGid(id, digest(), transaction);
+        if (message == null) {
+            throw OutgoingMessage.cancelledBefore(id);
+        }
+        return message;
+    }
+
+    private OutgoingMessage fromBranch(BranchScope branch, Connection transaction, Phase phase) throws SQLException {
+        if (gid != null) {
+            return withFirstUsableGid(gidFor(null), transaction);
+        }
+        DerivedGid derived = branch.nextGid();
+        if (phase == Phase.CALLBACK) {
+            return withUniqueGid(unique(derived), transaction);
+        }
+        if (new LegacyTransactions(client).messageExists(derived.unqualified(), stages)
+                && commits.markers().claim(derived.unqualified(), digest(), transaction) != Claim.ROLLED_BACK) {
+            return new OutgoingMessage(client, commits, derived.unqualified(), null);
+        }
+        if (!commits.markers().isTransactionOfBranch(transaction)) {
+            return withFirstUsableGid(derived.qualified() + "-" + digest(), transaction);
+        }
+        String id = unique(derived);
+        branch.sent(id);
+        return withUniqueGid(id, transaction);
+    }
+
+    private static String unique(DerivedGid derived) {
+        return derived.qualified() + "-" + Long.toHexString(UUID.randomUUID().getLeastSignificantBits());
+    }
+
+    private OutgoingMessage withUniqueGid(String id, Connection transaction) throws SQLException {
+        NewTransaction saga = saga(id, "");
+        commits.markers().write(id, transaction);
+        return new OutgoingMessage(client, commits, id, saga);
+    }
+
+    /** A branch is retried until it succeeds, so an attempt that was rolled back must not block the next one. */
+    private OutgoingMessage withFirstUsableGid(String first, Connection transaction) throws SQLException {
+        String digest = digest();
+        for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+            OutgoingMessage message = withReusedGid(attempt == 1 ? first : first + ".retry-" + attempt, digest,
+                    transaction);
+            if (message != null) {
+                return message;
+            }
+        }
+        throw new IllegalStateException("the transaction of message " + first + " was rolled back " + MAX_ATTEMPTS
+                + " times. Fix the cause, and send with another gid");
+    }
+
+    /** Returns null if the gid belongs to a message that was rolled back. */
+    private @Nullable OutgoingMessage withReusedGid(String id, String digest, Connection transaction)
+            throws SQLException {
+        NewTransaction saga = saga(id, digest);
+        return switch (commits.markers().claim(id, digest, transaction)) {
+            case NEW -> new OutgoingMessage(client, commits, id, saga);
+            case UNCHECKED -> new OutgoingMessage(client, commits, id, isSubmitted(id) ? null : saga);
+            case SENT -> new OutgoingMessage(client, commits, id, null);
+            case OTHER_CONTENT -> {
+                // Earlier versions stored no digest.
+                if (!new LegacyTransactions(client).messageExists(id, stages)) {
+                    throw new IllegalStateException("gid " + id + " is taken by a message with other content, so this"
+                            + " one would never be delivered. Give each message its own gid, or none");
+                }
+                yield new OutgoingMessage(client, commits, id, null);
+            }
+            case ROLLED_BACK -> null;
+        };
+    }
+
+    private boolean isSubmitted(String id) {
+        try {
+            client.link().find(id);
+            return true;
+        } catch (RefusedException e) {
+            if (e.code() == ErrorCode.NOT_FOUND) {
+                return false;
+            }
+            throw OpenTransaction.refusedBegin(e);
+        } catch (NoAnswerException e) {
+            throw OutgoingMessage.unavailable(e);
+        }
+    }
+
+    private NewTransaction saga(String id, String digest) {
+        List<NewBranch> branches = new ArrayList<>();
+        branches.add(commits.step(digest));
+        branches.addAll(Steps.of(client, stages, List.of(CommitCheck.STEP)));
+        return new NewTransaction(id, true, Duration.ZERO, labels, branches, Client.ANSWER_LIMIT);
+    }
+
+    /** Identifies the calls and their payloads. It is stored, so it must not change. */
+    private String digest() {
+        MessageDigest digest = BranchScope.sha256();
+        for (List<Capture.Call> stage : stages) {
+            for (Capture.Call call : stage) {
+                digest.update((call.contract().name() + "\n").getBytes(StandardCharsets.UTF_8));
+                digest.update(Payloads.canonical(call.payload().json()));
+                digest.update((byte) '\n');
+            }
+            digest.update((byte) '\n');
+        }
+        return HexFormat.of().formatHex(digest.digest(), 0, DIGEST_BYTES);
     }
 }

@@ -63,6 +63,9 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
         if (isWaitedFor || !(scope instanceof BranchScope branch && branch.isCalledUntilDone())) {
             client.surroundings().requireNoDatabaseTransaction("a global transaction begins");
         }
+        if (scope instanceof BranchScope branch) {
+            branch.startingSaga(() -> client.ask(id) instanceof Outcome.Confirmed);
+        }
         try {
             client.surroundings().beforeWaiting();
             return client.link().begin(new NewTransaction(id, true, bound, labels,

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** The actions that the coordinator runs one stage after the other. */
 final class Steps {
@@ -33,6 +34,12 @@ final class Steps {
      * @throws IllegalStateException if there are none
      */
     static List<NewBranch> of(Client client, List<List<Capture.Call>> stages, List<String> first) {
+        return of(stages, first, client::address);
+    }
+
+    /** As {@link #of(Client, List, List)}, with the given addresses. */
+    static List<NewBranch> of(List<List<Capture.Call>> stages, List<String> first,
+            Function<Contract, String> addresses) {
         List<NewBranch> branches = new ArrayList<>();
         Map<String, Integer> numbers = new HashMap<>();
         List<String> before = first;
@@ -41,8 +48,7 @@ final class Steps {
             for (Capture.Call call : stage) {
                 String name = call.contract().name();
                 String branchId = name + "." + numbers.merge(name, 1, Integer::sum);
-                branches.add(new NewBranch(branchId, client.address(call.contract()), Payloads.write(call.input()),
-                        before));
+                branches.add(new NewBranch(branchId, addresses.apply(call.contract()), call.payload().json(), before));
                 here.add(branchId);
             }
             before = here;

@@ -1,12 +1,9 @@
 package io.holdfast.client;
 
-import io.holdfast.api.CancelledException;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.RejectedException;
-import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.RecordedSteps;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +37,8 @@ public final class Workflow {
      * Does a step that can be taken back.
      *
      * @param undo runs if the workflow says no or is cancelled, after those of later steps, until it has succeeded. It has the same
-     *             {@link TransactionContext#key} as the step
+     *             {@link TransactionContext#key} as the step. It also runs if the step is cancelled while it waits; if the step has written
+     *             nothing by then, the writes of the undo are rolled back
      */
     public static void step(String name, Runnable work, Runnable undo) {
         record(name, Void.class, returningNothing(work), nothing -> undo.run());
@@ -99,47 +97,13 @@ public final class Workflow {
                             + " its action. A workflow is the action of a branch with the fence Fence.steps"
                             + " (holdfast.branches.NAME.fence=steps)");
         }
-        int number = steps.next();
+        WorkflowStep<T> step = new WorkflowStep<>(steps, workflow, name, type, work);
         try {
-            return read(name, type, steps.step(name, () -> {
-                String result = Scope.call(workflow.step(number), () -> write(definite(steps, work)));
-                // What cannot be read in the next run is refused in this one.
-                read(name, type, result);
-                return result;
-            }, undo == null ? null : result -> Scope.call(workflow.step(number), () -> {
-                undo.accept(read(name, type, result));
-                return number;
-            })));
+            return step.read(steps.step(name, step::run, undo == null ? null : step.undoneBy(undo)));
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
             throw new IllegalStateException("step \"" + name + "\" has failed: " + e, e);
-        }
-    }
-
-    /** A step may ask for the outcome of another transaction. */
-    private static <T extends @Nullable Object> T definite(RecordedSteps steps, Callable<T> work) throws Exception {
-        try {
-            return work.call();
-        } catch (UnknownOutcomeException e) {
-            throw new OngoingException(steps.askAgain());
-        } catch (CancelledException e) {
-            RejectedException no = new RejectedException(String.valueOf(e.getMessage()));
-            no.initCause(e);
-            throw no;
-        }
-    }
-
-    private static String write(@Nullable Object value) {
-        return new String(Payloads.write(value), StandardCharsets.UTF_8);
-    }
-
-    @SuppressWarnings({"unchecked", "NullAway"}) // a step that returns null has a type that allows it
-    private static <T extends @Nullable Object> T read(String name, Class<T> type, String result) {
-        try {
-            return (T) Payloads.read(result.getBytes(StandardCharsets.UTF_8), Payloads.type(type));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalStateException("the result of step \"" + name + "\" cannot be read: " + e.getMessage(), e);
         }
     }
 }

@@ -8,6 +8,10 @@ import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.Set;
 import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -15,61 +19,216 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /** The transactions that Spring opens on one database. */
 final class SpringCommits implements Commits {
 
+    private static final Logger LOG = LoggerFactory.getLogger(SpringCommits.class);
+
     private final DataSource database;
+    private final JdbcTransactions jdbc;
 
     SpringCommits(DataSource database) {
-        this.database = database;
+        this.jdbc = new JdbcTransactions(database);
+        // Spring binds connections to the target of a TransactionAwareDataSourceProxy.
+        this.database = Objects.requireNonNull(jdbc.getDataSource());
     }
 
     @Override
-    public void join(Part part) {
-        if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+    public String send(Sender sender) {
+        TransactionProgress progress = TransactionProgress.ofCurrentThread();
+        // After the completion, an earlier callback that has joined the transaction has cleared this flag.
+        if (!TransactionSynchronizationManager.isActualTransactionActive()
+                && !(progress == TransactionProgress.COMPLETED && isBoundByManager())) {
             throw new IllegalStateException("no database transaction is open, so nothing could decide whether to send."
                     + " Write @Transactional on the method that sends, and call it from another bean");
         }
         if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
             throw new IllegalStateException("a transaction that only reads sends nothing. Remove readOnly = true");
         }
-        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-            /** Set after this part was added. A roll-back to an earlier one takes it back, and what was written with it. */
-            private final Set<Object> later = Collections.newSetFromMap(new IdentityHashMap<>());
-            private boolean isTakenBack;
+        if (!isBoundByManager() && !isEnlisted()) {
+            throw otherDatabase();
+        }
+        Connection connection = DataSourceUtils.getConnection(database);
+        try {
+            return progress == TransactionProgress.COMPLETED
+                    ? afterCompletion(sender, connection)
+                    : beforeCompletion(sender, connection, progress);
+        } catch (SQLException e) {
+            throw new IllegalStateException("the database does not take the message: " + e.getMessage(), e);
+        } finally {
+            DataSourceUtils.releaseConnection(connection, database);
+        }
+    }
 
-            @Override
-            public void savepoint(Object savepoint) {
-                later.add(savepoint);
+    /**
+     * The auto-commit mode does not tell: a pool may switch it off, and Spring also binds connections that it never commits, when they are
+     * used in a transaction on another database. It flags those as synchronized, which the JPA and Hibernate managers do not.
+     */
+    private boolean isBoundByManager() {
+        return TransactionSynchronizationManager
+                .getResource(database) instanceof ConnectionHolder holder
+                && (jdbc.isActive() || !holder.isSynchronizedWithTransaction());
+    }
+
+    /** JTA binds no connection. JDBC lets a connection in a distributed transaction refuse auto-commit mode. */
+    private boolean isEnlisted() {
+        try (Connection connection = database.getConnection()) {
+            if (connection.getAutoCommit()) {
+                return false;
             }
-
-            @Override
-            public void savepointRollback(Object savepoint) {
-                isTakenBack |= !later.contains(savepoint);
+            try {
+                connection.setAutoCommit(true);
+            } catch (SQLException enlisted) {
+                return true;
             }
+            connection.setAutoCommit(false);
+            return false;
+        } catch (SQLException e) {
+            IllegalStateException refusal = otherDatabase();
+            refusal.addSuppressed(e);
+            throw refusal;
+        }
+    }
 
-            @Override
-            public void beforeCommit(boolean isReadOnly) {
-                if (isTakenBack) {
+    private static IllegalStateException otherDatabase() {
+        return new IllegalStateException("the database transaction "
+                + Objects.requireNonNullElse(TransactionSynchronizationManager.getCurrentTransactionName(), "")
+                + " is not on the database of the fence, so a message cannot belong to it. Use the transaction manager"
+                + " of that database, or set holdfast.branches.messages.fence to a fence on the same DataSource");
+    }
+
+    private static String beforeCompletion(Sender sender, Connection connection, TransactionProgress progress)
+            throws SQLException {
+        if (connection.getAutoCommit()) {
+            throw otherDatabase();
+        }
+        boolean canDefer = progress == TransactionProgress.RUNNING
+                && TransactionSynchronizationManager.isSynchronizationActive();
+        Part message = sender.write(connection, canDefer ? Phase.BODY : Phase.CALLBACK);
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            TransactionSynchronizationManager.registerSynchronization(new Submission(message));
+        } else {
+            message.ended();
+        }
+        return message.gid();
+    }
+
+    /**
+     * The connection still belongs to a transaction that has ended, so nobody else commits the marker; or a callback has opened a new
+     * transaction. Both look the same. Committing the connection when the innermost transaction scope ends is right for both.
+     */
+    private static String afterCompletion(Sender sender, Connection connection) throws SQLException {
+        boolean autoCommit = connection.getAutoCommit();
+        if (!autoCommit && TransactionSynchronizationManager.isSynchronizationActive()) {
+            Part message = sender.write(connection, Phase.CALLBACK);
+            TransactionSynchronizationManager.registerSynchronization(new LateCommit(message, connection));
+            return message.gid();
+        }
+        connection.setAutoCommit(false);
+        try {
+            Part message = sender.write(connection, Phase.CALLBACK);
+            try {
+                connection.commit();
+            } finally {
+                message.ended();
+            }
+            return message.gid();
+        } catch (SQLException | RuntimeException e) {
+            if (autoCommit) {
+                connection.rollback();
+            }
+            throw e;
+        } finally {
+            connection.setAutoCommit(autoCommit);
+        }
+    }
+
+    /** Submits a message right before the commit, so that the coordinator never sees most of those that are rolled back. */
+    private static final class Submission implements TransactionSynchronization {
+
+        private final Part message;
+        /** Set after the message was written. A rollback to an earlier savepoint removes its marker. */
+        private final Set<Object> later = Collections.newSetFromMap(new IdentityHashMap<>());
+        private boolean isRolledBack;
+
+        Submission(Part message) {
+            this.message = message;
+        }
+
+        @Override
+        public void savepoint(Object savepoint) {
+            later.add(savepoint);
+        }
+
+        @Override
+        public void savepointRollback(Object savepoint) {
+            isRolledBack |= !later.contains(savepoint);
+        }
+
+        @Override
+        public void beforeCommit(boolean isReadOnly) {
+            if (!isRolledBack) {
+                message.submit();
+            }
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            message.ended();
+        }
+    }
+
+    /** Ends the database transaction of a marker that was written in a callback after a commit or rollback. */
+    private static final class LateCommit implements TransactionSynchronization {
+
+        private final Part message;
+        private final Connection connection;
+        /** A scope that has joined the ended transaction completes with an unknown status. */
+        private boolean isCommitted;
+
+        LateCommit(Part message, Connection connection) {
+            this.message = message;
+            this.connection = connection;
+        }
+
+        /** Before other callbacks can use the connection. */
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void afterCommit() {
+            isCommitted = true;
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            try {
+                if (connection.isClosed() || connection.getAutoCommit()) {
                     return;
                 }
-                Connection connection = DataSourceUtils.getConnection(database);
-                try {
-                    if (connection.getAutoCommit()) {
-                        throw new IllegalStateException("the database transaction "
-                                + Objects.requireNonNullElse(
-                                        TransactionSynchronizationManager.getCurrentTransactionName(), "")
-                                + " is not on the database of the fence, so a message cannot belong to it");
-                    }
-                    part.beforeCommit(connection);
-                } catch (SQLException e) {
-                    throw new IllegalStateException("the database does not take the message: " + e.getMessage(), e);
-                } finally {
-                    DataSourceUtils.releaseConnection(connection, database);
+                if (isCommitted || status == STATUS_COMMITTED) {
+                    connection.commit();
+                } else {
+                    connection.rollback();
                 }
+            } catch (SQLException e) {
+                LOG.error("Message {} was sent in a transaction callback, and its commit has failed. The coordinator"
+                        + " shows whether it is delivered", message.gid(), e);
+            } finally {
+                message.ended();
             }
+        }
+    }
 
-            @Override
-            public void afterCompletion(int status) {
-                part.ended();
-            }
-        });
+    /** Gives access to the flag that a {@link DataSourceTransactionManager} sets on its connections. */
+    private static final class JdbcTransactions extends DataSourceTransactionManager {
+        private static final long serialVersionUID = 1L;
+
+        JdbcTransactions(DataSource database) {
+            super(database);
+        }
+
+        boolean isActive() {
+            return isExistingTransaction(doGetTransaction());
+        }
     }
 }

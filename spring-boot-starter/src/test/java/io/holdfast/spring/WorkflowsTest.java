@@ -42,7 +42,7 @@ import org.springframework.test.util.AopTestUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Workflows of an application with Spring: the code of docs/java.md. */
+/** Workflows of an application with Spring: the code of docs/workflows.md. */
 class WorkflowsTest {
 
     record Trip(String buyer, int price) {}

@@ -1,0 +1,21 @@
+package io.holdfast.client;
+
+/**
+ * The gid of a transaction that a branch starts. It is the same in each delivery of an operation, and differs between operations.
+ *
+ * @param prefix    identifies the branch or the step
+ * @param role      the operation, or {@code undo}
+ * @param isForward whether a Try, an action or a step starts the transaction
+ * @param position  counts the transactions of one delivery, from 1
+ */
+record DerivedGid(String prefix, String role, boolean isForward, int position) {
+
+    /** The form for forward operations. Earlier versions used it for all operations. */
+    String unqualified() {
+        return prefix + position;
+    }
+
+    String qualified() {
+        return prefix + role + "-" + position;
+    }
+}

@@ -1,0 +1,80 @@
+package io.holdfast.client;
+
+import io.holdfast.api.Decision;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Mode;
+import io.holdfast.api.UnavailableException;
+import io.holdfast.client.link.NewTransaction;
+import io.holdfast.client.link.NoAnswerException;
+import io.holdfast.client.link.RefusedException;
+import org.jspecify.annotations.Nullable;
+
+/** A message between the write of its marker and the end of its database transaction. For one thread. */
+final class OutgoingMessage implements Commits.Part {
+
+    private final Client client;
+    private final CommitCheck check;
+    private final String gid;
+    private @Nullable NewTransaction unsubmitted;
+    private boolean isOpen;
+
+    /** @param saga null if the message was submitted before */
+    OutgoingMessage(Client client, CommitCheck check, String gid, @Nullable NewTransaction saga) {
+        this.client = client;
+        this.check = check;
+        this.gid = gid;
+        this.unsubmitted = saga;
+    }
+
+    @Override
+    public String gid() {
+        return gid;
+    }
+
+    @Override
+    public void submit() {
+        NewTransaction saga = unsubmitted;
+        if (saga == null) {
+            return;
+        }
+        unsubmitted = null;
+        isOpen = true;
+        check.open(gid);
+        try {
+            client.watchers().during(gid, Mode.SAGA, () -> begin(saga));
+        } catch (RuntimeException | Error e) {
+            ended();
+            throw e;
+        }
+    }
+
+    private Outcome<Void> begin(NewTransaction saga) {
+        try {
+            if (client.link().begin(saga).decision() == Decision.CANCEL) {
+                throw cancelledBefore(gid);
+            }
+        } catch (RefusedException e) {
+            throw OpenTransaction.refusedBegin(e);
+        } catch (NoAnswerException e) {
+            // If it has begun, it finds that nothing was committed.
+            throw unavailable(e);
+        }
+        return new Outcomes.Pending<>(gid, "it has only begun");
+    }
+
+    @Override
+    public void ended() {
+        if (isOpen) {
+            isOpen = false;
+            check.ended(gid);
+        }
+    }
+
+    static IllegalStateException cancelledBefore(String gid) {
+        return new IllegalStateException(gid + " was cancelled before. Send with another gid");
+    }
+
+    static UnavailableException unavailable(NoAnswerException cause) {
+        return new UnavailableException(ErrorCode.NO_LEADER, "no coordinator answers: " + cause.getMessage(), cause);
+    }
+}

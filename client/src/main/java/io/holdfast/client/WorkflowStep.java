@@ -1,0 +1,114 @@
+package io.holdfast.client;
+
+import io.holdfast.api.CancelledException;
+import io.holdfast.api.OngoingException;
+import io.holdfast.api.RejectedException;
+import io.holdfast.api.UnknownOutcomeException;
+import io.holdfast.fence.RecordedSteps;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One call of {@link Workflow#step}: runs the step and its undo in their scopes, and converts the result. For one thread. */
+final class WorkflowStep<T extends @Nullable Object> {
+
+    private final RecordedSteps steps;
+    private final BranchScope workflow;
+    private final int number;
+    private final BranchScope scope;
+    private final String name;
+    private final Class<T> type;
+    private final Callable<T> work;
+
+    WorkflowStep(RecordedSteps steps, BranchScope workflow, String name, Class<T> type, Callable<T> work) {
+        this.steps = steps;
+        this.workflow = workflow;
+        this.number = steps.next();
+        this.scope = workflow.step(number);
+        this.name = name;
+        this.type = type;
+        this.work = work;
+    }
+
+    /** Returns the result as JSON. A result that a later run could not restore is refused in this one. */
+    String run() throws Exception {
+        T result = Scope.call(scope, this::callWork);
+        try {
+            return new String(Payloads.snapshot(result, type).json(), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw unreadable(e);
+        }
+    }
+
+    /** A step may ask for the outcome of another transaction. */
+    private T callWork() throws Exception {
+        try {
+            return work.call();
+        } catch (UnknownOutcomeException e) {
+            if (scope.hasSent(e.gid())) {
+                throw new IllegalStateException("step \"" + name + "\" waits for a message that it sends itself, and"
+                        + " would send it again in each run. Return the gid, and wait in the next step", e);
+            }
+            throw new OngoingException(steps.askAgain());
+        } catch (CancelledException e) {
+            RejectedException no = new RejectedException(String.valueOf(e.getMessage()));
+            no.initCause(e);
+            throw no;
+        }
+    }
+
+    @SuppressWarnings({"unchecked", "NullAway"}) // a step that returns null has a type that allows it
+    T read(String result) {
+        try {
+            return (T) Payloads.read(result.getBytes(StandardCharsets.UTF_8), Payloads.type(type));
+        } catch (IllegalArgumentException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private IllegalStateException unreadable(IllegalArgumentException cause) {
+        return new IllegalStateException("the result of step \"" + name + "\" cannot be read: " + cause.getMessage(),
+                cause);
+    }
+
+    RecordedSteps.Undo undoneBy(Consumer<? super T> undo) {
+        return new RecordedSteps.Undo() {
+            @Override
+            public void run(String result) throws Exception {
+                runIn(workflow.undo(number), result);
+            }
+
+            private void runIn(BranchScope undoScope, String result) throws Exception {
+                Scope.call(undoScope, () -> {
+                    undo.accept(read(result));
+                    return number;
+                });
+            }
+
+            @Override
+            public void runEmpty() throws Exception {
+                try {
+                    runIn(workflow.emptyUndo(number), "");
+                } catch (BranchScope.NothingToUndoException ended) {
+                    // The step has started no transaction that this one could compensate.
+                }
+            }
+
+            @Override
+            public boolean needsResult() {
+                return type != Void.class;
+            }
+
+            @Override
+            public boolean hasStartedTransaction() {
+                return scope.hasStartedSaga();
+            }
+
+            @Override
+            public boolean awaitsOwnTransaction() {
+                return !scope.areSagasConfirmed();
+            }
+        };
+    }
+}

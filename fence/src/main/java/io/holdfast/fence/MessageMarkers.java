@@ -1,0 +1,114 @@
+package io.holdfast.fence;
+
+import io.holdfast.api.Operation;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fence rows that tie messages to the database transactions of their senders. A marker is written as a Try. The commit check confirms
+ * it, or leaves an empty Cancel if the sender has rolled back. Thread-safe.
+ * <p>
+ * For Holdfast's own modules: it may change with every version.
+ */
+public final class MessageMarkers {
+
+    /** The branch id of a marker. */
+    public static final String BRANCH_ID = "commit";
+
+    /** The state of a gid that another message may have used. */
+    public enum Claim {
+        /** The gid was unused, and the marker is now written. */
+        NEW,
+        /** A message with this content has a marker, which the coordinator has not checked yet. */
+        UNCHECKED,
+        /** A message with this content has committed. */
+        SENT,
+        /** A message with other or unknown content has a marker. */
+        OTHER_CONTENT,
+        /** The coordinator has found the gid rolled back. It cannot be used again. */
+        ROLLED_BACK
+    }
+
+    private final Fence fence;
+
+    public MessageMarkers(Fence fence) {
+        this.fence = fence;
+    }
+
+    /** Whether a connection belongs to the transaction that a fence has opened for the branch or step on this thread. */
+    @SuppressWarnings("ReferenceEquality") // connections are compared by identity
+    public boolean isTransactionOfBranch(Connection transaction) throws SQLException {
+        BoundTransaction branch = fence instanceof InDatabase<?> local
+                ? BoundTransaction.on(local.database.source())
+                : null;
+        return branch != null && branch.connection().unwrap(Connection.class) == transaction.unwrap(Connection.class);
+    }
+
+    /** Writes the marker of a message whose gid is unique. */
+    public void write(String gid, Connection transaction) throws SQLException {
+        fence.enter(new BranchCall(gid, BRANCH_ID, Operation.TRY), transaction);
+    }
+
+    /**
+     * Writes the marker of a message, and a row for its content, if the gid is unused. Otherwise it changes nothing.
+     *
+     * @param digest identifies the content
+     */
+    public Claim claim(String gid, String digest, Connection transaction) throws SQLException {
+        String content = BRANCH_ID + "." + digest;
+        Savepoint before = transaction.setSavepoint();
+        if (insert(gid, transaction)) {
+            fence.enter(new BranchCall(gid, content, Operation.TRY), transaction);
+            confirm(gid, content, transaction);
+            transaction.releaseSavepoint(before);
+            return Claim.NEW;
+        }
+        transaction.rollback(before);
+        // A Confirm tells the state of a row without creating one.
+        FenceResult marker = confirm(gid, BRANCH_ID, transaction);
+        Claim found;
+        if (!marker.isSuccess()) {
+            found = Claim.ROLLED_BACK;
+        } else if (!confirm(gid, content, transaction).isSuccess()) {
+            found = Claim.OTHER_CONTENT;
+        } else {
+            found = marker == FenceResult.RAN ? Claim.UNCHECKED : Claim.SENT;
+        }
+        transaction.rollback(before);
+        transaction.releaseSavepoint(before);
+        return found;
+    }
+
+    private boolean insert(String gid, Connection transaction) throws SQLException {
+        try {
+            return fence.enter(new BranchCall(gid, BRANCH_ID, Operation.TRY), transaction);
+        } catch (IllegalStateException cancelled) {
+            if (!(fence instanceof TransactionalFence)) {
+                throw cancelled;
+            }
+            return false;
+        } catch (SQLException e) {
+            if (SqlErrors.isDuplicate(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private FenceResult confirm(String gid, String branchId, Connection transaction) throws SQLException {
+        try {
+            return fence.enter(new BranchCall(gid, branchId, Operation.CONFIRM), transaction)
+                    ? FenceResult.RAN
+                    : FenceResult.ALREADY_DONE;
+        } catch (IllegalStateException missingOrCancelled) {
+            return FenceResult.NOT_TRIED;
+        }
+    }
+
+    /** Whether a commit check has failed only because the transaction of the sender is still open, or prepared. */
+    public static boolean isStillLocked(@Nullable Throwable failure) {
+        return failure instanceof SQLException error && SqlErrors.isFromDatabase(error) && SqlErrors.isTimeout(error);
+    }
+}

@@ -1,0 +1,231 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.Messages;
+import io.holdfast.spring.MessagesTest.Mail;
+import io.holdfast.spring.MessagesTest.Post;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
+import jakarta.persistence.PostPersist;
+import jakarta.persistence.Transient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.test.context.runner.ContextConsumer;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** A message is delivered from each phase of a Spring transaction, with any pool. */
+class MessagePhasesTest {
+
+    @Entity(name = "Invoice")
+    static class Invoice {
+        @Id
+        long id = 1;
+        @Transient
+        Runnable persisted = () -> {
+        };
+
+        @PostPersist
+        void afterInsert() {
+            persisted.run();
+        }
+    }
+
+    record Sender(Messages messages, Holdfast holdfast) {
+
+        String send(String text) {
+            return messages.then(holdfast.branch(Mail.class)::send, text).send();
+        }
+
+        String send(String text, String gid) {
+            return messages.then(holdfast.branch(Mail.class)::send, text).gid(gid).send();
+        }
+    }
+
+    private final Post post = new Post();
+
+    private static HikariDataSource pool(int size, boolean autoCommit) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setDataSource(Databases.fresh());
+        pool.setMaximumPoolSize(size);
+        pool.setAutoCommit(autoCommit);
+        return pool;
+    }
+
+    private void run(DataSource database, PlatformTransactionManager manager,
+            ContextConsumer<ApplicationContext> test) {
+        Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=embedded")
+                .withBean(DataSource.class, () -> database).withBean(PlatformTransactionManager.class, () -> manager)
+                .withBean(Post.class, () -> post).withBean(Sender.class).run(test::accept);
+    }
+
+    private void assertDelivered(String... texts) throws InterruptedException {
+        List<String> delivered = new ArrayList<>();
+        while (delivered.size() < texts.length) {
+            delivered.add(Objects.requireNonNull(post.sent.poll(30, TimeUnit.SECONDS), () -> "only " + delivered));
+        }
+        assertThat(delivered).containsExactlyInAnyOrder(texts);
+        assertThat(post.sent).isEmpty();
+    }
+
+    private static void sendInEachPhase(Sender sender, TransactionTemplate transaction) {
+        sender.send("body");
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean isReadOnly) {
+                sender.send("beforeCommit");
+            }
+
+            @Override
+            public void beforeCompletion() {
+                sender.send("beforeCompletion");
+            }
+
+            @Override
+            public void afterCommit() {
+                sender.send("afterCommit");
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                transaction.executeWithoutResult(joined -> sender.send("joined"));
+                sender.send("afterCompletion");
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "false, true"})
+    void eachPhaseSendsWithOneConnection(boolean autoCommit, boolean isLazy) {
+        try (HikariDataSource pool = pool(1, autoCommit)) {
+            DataSource database = isLazy ? new LazyConnectionDataSourceProxy(pool) : pool;
+            PlatformTransactionManager manager = new DataSourceTransactionManager(database);
+            TransactionTemplate transaction = new TransactionTemplate(manager);
+            run(database, manager, context -> {
+                Sender sender = context.getBean(Sender.class);
+                transaction.executeWithoutResult(status -> sendInEachPhase(sender, transaction));
+                assertDelivered("body", "beforeCommit", "beforeCompletion", "afterCommit", "afterCompletion", "joined");
+
+                transaction.executeWithoutResult(status -> {
+                    sendInEachPhase(sender, transaction);
+                    status.setRollbackOnly();
+                });
+                assertDelivered("afterCompletion", "joined");
+            });
+        }
+    }
+
+    @Test
+    void anEntityCallbackSendsDuringTheFlushOfTheCommit() {
+        try (HikariDataSource pool = pool(2, true)) {
+            LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
+            jpa.setDataSource(pool);
+            jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+            jpa.setManagedTypes(PersistenceManagedTypes.of(Invoice.class.getName()));
+            jpa.setJpaPropertyMap(Map.of("hibernate.hbm2ddl.auto", "create", "jakarta.persistence.validation.mode",
+                    "none"));
+            jpa.afterPropertiesSet();
+            try (EntityManagerFactory entities = Objects.requireNonNull(jpa.getObject())) {
+                PlatformTransactionManager manager = new JpaTransactionManager(entities);
+                TransactionTemplate transaction = new TransactionTemplate(manager);
+                run(pool, manager, context -> {
+                    Sender sender = context.getBean(Sender.class);
+                    transaction.executeWithoutResult(status -> {
+                        Invoice invoice = new Invoice();
+                        invoice.persisted = () -> sender.send("entity");
+                        SharedEntityManagerCreator.createSharedEntityManager(entities).persist(invoice);
+                        sendInEachPhase(sender, transaction);
+                    });
+                    assertDelivered("entity", "body", "beforeCommit", "beforeCompletion", "afterCommit",
+                            "afterCompletion", "joined");
+                });
+            }
+        }
+    }
+
+    @Test
+    void aNewTransactionInACallbackDecidesOnItsOwnMessages() {
+        try (HikariDataSource pool = pool(3, false)) {
+            PlatformTransactionManager manager = new DataSourceTransactionManager(pool);
+            TransactionTemplate transaction = new TransactionTemplate(manager);
+            transaction.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+            run(pool, manager, context -> {
+                Sender sender = context.getBean(Sender.class);
+                transaction.executeWithoutResult(outer -> TransactionSynchronizationManager
+                        .registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void afterCommit() {
+                                transaction.executeWithoutResult(inner -> {
+                                    sender.send("rolled back", "rolled-back");
+                                    inner.setRollbackOnly();
+                                });
+                                transaction.executeWithoutResult(inner -> sender.send("committed"));
+                            }
+                        }));
+                assertDelivered("committed");
+                assertThat(new JdbcTemplate(pool).queryForList(
+                        "select state from holdfast_fence where gid = 'rolled-back'", String.class))
+                        .isSubsetOf("never_tried");
+            });
+        }
+    }
+
+    @Test
+    void aTransactionOnAnotherDatabaseIsRefusedAlthoughThePoolDoesNotAutoCommit() {
+        try (HikariDataSource pool = pool(2, false)) {
+            run(pool, new DataSourceTransactionManager(pool), context -> new TransactionTemplate(
+                    new DataSourceTransactionManager(Databases.fresh())).executeWithoutResult(status -> {
+                        new JdbcTemplate(pool).execute("select 1");
+                        assertThatThrownBy(() -> context.getBean(Sender.class).send("tea"))
+                                .hasMessageContaining("is not on the database of the fence");
+                    }));
+        }
+    }
+
+    @Test
+    void anExplicitGidSendsTheSameContentOnceAndRefusesOtherContent() {
+        DataSource database = Databases.fresh();
+        PlatformTransactionManager manager = new DataSourceTransactionManager(database);
+        TransactionTemplate transaction = new TransactionTemplate(manager);
+        run(database, manager, context -> {
+            Sender sender = context.getBean(Sender.class);
+            transaction.executeWithoutResult(status -> {
+                sender.send("coffee", "order-1");
+                status.setRollbackOnly();
+            });
+            for (int attempt = 0; attempt < 2; attempt++) {
+                transaction.executeWithoutResult(status -> {
+                    sender.send("tea", "order-1");
+                    sender.send("tea", "order-1");
+                    assertThatThrownBy(() -> sender.send("milk", "order-1")).hasMessageContaining("other content");
+                });
+            }
+            transaction.executeWithoutResult(status -> sender.send("water"));
+            assertDelivered("tea", "water");
+        });
+    }
+}

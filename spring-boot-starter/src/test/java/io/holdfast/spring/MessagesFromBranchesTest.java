@@ -1,0 +1,286 @@
+package io.holdfast.spring;
+
+import static io.holdfast.client.Workflow.step;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.api.Action;
+import io.holdfast.api.Branch;
+import io.holdfast.api.Cancel;
+import io.holdfast.api.Compensate;
+import io.holdfast.api.Confirm;
+import io.holdfast.api.OngoingException;
+import io.holdfast.api.RejectedException;
+import io.holdfast.api.Try;
+import io.holdfast.client.Client;
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.Messages;
+import io.holdfast.client.TransactionContext;
+import io.holdfast.client.link.Link;
+import io.holdfast.client.link.NewBranch;
+import io.holdfast.client.link.NewTransaction;
+import io.holdfast.fence.Fence;
+import io.holdfast.fence.MessageMarkers;
+import io.holdfast.spring.MessagesTest.Mail;
+import io.holdfast.spring.MessagesTest.Post;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Messages and Sagas that branch operations, steps and undos start, in plain Java. */
+class MessagesFromBranchesTest {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration AT_ONCE = Duration.ofMillis(1);
+
+    @Branch("seats")
+    interface Seats {
+        @Try
+        void reserve(String seat);
+
+        @Confirm
+        void sell(String seat);
+
+        @Cancel
+        void release(String seat);
+    }
+
+    @Branch("trip")
+    interface Trip {
+        @Action
+        void book(String name);
+
+        @Compensate
+        void cancel(String name);
+    }
+
+    @Branch("shipping")
+    interface Shipping {
+        @Action
+        void ship(String name);
+
+        @Compensate
+        void recall(String name);
+    }
+
+    private final DataSource database = Databases.fresh();
+    private final Fence local = Fence.local(database);
+    private final Client client = (Client) Holdfast.connect(Map.of("holdfast.server", "embedded"));
+    private final Post post = new Post();
+    private final Mail mail = client.offer(Mail.class, post, local);
+    private final Messages messages = client.messages(local);
+    private final ConcurrentLinkedQueue<String> started = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger runs = new AtomicInteger();
+
+    @AfterEach
+    void close() {
+        client.close();
+    }
+
+    /** Joins the transaction of the fence if there is one, and commits its own otherwise. */
+    private String send(String text, boolean commits) {
+        try (Connection connection = Fence.joining(database).getConnection()) {
+            connection.setAutoCommit(false);
+            String gid = messages.then(mail::send, text).send(connection);
+            started.add(gid);
+            if (commits) {
+                connection.commit();
+            } else {
+                connection.rollback();
+            }
+            return gid;
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private void send(String text) {
+        send(text, true);
+    }
+
+    private void start(String text) {
+        started.add(client.saga().then(mail::send, text).start());
+    }
+
+    private void awaitEnd(String gid) {
+        assertThat(client.link().await(gid, Link.Until.FINISHED, TIMEOUT).state().isFinished()).as(gid).isTrue();
+    }
+
+    private void assertDelivered(String gid, String... texts) {
+        awaitEnd(gid);
+        Set<String> distinct = new LinkedHashSet<>(started);
+        distinct.forEach(this::awaitEnd);
+        assertThat(post.sent).containsExactlyInAnyOrder(texts);
+    }
+
+    private String order(Runnable reserve, Runnable sell) {
+        Seats seats = client.offer(Seats.class, new Seats() {
+            @Override
+            public void reserve(String seat) {
+                reserve.run();
+            }
+
+            @Override
+            public void sell(String seat) {
+                sell.run();
+            }
+
+            @Override
+            public void release(String seat) {
+                send("released");
+            }
+        }, local);
+        return client.tcc().and(seats::reserve, "1A").run().gid();
+    }
+
+    private String book(Fence fence, Runnable action) {
+        return client.saga().then(offerTrip(fence, action)::book, "Rome").start();
+    }
+
+    private Trip offerTrip(Fence fence, Runnable action) {
+        return client.offer(Trip.class, new Trip() {
+            @Override
+            public void book(String name) {
+                action.run();
+            }
+
+            @Override
+            public void cancel(String name) {
+                start("cancelled");
+            }
+        }, fence);
+    }
+
+    @Test
+    void tryAndConfirmSendEqualMessages() {
+        assertDelivered(order(() -> send("changed"), () -> send("changed")), "changed", "changed");
+    }
+
+    @Test
+    void stepsAndUndosStartEqualMessagesAndSagas() {
+        assertDelivered(book(Fence.steps(database), () -> {
+            for (Consumer<String> how : List.<Consumer<String>>of(this::send, this::start)) {
+                step("pay", () -> how.accept("paid"), () -> how.accept("paid"));
+            }
+            throw new RejectedException("no room");
+        }), "paid", "paid", "paid", "paid", "cancelled");
+    }
+
+    @Test
+    void eachCommittedRunSendsAndARolledBackOneDoesNot() {
+        assertDelivered(order(() -> {
+        }, () -> {
+            send("instalment");
+            switch (runs.incrementAndGet()) {
+                case 1 -> throw new IllegalStateException("rolls back");
+                case 2 -> throw new OngoingException(AT_ONCE);
+                default -> send("done");
+            }
+        }), "instalment", "instalment", "done");
+    }
+
+    @Test
+    void aRedeliveryDoesNotRepeatAMessageThatWasCommittedOutsideTheFence() {
+        assertDelivered(book(Fence.intent(database), () -> {
+            int run = runs.incrementAndGet();
+            awaitEnd(send("charge", run > 1));
+            if (run < 3) {
+                throw new OngoingException(AT_ONCE);
+            }
+        }), "charge");
+    }
+
+    @Test
+    void cleanUpKeepsTheStepsOfAWorkflowUntilItsSagaHasFinished() throws Exception {
+        Fence steps = Fence.steps(database);
+        CountDownLatch hasEnded = new CountDownLatch(1);
+        Trip trip = offerTrip(steps, () -> step("pay", () -> send("charge"), () -> send("refund")));
+        Shipping shipping = client.offer(Shipping.class, new Shipping() {
+            @Override
+            public void ship(String name) {
+                hasEnded.countDown();
+                throw new OngoingException(Duration.ofMillis(50));
+            }
+
+            @Override
+            public void recall(String name) {
+                // Nothing was shipped.
+            }
+        }, local);
+        String gid = client.saga().then(trip::book, "Rome").then(shipping::ship, "Rome").start();
+        assertThat(hasEnded.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        new JdbcTemplate(database).update("update holdfast_fence_steps set changed_at_millis = 0");
+
+        assertThat(steps.clean()).isZero();
+
+        client.cancel(gid);
+        assertDelivered(gid, "charge", "refund", "cancelled");
+        new JdbcTemplate(database).update("update holdfast_fence_steps set changed_at_millis = 0");
+        assertThat(steps.clean()).isEqualTo(1);
+    }
+
+    private String fenceId() {
+        return Objects.requireNonNull(client.participant("mail")).fence();
+    }
+
+    /** Registers a transaction as earlier versions did. */
+    private void startedByEarlierVersion(int position, String text, NewBranch... first) {
+        String gid = "b-" + TransactionContext.current().key() + "-" + position;
+        NewBranch action = new NewBranch("mail.1", "branch:mail@" + fenceId(),
+                ('"' + text + '"').getBytes(StandardCharsets.UTF_8),
+                first.length == 0 ? List.of() : List.of(MessageMarkers.BRANCH_ID));
+        client.link().begin(new NewTransaction(gid, true, Duration.ZERO, Map.of(),
+                first.length == 0 ? List.of(action) : List.of(first[0], action), TIMEOUT));
+        started.add(gid);
+    }
+
+    private void sentByEarlierVersion(int position, String text) {
+        try (Connection connection = Fence.joining(database).getConnection()) {
+            MessageMarkers markers = new MessageMarkers(local);
+            markers.write("b-" + TransactionContext.current().key() + "-" + position, connection);
+            startedByEarlierVersion(position, text, new NewBranch(MessageMarkers.BRANCH_ID,
+                    "branch:holdfast-commit@" + fenceId(), new byte[0], List.of()));
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Test
+    void aConfirmThatIsOpenDuringAnUpgradeStartsNothingTwice() {
+        assertDelivered(order(() -> {
+        }, () -> {
+            if (runs.incrementAndGet() == 1) {
+                startedByEarlierVersion(1, "saga");
+                sentByEarlierVersion(2, "message");
+                throw new OngoingException(AT_ONCE);
+            }
+            start("saga");
+            send("message");
+        }), "saga", "message");
+    }
+
+    @Test
+    void aConfirmAfterAnUpgradeIsNotMistakenForItsTry() {
+        assertDelivered(order(() -> {
+            startedByEarlierVersion(1, "saga of Try");
+            sentByEarlierVersion(2, "message of Try");
+        }, () -> {
+            start("saga");
+            send("message");
+        }), "saga of Try", "message of Try", "saga", "message");
+    }
+}
