@@ -7,8 +7,12 @@ import io.holdfast.client.link.Answer;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Participant;
 import io.holdfast.engine.Participants;
+import io.holdfast.engine.PhaseOneSlots;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -36,9 +40,19 @@ public class BranchCalls implements Participants {
     private final Executor executor;
     private final int slots;
     private final AtomicInteger running = new AtomicInteger();
+    /** Actions above their share of the slots. Bounded by the calls that the engine has in flight. Guards {@link #actions}. */
+    private final Queue<Job> waitingActions = new ArrayDeque<>();
+    private int actions;
     private volatile Runnable whenThereIsRoom = () -> {
     };
     private volatile boolean isPaused;
+
+    private record Job(Participant participant, Call call, Consumer<Result> whenDone) {
+
+        boolean isAction() {
+            return call.operation() == Operation.ACTION;
+        }
+    }
 
     /** @param slots calls at a time */
     public BranchCalls(Executor executor, int slots) {
@@ -49,6 +63,12 @@ public class BranchCalls implements Participants {
     /** Lets calls wait until {@link #resume}: the application is not complete yet, or not any more. */
     void pause() {
         isPaused = true;
+        List<Job> handedBack;
+        synchronized (waitingActions) {
+            handedBack = List.copyOf(waitingActions);
+            waitingActions.clear();
+        }
+        handedBack.forEach(job -> job.whenDone.accept(new Result.HandedBack()));
     }
 
     void resume() {
@@ -108,16 +128,55 @@ public class BranchCalls implements Participants {
             whenDone.accept(new Result.HandedBack());
             return;
         }
+        Job job = new Job(participant, call, whenDone);
+        if (!job.isAction() || admit(job)) {
+            run(job);
+        } else {
+            ended();
+        }
+    }
+
+    /** Returns false if the action has to wait for another one to end. */
+    private boolean admit(Job action) {
+        synchronized (waitingActions) {
+            if (actions == PhaseOneSlots.of(slots)) {
+                waitingActions.add(action);
+                return false;
+            }
+            actions++;
+            return true;
+        }
+    }
+
+    /** An action has ended. Returns the one that takes over its slot; null for none. */
+    private @Nullable Job nextAction() {
+        synchronized (waitingActions) {
+            Job next = waitingActions.poll();
+            if (next == null) {
+                actions--;
+            }
+            return next;
+        }
+    }
+
+    private void run(Job job) {
+        Call call = job.call;
         executor.execute(() -> {
             // The engine waits for a result, and would never repeat a call without one.
             Result result = new Result.Unknown(Trouble.UNEXPECTED_ANSWER, "the participant has died");
             try {
-                result = result(call.operation(), participant.call(new BranchRequest(call.gid(), call.branchId(),
+                result = result(call.operation(), job.participant.call(new BranchRequest(call.gid(), call.branchId(),
                         call.operation(), call.url(), call.body().bytes(), Duration.ofMillis(call.timeoutMillis()))));
             } finally {
-                ended();
-                whenDone.accept(result);
+                Job next = job.isAction() ? nextAction() : null;
+                if (next == null) {
+                    ended();
+                }
+                job.whenDone.accept(result);
                 whenThereIsRoom.run();
+                if (next != null) {
+                    run(next);
+                }
             }
         });
     }

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -57,6 +58,7 @@ final class ParticipantStream {
     private final Map<String, Participant> participants;
     private final ExecutorService callers;
     private final ScheduledExecutorService loop;
+    private final CountDownLatch ended = new CountDownLatch(1);
     private @Nullable Connection connection;
     private volatile boolean isOpen;
     private boolean wasOpen;
@@ -88,19 +90,19 @@ final class ParticipantStream {
             if (connection != null) {
                 connection.send(WorkerFrame.newBuilder().setLeaving(true).build());
             }
+            if (!isOpen) {
+                ended.countDown();
+            }
         });
     }
 
-    /** Waits until everything that was to be sent is handed to the network. */
-    void awaitSent() {
-        try {
-            loop.submit(() -> {
-            }).get(1, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException
-                | RejectedExecutionException e) {
-            LOG.debug("the last answers may be lost: the coordinator asks again", e);
+    /**
+     * Waits after {@link #leave} until the node has ended the stream. It does so when it has every response, also to the calls that were on
+     * their way here.
+     */
+    void awaitEnd(long untilNanos) throws InterruptedException {
+        if (!ended.await(untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            LOG.debug("{} has not ended the stream: it repeats the calls whose responses are lost", node);
         }
     }
 
@@ -150,7 +152,9 @@ final class ParticipantStream {
             isOpen = false;
             connection = null;
             which.isOver = true;
-            if (!leaving) {
+            if (leaving) {
+                ended.countDown();
+            } else {
                 retry(why, true);
             }
         }

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ParticipantStreams {
 
     private static final long DRAIN_SECONDS = 20;
+    private static final long END_OF_STREAM_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final AtomicInteger THREADS = new AtomicInteger();
 
     private final List<Node> nodes;
@@ -85,10 +86,14 @@ final class ParticipantStreams {
             if (!callers.awaitTermination(DRAIN_SECONDS, TimeUnit.SECONDS)) {
                 callers.shutdownNow();
             }
-            streams.forEach(ParticipantStream::awaitSent);
+            long untilNanos = System.nanoTime() + END_OF_STREAM_NANOS;
+            for (ParticipantStream stream : streams) {
+                stream.awaitEnd(untilNanos);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        streams.clear();
         loop.shutdownNow();
     }
 }

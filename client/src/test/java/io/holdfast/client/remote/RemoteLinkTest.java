@@ -23,6 +23,7 @@ import io.holdfast.rpc.v1.BeginRequest;
 import io.holdfast.rpc.v1.CoordinatorGrpc.CoordinatorImplBase;
 import io.holdfast.rpc.v1.GetRequest;
 import io.holdfast.rpc.v1.PoolFrame;
+import io.holdfast.rpc.v1.PoolWelcome;
 import io.holdfast.rpc.v1.RegisterRequest;
 import io.holdfast.rpc.v1.State;
 import io.holdfast.rpc.v1.Transaction;
@@ -30,8 +31,10 @@ import io.holdfast.rpc.v1.TransactionStatus;
 import io.holdfast.rpc.v1.TransactionSummary;
 import io.holdfast.rpc.v1.TryReply;
 import io.holdfast.rpc.v1.TryRequest;
+import io.holdfast.rpc.v1.WorkerCall;
 import io.holdfast.rpc.v1.WorkerFrame;
 import io.holdfast.rpc.v1.WorkerHello;
+import io.holdfast.rpc.v1.WorkerResult;
 import io.holdfast.rpc.v1.WorkersGrpc.WorkersImplBase;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -63,6 +66,7 @@ class RemoteLinkTest {
     private final AtomicInteger tried = new AtomicInteger();
     private final BlockingQueue<WorkerHello> hellos = new LinkedBlockingQueue<>();
     private Server server;
+    private final BlockingQueue<WorkerResult> results = new LinkedBlockingQueue<>();
 
     /** Answers only to find. */
     private final class Node extends CoordinatorImplBase {
@@ -104,6 +108,17 @@ class RemoteLinkTest {
                 public void onNext(WorkerFrame frame) {
                     if (frame.hasHello()) {
                         hellos.add(frame.getHello());
+                        observer.onNext(PoolFrame.newBuilder().setWelcome(PoolWelcome.newBuilder().setPingMillis(500))
+                                .build());
+                    }
+                    // As if a call had crossed the announcement on the network.
+                    if (frame.getLeaving()) {
+                        observer.onNext(PoolFrame.newBuilder()
+                                .addCalls(WorkerCall.newBuilder().setCallId(1).setUrl("branch:stock")).build());
+                    }
+                    if (frame.getResultsCount() > 0) {
+                        results.addAll(frame.getResultsList());
+                        observer.onCompleted();
                     }
                 }
 
@@ -197,7 +212,7 @@ class RemoteLinkTest {
     }
 
     @Test
-    void anApplicationThatWasPausedTakesCallsAgain() throws InterruptedException {
+    void anApplicationHandsBackLateCallsWhenItIsPausedAndTakesCallsAgain() throws InterruptedException {
         try (RemoteLink link = link(url())) {
             link.offer(new Participant() {
                 @Override
@@ -213,7 +228,12 @@ class RemoteLinkTest {
             for (int i = 0; i < 2; i++) {
                 link.takeCalls();
                 assertThat(hellos.poll(20, TimeUnit.SECONDS)).isNotNull();
+                long giveUpNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+                while (!link.nodes().get(0).hasStream()) {
+                    assertThat(System.nanoTime() - giveUpNanos).isNegative();
+                }
                 link.leave();
+                assertThat(results.remove().hasHandedBack()).isTrue();
             }
         }
     }

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.holdfast.api.BranchAddress;
 import io.holdfast.rpc.dtm.DtmProto;
 import io.holdfast.rpc.dtm.DtmProto.DtmTransOptions;
 import io.holdfast.server.http.Answers;
-import io.holdfast.server.participant.BranchAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -80,6 +80,6 @@ final class DtmGrpcRequests {
 
     /** These clients name a method of gRPC without a scheme: {@code host:port/package.Service/Method}. */
     static String address(String text) {
-        return text.isEmpty() || text.contains("://") || BranchAddress.isMeant(text) ? text : "grpc://" + text;
+        return text.isEmpty() || text.contains("://") || BranchAddress.hasScheme(text) ? text : "grpc://" + text;
     }
 }

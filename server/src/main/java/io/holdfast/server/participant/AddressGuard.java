@@ -1,5 +1,6 @@
 package io.holdfast.server.participant;
 
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.BranchSpec;
 import java.net.InetAddress;
@@ -45,8 +46,8 @@ public final class AddressGuard implements AutoCloseable {
             for (BranchSpec branch : branches) {
                 for (String text : List.of(branch.forwardUrl(), branch.backwardUrl())) {
                     // An empty URL means that there is nothing to call.
-                    if (BranchAddress.isMeant(text)) {
-                        BranchAddress.parse(text);
+                    if (BranchAddress.hasScheme(text)) {
+                        requireWellFormed(text);
                     } else if (!text.isEmpty()) {
                         ParticipantUrl url = ParticipantUrl.parse(text);
                         if (url.grpc()) {
@@ -69,6 +70,13 @@ public final class AddressGuard implements AutoCloseable {
             return CompletableFuture.completedFuture(e);
         }
         return all;
+    }
+
+    private static void requireWellFormed(String branchAddress) throws AddressRejected {
+        if (BranchAddress.tryParse(branchAddress) == null) {
+            throw new AddressRejected(ErrorCode.INVALID, "address \"" + CleanText.of(branchAddress, 200)
+                    + "\" is not allowed; allowed: " + BranchAddress.SYNTAX);
+        }
     }
 
     /** Whether the list allows {@code url} without resolving its name. */

@@ -4,6 +4,7 @@ import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Operation;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
+import io.holdfast.engine.PhaseOneSlots;
 import io.holdfast.rpc.v1.WorkerResult;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,13 +14,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * A connected instance of a service, and the use of its slots. Trys and actions may wait for locks that only phase 2 releases, so an eighth
- * of the slots is reserved for phase 2: at least one, unless there is only one. Thread-safe.
- */
+/** A connected instance of a service, and the use of its slots, some of which are reserved for phase 2. Thread-safe. */
 final class ServiceInstance {
-
-    private static final int RESERVED_SHARE = 8;
 
     private final WorkerSession session;
     private final String service;
@@ -43,8 +39,7 @@ final class ServiceInstance {
 
     /** Its slots are known from now on. */
     void welcomed() {
-        int slots = session.figures().slots();
-        phaseOneSlots = Math.max(1, slots - Math.max(1, slots / RESERVED_SHARE));
+        phaseOneSlots = PhaseOneSlots.of(session.figures().slots());
     }
 
     boolean uses(WorkerSession other) {
@@ -66,8 +61,8 @@ final class ServiceInstance {
     }
 
     /** The addresses that it serves, each with its fence and without. */
-    List<BranchAddress> addresses() {
-        return session.branches().stream().map(branch -> new BranchAddress(branch.name(), branch.fence())).toList();
+    Set<BranchAddress> addresses() {
+        return session.branches();
     }
 
     boolean isLive() {

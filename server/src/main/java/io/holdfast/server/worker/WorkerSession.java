@@ -3,6 +3,7 @@ package io.holdfast.server.worker;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.api.BranchAddress;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
@@ -14,8 +15,6 @@ import io.holdfast.rpc.v1.PoolWelcome;
 import io.holdfast.rpc.v1.WorkerFrame;
 import io.holdfast.rpc.v1.WorkerHello;
 import io.holdfast.rpc.v1.WorkerResult;
-import io.holdfast.server.participant.AddressRejected;
-import io.holdfast.server.participant.BranchAddress;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Queue;
@@ -171,8 +170,8 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
         name = said;
         try {
             branches = offered(hello);
-        } catch (AddressRejected e) {
-            fail(String.valueOf(e.getMessage()));
+        } catch (IllegalArgumentException e) {
+            fail("the name or fence of a branch is not allowed; allowed: " + BranchAddress.SYNTAX);
             return false;
         }
         if (!pool.join(this)) {
@@ -190,13 +189,11 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
     }
 
     /** Each branch counts with its fence and without, for callers that know it and for others. */
-    private static Set<BranchAddress> offered(WorkerHello hello) throws AddressRejected {
+    private static Set<BranchAddress> offered(WorkerHello hello) {
         Set<BranchAddress> offered = new HashSet<>();
         for (OfferedBranch branch : hello.getBranchesList()) {
-            BranchAddress address = BranchAddress
-                    .parse("branch:" + branch.getName() + (branch.getFence().isEmpty() ? "" : "@" + branch.getFence()));
-            offered.add(address);
-            offered.add(address.anyFence());
+            offered.add(new BranchAddress(branch.getName(), branch.getFence()));
+            offered.add(new BranchAddress(branch.getName(), ""));
         }
         return Set.copyOf(offered);
     }
