@@ -25,6 +25,8 @@
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-test</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-spring-boot-starter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-embedded-store</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.springframework</groupId><artifactId>spring-jdbc</artifactId><version>${spring.version}</version><scope>test</scope></dependency>
     <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
