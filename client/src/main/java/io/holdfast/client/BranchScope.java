@@ -92,6 +92,11 @@ final class BranchScope extends Scope {
         return new DerivedGid(gidPrefix(), role, isForward, begun.incrementAndGet());
     }
 
+    /** Called before each attempt of the method, so that a retry by advice derives the same gids. */
+    void restart() {
+        begun.set(0);
+    }
+
     /**
      * Called before a Saga is submitted, which no rollback reverts.
      *

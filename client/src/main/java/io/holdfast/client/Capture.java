@@ -51,16 +51,15 @@ final class Capture {
     /**
      * Notes a call if one is being looked for on this thread; returns whether it did.
      *
-     * @throws IllegalArgumentException if the argument does not survive serialization, whether or not the call is noted
+     * @throws IllegalArgumentException if the argument does not survive serialization
      */
     static boolean note(Contract contract, Method method, @Nullable Object input) {
-        Payloads.Snapshot payload = Payloads.snapshot(input,
-                input == null ? Void.class : method.getGenericParameterTypes()[0]);
         Capture capture = CURRENT.get();
         if (capture == null) {
             return false;
         }
-        capture.call = new Call(contract, method, payload);
+        capture.call = new Call(contract, method,
+                Payloads.snapshot(input, input == null ? Void.class : method.getGenericParameterTypes()[0]));
         capture.calls++;
         return true;
     }

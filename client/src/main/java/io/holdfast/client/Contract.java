@@ -106,6 +106,16 @@ record Contract(Class<?> type, String name, Duration timeout, Map<Operation, Met
         return !isSaga() && forward().getReturnType() != void.class;
     }
 
+    /** @throws IllegalArgumentException if the argument of the Try or action does not survive serialization */
+    Payloads.Snapshot input(@Nullable Object value) {
+        return Payloads.snapshot(value, value == null ? Void.class : forward().getGenericParameterTypes()[0]);
+    }
+
+    /** @throws IllegalArgumentException if the result of the Try does not survive serialization */
+    byte[] result(@Nullable Object value) {
+        return Payloads.snapshot(value, forward().getGenericReturnType()).json();
+    }
+
     /** The arguments of a method for a payload. */
     static @Nullable Object[] arguments(Method method, byte[] payload) {
         return method.getParameterCount() == 0

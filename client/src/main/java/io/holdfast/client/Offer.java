@@ -118,7 +118,7 @@ final class Offer implements Participant {
         if (hasResult && result != FenceResult.RAN) {
             return new Answer.Failed("this Try was done before, and what it returned is lost");
         }
-        return new Answer.Done(result != FenceResult.RAN, hasResult ? Payloads.write(passage.value()) : null);
+        return new Answer.Done(result != FenceResult.RAN, hasResult ? contract.result(passage.value()) : null);
     }
 
     /** Calls Try for a caller in this process. Like every operation, it gets the payload as it was registered. */
@@ -144,9 +144,20 @@ final class Offer implements Participant {
                 undoing(request));
         BranchScope scope = new BranchScope(request);
         FencedInvocation.Attempt attempt = (Callable<@Nullable Object> method) -> access.onRoute(request, scope,
-                () -> fence.pass(delivery, () -> definite(scope, () -> deliveries.run(request, method))));
+                () -> fence.pass(delivery, () -> definite(scope, () -> runMethod(request, scope, method))));
         return access.inScope(scope, () -> deliveries.deliver(request,
                 () -> new FencedInvocation(branch(), request.operation(), attempt).run(gate -> invoke(request, gate))));
+    }
+
+    /** Runs within the fence, so a result that Confirm could not receive rolls the Try back. */
+    private @Nullable Object runMethod(BranchRequest request, BranchScope scope, Callable<@Nullable Object> method)
+            throws Exception {
+        scope.restart();
+        Object result = deliveries.run(request, method);
+        if (request.operation() == Operation.TRY && contract.returnsHold()) {
+            var unused = contract.result(result);
+        }
+        return result;
     }
 
     private @Nullable Object invoke(BranchRequest request, ParticipantAdvice.Gate gate) throws Exception {

@@ -145,7 +145,7 @@ final class OpenTransaction {
         // The address needs the id of the fence, which may be in a database.
         client.surroundings().beforeWaiting();
         String address = client.address(contract);
-        byte[] payload = Payloads.write(input);
+        byte[] payload = contract.input(input).json();
         int number;
         synchronized (numbers) {
             number = numbers.merge(contract.name(), 1, Integer::sum);

@@ -92,7 +92,7 @@ final class TryCall {
         }
         boolean returnsHold = planned.contract().returnsHold();
         if (passage.result() == FenceResult.RAN) {
-            return returnsHold ? new Held(passage.value(), Payloads.write(passage.value())) : Held.NOTHING;
+            return returnsHold ? new Held(passage.value(), planned.contract().result(passage.value())) : Held.NOTHING;
         }
         if (passage.result().isSuccess() && !returnsHold) {
             return Held.NOTHING;

@@ -2,7 +2,9 @@ package io.holdfast.spring;
 
 import static io.holdfast.client.Workflow.step;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Cancel;
@@ -14,6 +16,7 @@ import io.holdfast.api.Try;
 import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
+import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.link.Link;
 import io.holdfast.client.link.NewBranch;
@@ -163,6 +166,45 @@ class MessagesFromBranchesTest {
                 start("cancelled");
             }
         }, fence);
+    }
+
+    record Quote(int price, @JsonIgnore int fee) {}
+
+    @Branch("quotes")
+    interface Quotes {
+        @Try
+        Quote quote(String item);
+
+        @Confirm
+        void accept(Quote quote);
+
+        @Cancel
+        void withdraw(String item);
+    }
+
+    @Test
+    void aTryWhoseResultWouldBeAlteredIsRolledBack() {
+        Quotes quotes = client.offer(Quotes.class, new Quotes() {
+            @Override
+            public Quote quote(String item) {
+                send("quoted");
+                return new Quote(30, 2);
+            }
+
+            @Override
+            public void accept(Quote quote) {
+                send("accepted");
+            }
+
+            @Override
+            public void withdraw(String item) {
+                send("withdrawn");
+            }
+        }, local);
+        Outcome<Quote> outcome = client.tcc().call(() -> quotes.quote("tea"));
+
+        assertThatThrownBy(outcome::get).hasMessageContaining("Quote.fee");
+        assertDelivered(outcome.gid());
     }
 
     @Test
