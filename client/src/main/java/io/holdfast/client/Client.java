@@ -49,7 +49,7 @@ public final class Client implements Holdfast {
     private volatile boolean isTakingCalls;
     /** For branches that are called side by side. */
     private final ExecutorService callers = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "holdfast-caller-" + THREADS.incrementAndGet());
+        Thread thread = new Thread(null, task, "holdfast-caller-" + THREADS.incrementAndGet(), 0, false);
         thread.setDaemon(true);
         return thread;
     });
@@ -114,11 +114,6 @@ public final class Client implements Holdfast {
     /** A time as it is written in marks and settings, for example {@code 3s}. */
     public static Duration span(String name, String text) {
         return Spans.parse(name, text);
-    }
-
-    /** Whether this thread runs the body of a transaction, and no branch. */
-    public static boolean isInBody() {
-        return Scope.current() instanceof BodyScope;
     }
 
     /** What the branch on this thread does; null where none runs. */

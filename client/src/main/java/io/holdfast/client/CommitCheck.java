@@ -11,6 +11,8 @@ import io.holdfast.fence.Fence;
 import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.MessageMarkers;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -40,6 +42,7 @@ final class CommitCheck implements Participant, Messages {
     private final Client client;
     private final Fence fence;
     private final Commits framework;
+    private final FenceAccess access;
     private final MessageMarkers markers;
     /** An XA Try locks its marker until its Confirm, which needs a thread and a connection that waiting checks must leave free. */
     private final Semaphore checkOfTry = new Semaphore(1);
@@ -50,6 +53,7 @@ final class CommitCheck implements Participant, Messages {
         this.client = client;
         this.fence = fence;
         this.framework = framework;
+        this.access = client.access(BRANCH, fence);
         this.markers = new MessageMarkers(fence);
         if (framework.equals(Commits.NONE)) {
             prepareTable();
@@ -86,9 +90,9 @@ final class CommitCheck implements Participant, Messages {
      *
      * @param digest of the content; empty if no other message can have the gid
      */
-    NewBranch step(String digest) {
+    NewBranch step(String digest, Connection transaction) throws SQLException {
         String payload = (Client.operation() == Operation.TRY ? FROM_TRY : "\"") + digest + "\"";
-        return new NewBranch(STEP, "branch:" + BRANCH + "@" + fence(),
+        return new NewBranch(STEP, access.addressWithin(transaction).toString(),
                 payload.getBytes(StandardCharsets.UTF_8), List.of());
     }
 
@@ -114,11 +118,7 @@ final class CommitCheck implements Participant, Messages {
 
     @Override
     public String fence() {
-        try {
-            return fence.id();
-        } catch (Exception e) {
-            throw new IllegalStateException("messages have no fence: " + e.getMessage(), e);
-        }
+        return access.address().fence();
     }
 
     @Override
@@ -149,6 +149,15 @@ final class CommitCheck implements Participant, Messages {
     }
 
     private Answer check(BranchRequest request) {
+        BranchScope scope = new BranchScope(request);
+        try {
+            return access.inScope(scope, () -> access.onRoute(request, scope, () -> checkMarker(request)));
+        } catch (Exception e) {
+            return failed(request, e);
+        }
+    }
+
+    private Answer checkMarker(BranchRequest request) {
         try {
             // It waits for the transaction. Without its row, one is left that refuses a later attempt with this gid: its message would be lost.
             if (fence.pass(delivery(request, Operation.CANCEL), () -> {

@@ -3,7 +3,9 @@ package io.holdfast.client;
 import io.holdfast.api.BranchAddress;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Link;
+import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Fence;
+import io.holdfast.fence.PreparedLocks;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -70,7 +72,11 @@ final class FenceAccess {
     <T extends @Nullable Object> T onRoute(BranchRequest request, BranchScope scope, Callable<T> passage)
             throws Exception {
         BranchRouting routes = routing();
-        return routes == null ? passage.call() : routes.run(request, scope.tenant(), passage);
+        if (routes == null) {
+            return passage.call();
+        }
+        PreparedLocks.release(fence, new BranchCall(request.gid(), request.branchId(), request.operation()));
+        return routes.run(request, scope.tenant(), passage);
     }
 
     private @Nullable BranchRouting routing() {

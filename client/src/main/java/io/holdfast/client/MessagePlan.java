@@ -6,6 +6,7 @@ import io.holdfast.client.link.NewBranch;
 import io.holdfast.client.link.NewTransaction;
 import io.holdfast.client.link.NoAnswerException;
 import io.holdfast.client.link.RefusedException;
+import io.holdfast.fence.MessageMarkers;
 import io.holdfast.fence.MessageMarkers.Claim;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -65,6 +66,7 @@ final class MessagePlan extends CallList<Message> implements Message {
         OutgoingMessage message = write(transaction, Phase.BODY, true);
         // Nothing reports the end of this transaction, so the check waits for the lock of the marker.
         message.ended();
+        MessageMarkers.requireAtomic(message.gid(), transaction);
         return message.gid();
     }
 
@@ -139,7 +141,7 @@ final class MessagePlan extends CallList<Message> implements Message {
     }
 
     private OutgoingMessage withUniqueGid(String id, Connection transaction) throws SQLException {
-        NewTransaction saga = saga(id, "");
+        NewTransaction saga = saga(id, "", transaction);
         commits.markers().write(id, transaction);
         return new OutgoingMessage(client, commits, id, saga);
     }
@@ -161,7 +163,7 @@ final class MessagePlan extends CallList<Message> implements Message {
     /** Returns null if the gid belongs to a message that was rolled back. */
     private @Nullable OutgoingMessage withReusedGid(String id, String digest, Connection transaction)
             throws SQLException {
-        NewTransaction saga = saga(id, digest);
+        NewTransaction saga = saga(id, digest, transaction);
         return switch (commits.markers().claim(id, digest, transaction)) {
             case NEW -> new OutgoingMessage(client, commits, id, saga);
             case UNCHECKED -> new OutgoingMessage(client, commits, id, isSubmitted(id) ? null : saga);
@@ -192,9 +194,9 @@ final class MessagePlan extends CallList<Message> implements Message {
         }
     }
 
-    private NewTransaction saga(String id, String digest) {
+    private NewTransaction saga(String id, String digest, Connection transaction) throws SQLException {
         List<NewBranch> branches = new ArrayList<>();
-        branches.add(commits.step(digest));
+        branches.add(commits.step(digest, transaction));
         branches.addAll(Steps.of(client, stages, List.of(CommitCheck.STEP)));
         return new NewTransaction(id, true, Duration.ZERO, labels, branches, Client.ANSWER_LIMIT);
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * still going to hold. From {@code cancelling} on no Try begins. A Try that was slower than its limit finds that state, or a later one, and
  * undoes itself.
  */
-final class IntentFence implements Fence {
+final class IntentFence implements Fence, Routed {
     /** How long a Try may run, in time-outs: its caller gives up after one, and the method may notice late. */
     private static final int TIMEOUTS = 2;
     private static final int MAX_UNDO_ATTEMPTS = 5;
@@ -141,6 +141,11 @@ final class IntentFence implements Fence {
                     + " while the method ran, so the operation is not recorded. Check whether the store has lost data");
         }
         return new Passage(FenceResult.RAN, value);
+    }
+
+    @Override
+    public @Nullable Routes routes() {
+        return rows instanceof Routed routed ? routed.routes() : null;
     }
 
     @Override

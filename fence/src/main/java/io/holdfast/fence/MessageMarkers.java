@@ -107,6 +107,11 @@ public final class MessageMarkers {
         }
     }
 
+    /** @throws IllegalStateException if the marker and the data of the sender would be committed one after the other */
+    public static void requireAtomic(String gid, Connection transaction) throws SQLException {
+        ShardedConnections.requireAtomic(transaction, new BranchCall(gid, BRANCH_ID, Operation.TRY));
+    }
+
     /** Whether a commit check has failed only because the transaction of the sender is still open, or prepared. */
     public static boolean isStillLocked(@Nullable Throwable failure) {
         return failure instanceof SQLException error && SqlErrors.isFromDatabase(error) && SqlErrors.isTimeout(error);

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +27,27 @@ public final class Routes {
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
     private static final int HASH_CHARS = 8;
+    private static final int MAX_LOCATIONS = 100_000;
 
     private final FenceDatabase<?> database;
     private final Transactions transactions;
     private final @Nullable RoutingDataSource router;
     /** Of the targets of the router, which leads to one database each. */
     private final Map<DataSource, String> ids = new ConcurrentHashMap<>();
+    private final Map<DataSource, Target> described = new ConcurrentHashMap<>();
+    /** Without a router. */
+    private final Map<Location, String> locatedRoutes = new ConcurrentHashMap<>();
+
+    /** Where a connection leads, as this process reaches it. */
+    private record Location(String url, String catalog, String schema) {
+
+        static Location of(Connection connection) throws SQLException {
+            return new Location(String.valueOf(connection.getMetaData().getURL()),
+                    String.valueOf(connection.getCatalog()), String.valueOf(connection.getSchema()));
+        }
+    }
+
+    private record Target(Location location, boolean isReadOnly) {}
 
     private Routes(FenceDatabase<?> database, Transactions transactions) {
         this.database = database;
@@ -42,7 +59,7 @@ public final class Routes {
 
     /** Null if all calls reach the same database. */
     public static @Nullable Routes of(Fence fence) {
-        return fence instanceof TransactionalFence transactional ? transactional.routes() : null;
+        return fence instanceof Routed routed ? routed.routes() : null;
     }
 
     /** Null if all calls reach the same database. */
@@ -72,16 +89,22 @@ public final class Routes {
 
     private String probe() throws SQLException {
         Connection open = transactions.currentConnection();
-        if (open != null) {
-            return routeOf(open);
-        }
+        return open == null ? probeAlone() : routeOf(open);
+    }
+
+    private String probeAlone() throws SQLException {
         FenceDatabase.Session session = transactions.selectsDatabase() ? this::inTransaction : database::alone;
-        String route = database.find(session, this::findRoute);
-        if (route == null) {
-            database.idIn(session);
-            route = session.run(this::findRoute);
+        Location location = session.run(Location::of);
+        String route = locatedRoutes.get(location);
+        return route != null ? route : remember(location, database.idIn(session));
+    }
+
+    private String remember(Location location, String id) {
+        String route = route(id, location.catalog() + "/" + location.schema());
+        if (locatedRoutes.size() < MAX_LOCATIONS) {
+            locatedRoutes.put(location, route);
         }
-        return Objects.requireNonNull(route);
+        return route;
     }
 
     private <T extends @Nullable Object> T inTransaction(FenceDatabase.Use<T> use) throws SQLException {
@@ -96,34 +119,56 @@ public final class Routes {
 
     /** The route of the database on which a transaction is open. It may differ from {@link #current}. */
     public String routeOf(Connection transaction) throws SQLException {
-        DataSource target = router == null ? null : router.currentRoutingTarget();
-        String id = database.layoutOf(transaction).findId(transaction);
-        if (id == null) {
-            database.idIn(database::alone);
-            id = database.layoutOf(transaction).findId(transaction);
+        Location location = Location.of(transaction);
+        String route = router == null ? routeAt(location, transaction) : routeOfTargetAt(location, router);
+        if (route == null) {
+            throw new IllegalStateException("the data source was switched after this database transaction began."
+                    + " Select the database before the transaction begins");
         }
-        if (id == null) {
-            throw new IllegalStateException("the fence table of this database is new, and the open transaction cannot"
-                    + " see its id yet. Retry the transaction");
-        }
-        if (router == null) {
-            return route(id, schemaOf(transaction));
-        }
-        DataSource opened = target != null && id.equals(idOf(target)) ? target : onlyTargetWith(id);
-        if (opened == null) {
-            throw new IllegalStateException("the routing data source was switched after this database transaction"
-                    + " began. Select the database before the transaction begins");
-        }
-        return route(opened);
+        return route;
     }
 
-    private @Nullable String findRoute(Connection connection) throws SQLException {
-        String id = database.layoutOf(connection).findId(connection);
-        return id == null ? null : route(id, schemaOf(connection));
+    private @Nullable String routeOfTargetAt(Location location, RoutingDataSource routing) throws SQLException {
+        DataSource current = routing.currentRoutingTarget();
+        for (DataSource target : Stream.concat(Stream.ofNullable(current), targets().values().stream()).toList()) {
+            if (location.equals(describe(target).location())) {
+                return route(target);
+            }
+        }
+        return null;
     }
 
-    private static String schemaOf(Connection connection) throws SQLException {
-        return connection.getCatalog() + "/" + connection.getSchema();
+    /** Uses a second connection only if the table has to be created. */
+    private @Nullable String routeAt(Location location, Connection transaction) throws SQLException {
+        String known = locatedRoutes.get(location);
+        if (known != null) {
+            return known;
+        }
+        Savepoint before = transaction.setSavepoint();
+        try {
+            String id = database.layoutOf(transaction).findId(transaction);
+            if (id != null) {
+                return remember(location, id);
+            }
+        } catch (SQLException e) {
+            if (!SqlErrors.isMissingTable(e)) {
+                throw e;
+            }
+            transaction.rollback(before);
+        }
+        probeAlone();
+        return locatedRoutes.get(location);
+    }
+
+    private Target describe(DataSource target) throws SQLException {
+        Target known = described.get(target);
+        if (known == null) {
+            known = FenceDatabase.sessionOn(target)
+                    .run(connection -> new Target(Location.of(connection), isReadOnly(connection)));
+            described.keySet().retainAll(targets().values());
+            described.put(target, known);
+        }
+        return known;
     }
 
     private String route(DataSource target) throws SQLException {
@@ -178,8 +223,7 @@ public final class Routes {
     /** Whether the calling thread has selected a read-only replica, on which no branch can run. */
     public boolean isOnReplica() throws SQLException {
         DataSource target = router == null || !router.hasRoutingSelection() ? null : router.currentRoutingTarget();
-        return target != null && database.id().equals(findIdOf(target)) && transactions.currentConnection() == null
-                && FenceDatabase.sessionOn(target).run(Routes::isReadOnly);
+        return target != null && database.id().equals(findIdOf(target)) && describe(target).isReadOnly();
     }
 
     private static boolean isReadOnly(Connection connection) throws SQLException {
@@ -203,7 +247,7 @@ public final class Routes {
     public boolean isSingleDatabase() throws SQLException {
         for (DataSource target : targets().values()) {
             if (!database.id().equals(findIdOf(target)) || !target.equals(defaultTarget())
-                    && !FenceDatabase.sessionOn(target).run(Routes::isReadOnly)) {
+                    && !describe(target).isReadOnly()) {
                 return false;
             }
         }
@@ -266,10 +310,12 @@ public final class Routes {
 
     /** Tasks that run the work on each target that has a fence table and takes writes. */
     public List<Callable<?>> onEachTarget(Callable<?> work) {
-        return targets().values().stream().distinct().<Callable<?>>map(target -> () -> findIdOf(target) == null
-                || FenceDatabase.sessionOn(target).run(Routes::isReadOnly)
-                        ? null
-                        : Objects.requireNonNull(router).withRoutingTarget(target, work))
+        DataSource usual = router == null ? null : router.currentRoutingTarget();
+        return Stream.concat(Stream.ofNullable(usual), targets().values().stream()).distinct()
+                .<Callable<?>>map(target -> () -> findIdOf(target) == null
+                        || describe(target).isReadOnly()
+                                ? null
+                                : Objects.requireNonNull(router).withRoutingTarget(target, work))
                 .toList();
     }
 }

@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Rows in a {@link FenceTable}; each step is a transaction. Thread-safe. */
-final class SqlIntentRows extends InDatabase<FenceTable> implements IntentRows {
+final class SqlIntentRows extends InDatabase<FenceTable> implements IntentRows, Routed {
 
     private final Transactions transactions;
 
@@ -63,6 +63,11 @@ final class SqlIntentRows extends InDatabase<FenceTable> implements IntentRows {
 
     private <T> T transaction(Delivery delivery, Attempts.Body<T> body) throws Exception {
         return Attempts.run(transactions, delivery.timeout(), () -> false, body);
+    }
+
+    @Override
+    public @Nullable Routes routes() {
+        return Routes.of(database, transactions);
     }
 
     @Override

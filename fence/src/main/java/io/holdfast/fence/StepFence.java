@@ -7,9 +7,10 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /** Runs workflows: see {@link Fence#steps}. Thread-safe. */
-final class StepFence extends InDatabase<StepTable> implements Fence {
+final class StepFence extends InDatabase<StepTable> implements Fence, Routed {
     private static final Duration BUSY = Duration.ofMillis(200);
 
     private final Transactions transactions;
@@ -83,6 +84,11 @@ final class StepFence extends InDatabase<StepTable> implements Fence {
         }
         DataSource source = database.source();
         return new StepFence(database, BoundTransaction.within(source, framework.apply(source)));
+    }
+
+    @Override
+    public @Nullable Routes routes() {
+        return Routes.of(database, transactions);
     }
 
     @Override

@@ -58,11 +58,11 @@ record StepLog(StepTable table, Transactions transactions, BranchCall call) {
                     throw new IllegalStateException("the steps of " + call + " are missing in " + table.table());
                 }
                 locked.set(true);
-                try {
-                    return new Committed<T>(change.in(connection, now), null);
-                } catch (OngoingException e) {
-                    return new Committed<T>(null, e);
-                }
+                table.beginChange(connection, call);
+                Committed<T> result = apply(change, connection, now);
+                CommitVerification.beforeCommit(transactions, connection, call,
+                        same -> table.completeChange(same, call));
+                return result;
             });
         } catch (SQLException e) {
             if (!locked.get() && SqlErrors.isRetryable(e)) {
@@ -74,6 +74,14 @@ record StepLog(StepTable table, Transactions transactions, BranchCall call) {
             throw committed.ongoing();
         }
         return committed.value();
+    }
+
+    private static <T> Committed<T> apply(Change<T> change, Connection connection, StepState now) throws Exception {
+        try {
+            return new Committed<T>(change.in(connection, now), null);
+        } catch (OngoingException e) {
+            return new Committed<T>(null, e);
+        }
     }
 
     /** Changes the state of the workflow. */

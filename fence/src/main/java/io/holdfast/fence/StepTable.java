@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** The statements on the table of recorded steps. Row 0 of a workflow has the state of the whole. Immutable. */
 final class StepTable implements OwnTable {
     private static final String KEY = " where gid = ? and branch_id = ?";
+    /** The name of row 0, which is otherwise empty, within the transaction of a step. */
+    private static final String CHANGING = BranchState.RUNNING.column();
     /** Ids of transactions are never empty. */
     private static final String ID_KEY = " where gid = '' and branch_id = 'id' and step = 0";
 
@@ -92,7 +94,31 @@ final class StepTable implements OwnTable {
     @Nullable
     StepState lock(Connection connection, BranchCall call) throws SQLException {
         List<Row> found = rows(connection, call, " and step = 0 for update nowait");
+        if (!found.isEmpty() && found.get(0).name().equals(CHANGING)) {
+            throw CommitVerification.partiallyCommitted(call, table);
+        }
         return found.isEmpty() ? null : found.get(0).state();
+    }
+
+    /** Marks a locked workflow until {@link #completeChange}: see {@link CommitVerification}. */
+    void beginChange(Connection connection, BranchCall call) throws SQLException {
+        rename(connection, call, "", CHANGING);
+    }
+
+    /** Returns false if the mark is gone. */
+    boolean completeChange(Connection connection, BranchCall call) throws SQLException {
+        return rename(connection, call, CHANGING, "");
+    }
+
+    private boolean rename(Connection connection, BranchCall call, String from, String to) throws SQLException {
+        try (PreparedStatement update = connection
+                .prepareStatement("update " + table + " set name = ?" + KEY + " and step = 0 and name = ?")) {
+            update.setString(1, to);
+            update.setString(2, branches.column(call.gid()));
+            update.setString(3, branches.column(call.branchId()));
+            update.setString(4, from);
+            return update.executeUpdate() != 0;
+        }
     }
 
     private List<Row> rows(Connection connection, BranchCall call, String which) throws SQLException {

@@ -11,7 +11,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the row of a branch in the transaction of its method, so both are committed or neither. Thread-safe. */
-final class TransactionalFence extends InDatabase<BranchRows> implements Fence {
+final class TransactionalFence extends InDatabase<BranchRows> implements Fence, Routed {
     private final String kind;
     private final Transactions transactions;
 
@@ -82,8 +82,8 @@ final class TransactionalFence extends InDatabase<BranchRows> implements Fence {
         return new TransactionalFence(kind, database, BoundTransaction.within(source, framework.apply(source)));
     }
 
-    @Nullable
-    Routes routes() {
+    @Override
+    public @Nullable Routes routes() {
         return Routes.of(database, transactions);
     }
 

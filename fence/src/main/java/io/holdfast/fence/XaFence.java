@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The row of the branch is written in that transaction, as {@code confirmed}. So it is there if, and only if, the transaction was committed,
  * and a Confirm can tell one that was committed before from one that was never prepared. A Cancel writes a row too, which refuses a later Try.
  */
-final class XaFence implements Fence {
+final class XaFence implements Fence, Routed {
     private static final Duration SOON = Duration.ofMillis(100);
 
     private final FenceDatabase<FenceTable> database;
@@ -64,8 +64,8 @@ final class XaFence implements Fence {
         };
     }
 
-    @Nullable
-    Routes routes() {
+    @Override
+    public @Nullable Routes routes() {
         return Routes.of(database, Transactions.of(database.source()));
     }
 

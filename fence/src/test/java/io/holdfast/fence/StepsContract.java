@@ -196,6 +196,26 @@ abstract class StepsContract {
                 "compensate");
     }
 
+    /** As a deadlock victim on MariaDB does that ignores its exception. */
+    @Test
+    void aStepThatContinuesAfterARollbackIsNotRecorded() throws Exception {
+        AtomicBoolean isVictim = new AtomicBoolean(true);
+        Code code = () -> steps().step("pay", () -> {
+            write(gid, "debit");
+            if (isVictim.getAndSet(false)) {
+                try (Connection connection = joining.getConnection()) {
+                    Variant.execute(connection, "rollback");
+                }
+            }
+            write(gid, "credit");
+            return "";
+        }, null);
+        assertThatThrownBy(() -> act(gid, code)).isInstanceOf(RollbackRequiredException.class);
+        assertThat(done(gid)).isEmpty();
+        assertThat(act(gid, code)).isEqualTo(FenceResult.RAN);
+        assertThat(done(gid)).containsExactly("debit", "credit");
+    }
+
     @Test
     void aCancelBeforeTheFirstCallIsRemembered() throws Exception {
         assertThat(compensate(gid, () -> step(gid, "flight"))).isEqualTo(FenceResult.EMPTY);

@@ -2,9 +2,11 @@ package io.holdfast.spring;
 
 import io.holdfast.client.Client;
 import io.holdfast.client.Messages;
+import io.holdfast.client.TenantSource;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.FenceSettings;
 import io.holdfast.fence.MissingFenceTableException;
+import io.holdfast.fence.Routes;
 import io.holdfast.fence.Transactions;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
@@ -115,16 +118,40 @@ final class ParticipantFences {
 
     /** Deletes the rows of branches that were finished long ago. */
     void clean() {
+        TenantSource tenants = beans.getBeanProvider(TenantSource.class).getIfUnique();
         for (Fence fence : all) {
-            try {
-                int deleted;
-                do {
-                    deleted = fence.clean();
-                } while (deleted == FenceSettings.CLEAN_ROWS && !Thread.currentThread().isInterrupted());
-            } catch (Exception e) {
-                LOG.warn("Finished rows of the fence {} could not be deleted. The next attempt is in an hour",
-                        fence.kind(), e);
+            Callable<?> clean = () -> cleanCurrentDatabase(fence);
+            Routes routes = Routes.of(fence);
+            List<Callable<?>> databases = new ArrayList<>();
+            if (routes == null || !routes.isSelectable()) {
+                databases.add(clean);
             }
+            if (routes != null && routes.isSelectable()) {
+                databases.addAll(routes.onEachTarget(clean));
+            } else if (routes != null && tenants != null) {
+                databases.add(() -> {
+                    tenants.tenants().forEach(tenant -> attempt(fence, () -> tenants.callAs(tenant, clean)));
+                    return true;
+                });
+            }
+            databases.forEach(database -> attempt(fence, database));
+        }
+    }
+
+    private static boolean cleanCurrentDatabase(Fence fence) throws Exception {
+        int deleted;
+        do {
+            deleted = fence.clean();
+        } while (deleted == FenceSettings.CLEAN_ROWS && !Thread.currentThread().isInterrupted());
+        return true;
+    }
+
+    private static void attempt(Fence fence, Callable<?> clean) {
+        try {
+            clean.call();
+        } catch (Exception e) {
+            LOG.warn("Finished rows of the fence {} could not be deleted. The next attempt is in an hour",
+                    fence.kind(), e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.Commits;
+import io.holdfast.fence.MessageMarkers;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -103,7 +104,7 @@ final class SpringCommits implements Commits {
                 && TransactionSynchronizationManager.isSynchronizationActive();
         Part message = sender.write(connection, canDefer ? Phase.BODY : Phase.CALLBACK);
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
-            TransactionSynchronizationManager.registerSynchronization(new Submission(message));
+            TransactionSynchronizationManager.registerSynchronization(new Submission(message, connection));
         } else {
             message.ended();
         }
@@ -144,11 +145,13 @@ final class SpringCommits implements Commits {
     private static final class Submission implements TransactionSynchronization {
 
         private final Part message;
+        private final Connection connection;
         /** Set after the message was written. A rollback to an earlier savepoint removes its marker. */
         private final Set<Object> later = Collections.newSetFromMap(new IdentityHashMap<>());
         private boolean isRolledBack;
 
-        Submission(Part message) {
+        Submission(Part message, Connection connection) {
+            this.connection = connection;
             this.message = message;
         }
 
@@ -165,6 +168,11 @@ final class SpringCommits implements Commits {
         @Override
         public void beforeCommit(boolean isReadOnly) {
             if (!isRolledBack) {
+                try {
+                    MessageMarkers.requireAtomic(message.gid(), connection);
+                } catch (SQLException e) {
+                    throw new IllegalStateException("the database does not take the message: " + e.getMessage(), e);
+                }
                 message.submit();
             }
         }

@@ -3,13 +3,10 @@ package io.holdfast.spring;
 import io.holdfast.fence.PreparingDataSource;
 import io.holdfast.fence.Transactions;
 import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +20,6 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -116,9 +112,6 @@ final class SpringTransactions implements Transactions {
             Connection connection = DataSourceUtils.getConnection(database);
             T result;
             try {
-                if (isPrepared) {
-                    isolate(connection, declared.attributes().getIsolationLevel());
-                }
                 result = body.run(connection);
             } finally {
                 DataSourceUtils.releaseConnection(connection, database);
@@ -136,26 +129,8 @@ final class SpringTransactions implements Transactions {
                 TransactionDefinition.PROPAGATION_REQUIRES_NEW);
         int limit = declared.getTimeout() < 0 ? Integer.MAX_VALUE : declared.getTimeout();
         definition.setTimeout((int) Math.max(1, Math.min(limit, timeout.plusMillis(999).toSeconds())));
-        if (!isPrepared) {
-            definition.setIsolationLevel(declared.getIsolationLevel());
-        }
+        definition.setIsolationLevel(declared.getIsolationLevel());
         return definition;
-    }
-
-    /** An XA transaction has begun when Spring gets its connection. Only PostgreSQL can still change its isolation level. */
-    private static void isolate(Connection connection, int level) throws SQLException {
-        if (level == TransactionDefinition.ISOLATION_DEFAULT || level == connection.getTransactionIsolation()) {
-            return;
-        }
-        String name = Stream.of(Isolation.values()).filter(isolation -> isolation.value() == level).findFirst()
-                .orElseThrow().name();
-        if (!connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
-            throw new IllegalStateException("this database cannot change the isolation level of an XA transaction to "
-                    + name + ". Set the level on the connection pool, or remove it from @Transactional");
-        }
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("set transaction isolation level " + name.replace('_', ' '));
-        }
     }
 
     /** An exception from an after-commit callback does not undo the commit, so it is no failure of the operation. */

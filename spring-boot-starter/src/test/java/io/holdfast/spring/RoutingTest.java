@@ -1,0 +1,335 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.api.Action;
+import io.holdfast.api.Branch;
+import io.holdfast.api.Compensate;
+import io.holdfast.api.Operation;
+import io.holdfast.api.RejectedException;
+import io.holdfast.client.BranchMethod;
+import io.holdfast.client.Client;
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.Messages;
+import io.holdfast.client.Outcome;
+import io.holdfast.client.TenantSource;
+import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.link.Participant;
+import io.holdfast.fence.Fence;
+import io.holdfast.test.TestCoordinator;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import javax.sql.DataSource;
+import org.aspectj.lang.ProceedingJoinPoint;
+import org.aspectj.lang.annotation.Around;
+import org.aspectj.lang.annotation.Aspect;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.annotation.Order;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.AbstractDataSource;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Every operation of a branch reaches the database on which the branch began. */
+class RoutingTest {
+
+    private static final ThreadLocal<@Nullable String> KEY = new ThreadLocal<>();
+
+    private final DataSource usual = ledger();
+    private final DataSource acme = ledger();
+
+    @Branch("payment")
+    interface Payment {
+        @Action
+        void pay(String item);
+
+        @Compensate
+        void refund(String item);
+    }
+
+    static class Payments implements Payment {
+        private final JdbcTemplate db;
+
+        Payments(DataSource db) {
+            this.db = new JdbcTemplate(db);
+        }
+
+        @Override
+        public void pay(String item) {
+            if (item.equals("caviar")) {
+                throw new RejectedException("sold out");
+            }
+            db.update("insert into entries (what) values ('pay')");
+        }
+
+        @Override
+        public void refund(String item) {
+            db.update("insert into entries (what) values ('refund')");
+        }
+    }
+
+    static class Shelf implements Stock {
+        private final JdbcTemplate db;
+
+        Shelf(DataSource db) {
+            this.db = new JdbcTemplate(db);
+        }
+
+        @Override
+        public void reserve(String item) {
+            if (item.equals("switch")) {
+                KEY.set("acme");
+            }
+            db.update("insert into entries (what) values ('reserve')");
+        }
+
+        @Override
+        public void sell(String item) {
+            db.update("insert into entries (what) values ('sell')");
+        }
+
+        @Override
+        public void release(String item) {
+            db.update("insert into entries (what) values ('release')");
+        }
+    }
+
+    static class Router extends AbstractRoutingDataSource {
+        @Override
+        protected @Nullable Object determineCurrentLookupKey() {
+            return KEY.get();
+        }
+    }
+
+    /** As an annotation that somebody has put on the Try alone. */
+    @Aspect
+    @Order(0)
+    static class SelectsForTry {
+        @Around("execution(* reserve(..))")
+        @Nullable
+        Object select(ProceedingJoinPoint call) throws Throwable {
+            KEY.set("acme");
+            try {
+                return call.proceed();
+            } finally {
+                KEY.remove();
+            }
+        }
+    }
+
+    static class RestoringTenants implements TenantSource {
+        @Override
+        public @Nullable String tenant() {
+            return KEY.get();
+        }
+
+        @Override
+        public <T extends @Nullable Object> T callAs(String tenant, Callable<T> work) throws Exception {
+            KEY.set(tenant);
+            try {
+                return work.call();
+            } finally {
+                KEY.remove();
+            }
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class WithTransactions {
+        @Bean
+        PlatformTransactionManager transactions(DataSource db) {
+            return new DataSourceTransactionManager(db);
+        }
+    }
+
+    @AfterEach
+    void clearKey() {
+        KEY.remove();
+    }
+
+    private static DataSource ledger() {
+        DataSource db = Databases.fresh();
+        new JdbcTemplate(db).execute("create table entries (id int auto_increment primary key, what varchar(20))");
+        return db;
+    }
+
+    private static List<String> entries(DataSource db) {
+        return new JdbcTemplate(db).queryForList("select what from entries order by id", String.class);
+    }
+
+    private DataSource router(boolean hasDefault) {
+        Router router = new Router();
+        router.setTargetDataSources(Map.of("acme", acme, "usual", usual));
+        if (hasDefault) {
+            router.setDefaultTargetDataSource(usual);
+        }
+        router.afterPropertiesSet();
+        return router;
+    }
+
+    /** Holdfast cannot look into it. */
+    private DataSource opaque() {
+        return new AbstractDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                return ("acme".equals(KEY.get()) ? acme : usual).getConnection();
+            }
+
+            @Override
+            public Connection getConnection(String user, String password) throws SQLException {
+                return getConnection();
+            }
+        };
+    }
+
+    private static ApplicationContextRunner application(DataSource db) {
+        return Applications
+                .with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class, AopAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=test").withBean(DataSource.class, () -> db)
+                .withUserConfiguration(WithTransactions.class).withBean(Shelf.class).withBean(Payments.class);
+    }
+
+    /** The coordinator calls on a thread that has no key. */
+    private static void settle(ApplicationContext context) {
+        KEY.remove();
+        ((TestCoordinator) context.getBean(Client.class).link()).settle();
+    }
+
+    private static void cancelAndConfirm(ApplicationContext context, @Nullable String key) {
+        Holdfast holdfast = context.getBean(Holdfast.class);
+        Stock stock = context.getBean(Stock.class);
+        KEY.set(key);
+        String cancelled = holdfast.tcc().and(stock::reserve, "tea").and(stock::reserve, "milk").hold();
+        String confirmed = holdfast.tcc().and(stock::reserve, "tea").hold();
+        KEY.remove();
+        holdfast.cancel(cancelled);
+        settle(context);
+        holdfast.held(confirmed).run().get();
+        settle(context);
+    }
+
+    private void assertOnlyAcmeHasOrdered() {
+        assertThat(entries(acme)).containsExactly("reserve", "reserve", "reserve", "release", "release", "sell");
+        assertThat(entries(usual)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"default", "no default", "lazy"})
+    void phaseTwoReachesTheDatabaseThatTheCallerHadSelected(String kind) {
+        DataSource router = router(!kind.equals("no default"));
+        application(kind.equals("lazy") ? new LazyConnectionDataSourceProxy(router) : router).run(context -> {
+            cancelAndConfirm(context, "acme");
+            assertOnlyAcmeHasOrdered();
+        });
+    }
+
+    @Test
+    void databasesThatAreClonedFromOneTemplateAreToldApart() throws Exception {
+        String id = Fence.local(usual).id();
+        Fence.local(acme).id();
+        new JdbcTemplate(acme).update("update holdfast_fence set state = ?", id);
+        application(router(true)).run(context -> {
+            cancelAndConfirm(context, "acme");
+            assertOnlyAcmeHasOrdered();
+        });
+    }
+
+    @Test
+    void phaseTwoReachesTheDatabaseThatAdviceSelectedForTheTry() {
+        application(router(true)).withBean(SelectsForTry.class).run(context -> {
+            cancelAndConfirm(context, null);
+            assertOnlyAcmeHasOrdered();
+        });
+    }
+
+    @Test
+    void actionsAndCompensationsRunOnTheDatabaseOfTheirCaller() {
+        application(router(true)).run(context -> {
+            Payment payment = context.getBean(Payment.class);
+            KEY.set("acme");
+            context.getBean(Holdfast.class).saga().then(payment::pay, "tea").then(payment::pay, "caviar").start();
+            settle(context);
+            assertThat(entries(acme)).containsExactly("pay", "refund");
+            assertThat(entries(usual)).isEmpty();
+        });
+    }
+
+    @Test
+    void theCommitOfAMessageIsCheckedOnItsOwnDatabase() {
+        application(router(true)).run(context -> {
+            Messages messages = context.getBean(Messages.class);
+            Payment payment = context.getBean(Payment.class);
+            KEY.set("acme");
+            new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
+                    .execute(status -> messages.then(payment::pay, "tea").send());
+            settle(context);
+            assertThat(entries(acme)).containsExactly("pay");
+            assertThat(entries(usual)).isEmpty();
+        });
+    }
+
+    @Test
+    void anActionFromAnotherServiceNeverRunsOnTheDefaultDatabaseOfAnUnknownTenant() {
+        application(router(true)).withBean(TenantSource.class, () -> KEY::get).run(context -> {
+            Participant payments = Objects
+                    .requireNonNull(context.getBean(Client.class).participant("payment"));
+            assertThat(payments.call(action("other:1")).toString()).contains("Failed", "TenantSource.callAs");
+            assertThat(payments.call(action("acme:1")).toString()).contains("Done");
+            assertThat(entries(acme)).containsExactly("pay");
+            assertThat(entries(usual)).isEmpty();
+        });
+    }
+
+    private static BranchRequest action(String gid) {
+        return new BranchRequest(gid, "payment.1", Operation.ACTION,
+                "branch:payment", BranchMethod.payload("tea"), Duration.ofSeconds(10));
+    }
+
+    @Test
+    void aDataSourceOfUnknownKindFollowsTheTenantThatItsSourceRestores() {
+        application(opaque()).withBean(RestoringTenants.class).run(context -> {
+            cancelAndConfirm(context, "acme");
+            assertOnlyAcmeHasOrdered();
+        });
+    }
+
+    @Test
+    void aDatabaseThatPhaseTwoCannotReachIsRefusedBeforeTheTry() {
+        application(opaque()).run(context -> {
+            KEY.set("acme");
+            Outcome<Void> outcome = context.getBean(Holdfast.class).tcc()
+                    .and(context.getBean(Stock.class)::reserve, "tea").run();
+            assertThatThrownBy(outcome::get).hasMessageContaining("callAs");
+            assertThat(entries(acme)).isEmpty();
+        });
+    }
+
+    @Test
+    void aBranchThatSwitchesItsDatabaseHalfWayIsRefused() {
+        application(router(true)).run(context -> {
+            Outcome<Void> outcome = context.getBean(Holdfast.class).tcc()
+                    .and(context.getBean(Stock.class)::reserve, "switch").run();
+            assertThatThrownBy(outcome::get).hasMessageContaining("wrong database");
+            assertThat(entries(acme)).isEmpty();
+            assertThat(entries(usual)).isEmpty();
+        });
+    }
+}
