@@ -4,15 +4,14 @@ import io.holdfast.client.ThreadContext;
 import io.micrometer.context.ContextSnapshotFactory;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Hooks;
 
 /** Carries the values that are registered with Micrometer's context propagation, such as the security context. Public for the service loader. */
 public final class MicrometerThreadContext implements ThreadContext {
 
-    private static final boolean HAS_WEBFLUX = ClassUtils.isPresent(
-            "org.springframework.web.reactive.function.client.WebClient",
-            MicrometerThreadContext.class.getClassLoader());
+    /** Without Spring's utilities: a plain Java program may have the starter on its class path, and no Spring. */
+    private static final boolean HAS_WEBFLUX = MicrometerThreadContext.class
+            .getResource("/org/springframework/web/reactive/function/client/WebClient.class") != null;
 
     private final ContextSnapshotFactory snapshots = ContextSnapshotFactory.builder().build();
 
