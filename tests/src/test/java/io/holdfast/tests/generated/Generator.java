@@ -90,7 +90,9 @@ final class Generator {
         for (Operation operation : kind.operations()) {
             boolean hasMethod = kind.hasMethod(operation);
             Script.Fault fault = fault(kind, operation);
-            scripts.put(operation, new Script(hasMethod ? behaviour(kind, operation) : Script.Behaviour.NONE, fault,
+            Script.Behaviour behaviour = hasMethod ? behaviour(kind, operation) : Script.Behaviour.NONE;
+            // A restart happens at the end of the method, which has to get there.
+            scripts.put(operation, new Script(fault.isRestart() ? Script.Behaviour.NONE : behaviour, fault,
                     hasMethod && sends && percent(70) ? nested(kind, operation, depth + 1) : null));
         }
         List<Call> steps = kind == Kind.WORKFLOW

@@ -23,8 +23,7 @@ record Program(long seed, Service caller, @Nullable String tenant, Transaction r
     /** Whether it restarts a service or the coordinator, which may cancel any transaction that is undecided. */
     boolean restarts() {
         return calls().flatMap(call -> call.scripts().values().stream()).map(Script::fault)
-                .anyMatch(fault -> fault == Script.Fault.PARTICIPANT_RESTART
-                        || fault == Script.Fault.COORDINATOR_RESTART);
+                .anyMatch(Script.Fault::isRestart);
     }
 
     /** The step or call that responds "ongoing" for as long as it is called; null if there is none. */

@@ -51,6 +51,10 @@ record Script(Behaviour behaviour, Fault fault, @Nullable Transaction nested) {
         /** The server ends the database session between the method and its commit. */
         KILLED_CONNECTION,
         PARTICIPANT_RESTART,
-        COORDINATOR_RESTART
+        COORDINATOR_RESTART;
+
+        boolean isRestart() {
+            return this == PARTICIPANT_RESTART || this == COORDINATOR_RESTART;
+        }
     }
 }
