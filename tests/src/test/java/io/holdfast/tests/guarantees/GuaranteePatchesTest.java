@@ -24,7 +24,7 @@ class GuaranteePatchesTest {
 
     private static final Path ROOT = Path.of(System.getProperty("holdfast.root", "..")).toAbsolutePath().normalize();
     private static final Path PATCHES = ROOT.resolve("tests/src/test/guarantees");
-    private static final Pattern NAME = Pattern.compile("(G(?:10|[1-9]))-[a-z0-9-]+");
+    private static final Pattern NAME = Pattern.compile("(G(?:1[01]|[1-9]))-[a-z0-9-]+");
     private static final Pattern CHANGED_FILE = Pattern.compile("^\\+\\+\\+ b/(.*)$", Pattern.MULTILINE);
 
     static List<String> patches() throws IOException {
@@ -38,7 +38,7 @@ class GuaranteePatchesTest {
     void eachGuaranteeIsBrokenByAPatchAtLeast() throws IOException {
         assertThat(patches()).allMatch(name -> NAME.matcher(name).matches());
         assertThat(patches().stream().map(GuaranteePatchesTest::guarantee).distinct())
-                .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, 10).mapToObj(i -> "G" + i).toList());
+                .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, 11).mapToObj(i -> "G" + i).toList());
     }
 
     @ParameterizedTest
