@@ -119,6 +119,7 @@ final class Rounds {
             Eventually.pass(4 * POLL_MILLIS);
             left = deployment.databases().leftovers();
         }
-        return Stream.concat(abandoned.keySet().stream().map("unfinished: "::concat), left.stream()).toList();
+        Stream<String> unfinished = abandoned.entrySet().stream().map(entry -> "unfinished: " + entry);
+        return Stream.concat(unfinished, left.stream()).toList();
     }
 }
