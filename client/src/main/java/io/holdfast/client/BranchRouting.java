@@ -60,7 +60,7 @@ final class BranchRouting {
         try {
             String origin = routes.isOnReplica() ? null : routes.current();
             if (origin != null) {
-                requireReachable(origin);
+                requireReachable(origin, tenants.ofCall());
             }
             return origin == null || !isAction ? address : address.withOrigin(origin);
         } catch (MissingFenceTableException e) {
@@ -74,15 +74,14 @@ final class BranchRouting {
     /** The address of a branch whose row is written in an open transaction. */
     BranchAddress within(BranchAddress address, Connection transaction) throws SQLException {
         String route = routes.routeOf(transaction);
-        requireReachable(route);
+        requireReachable(route, tenants.ofCaller());
         return address.withRoute(route);
     }
 
-    private void requireReachable(String route) throws SQLException {
+    private void requireReachable(String route, @Nullable String tenant) throws SQLException {
         if (routes.isSelectable()) {
             return;
         }
-        String tenant = tenants.ofCaller();
         TenantRoute known = new TenantRoute(tenant, route);
         if (reachable.contains(known)) {
             return;

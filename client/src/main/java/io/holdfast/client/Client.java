@@ -146,7 +146,11 @@ public final class Client implements Holdfast {
     /** A gid with the tenant of this thread in front, if there is one. */
     String ofTenant(String gid) {
         String tenant = surroundings.tenant();
-        if (tenant == null || tenant.isEmpty() || gid.startsWith(tenant + ":")) {
+        if (tenant == null || tenant.isEmpty()) {
+            tenants.requireNoPrefix(gid);
+            return gid;
+        }
+        if (gid.startsWith(tenant + ":")) {
             return gid;
         }
         String complete = tenant + ":" + gid;
@@ -156,6 +160,28 @@ public final class Client implements Holdfast {
                     + (problem.isEmpty() ? "it has a colon" : problem));
         }
         return complete;
+    }
+
+    /** The gid of an existing transaction, which the caller may name as it did in {@code gid(...)}: without its tenant. */
+    private String existing(String gid) {
+        String tenant = surroundings.tenant();
+        if (tenant == null || tenant.isEmpty() || gid.startsWith(tenant + ":")
+                || !Ids.gidProblem(tenant + ":" + gid).isEmpty()) {
+            return gid;
+        }
+        String complete = tenant + ":" + gid;
+        try {
+            link.find(complete);
+        } catch (RefusedException e) {
+            return e.code() == ErrorCode.NOT_FOUND ? gid : complete;
+        } catch (NoAnswerException e) {
+            // The request that follows reports it.
+        }
+        return complete;
+    }
+
+    Tenants tenants() {
+        return tenants;
     }
 
     /** Where the operations of a branch are called. */
@@ -210,11 +236,12 @@ public final class Client implements Holdfast {
 
     @Override
     public Tcc held(String gid) {
-        return new TccPlan(this, gid);
+        return new TccPlan(this, existing(gid));
     }
 
     @Override
-    public Outcome<Void> ask(String gid) {
+    public Outcome<Void> ask(String id) {
+        String gid = existing(id);
         try {
             return Outcomes.of(link.find(gid));
         } catch (RefusedException e) {
@@ -225,7 +252,8 @@ public final class Client implements Holdfast {
     }
 
     @Override
-    public Outcome<Void> cancel(String gid) {
+    public Outcome<Void> cancel(String id) {
+        String gid = existing(id);
         try {
             return Outcomes.of(link.decide(gid, Choice.cancel("cancelled by its caller", ANSWER_LIMIT)));
         } catch (RefusedException e) {

@@ -103,7 +103,13 @@ final class MessagePlan extends CallList<Message> implements Message {
             }
             throw e;
         }
-        transaction.releaseSavepoint(before);
+        try {
+            transaction.releaseSavepoint(before);
+        } catch (SQLException | RuntimeException e) {
+            // Otherwise the commit check would wait for ever.
+            message.ended();
+            throw e;
+        }
         return message;
     }
 

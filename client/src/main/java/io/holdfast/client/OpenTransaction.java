@@ -150,7 +150,8 @@ final class OpenTransaction {
         synchronized (numbers) {
             number = numbers.merge(contract.name(), 1, Integer::sum);
         }
-        return new Planned(contract, new NewBranch(prefix + contract.name() + "." + number, address, payload,
+        String branchId = client.tenants().branchId(prefix + contract.name() + "." + number, BranchTenant.ofGid(gid));
+        return new Planned(contract, new NewBranch(branchId, address, payload,
                 List.of()), input);
     }
 

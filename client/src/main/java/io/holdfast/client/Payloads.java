@@ -75,7 +75,8 @@ final class Payloads {
             List<String> fields = PayloadComparison.fieldNames(value.getClass());
             throw new IllegalArgumentException("a payload cannot be read back from JSON as " + type.toCanonical()
                     + (fields.isEmpty() ? "" : " with the fields " + fields) + ". Use a record (in Kotlin:"
-                    + " @JvmRecord), or add @JsonCreator (with Lombok: @Jacksonized). " + e.getMessage(), e);
+                    + " @JvmRecord), or add @JsonCreator (with Lombok: @Jacksonized, and"
+                    + " lombok.jacksonized.jacksonVersion += 3 in lombok.config). " + e.getMessage(), e);
         }
         PayloadComparison.Difference difference = PayloadComparison.between(value, copy);
         if (difference != null) {

@@ -74,8 +74,7 @@ abstract class Scope implements TransactionContext {
     /** The client puts it in front of the gid. */
     @Override
     public final @Nullable String tenant() {
-        int end = gid().indexOf(':');
-        return end <= 0 ? null : gid().substring(0, end);
+        return BranchTenant.of(gid(), branch());
     }
 
     /** The transaction that branches called here belong to; null in a branch. */

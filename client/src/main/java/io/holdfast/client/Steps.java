@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** The actions that the coordinator runs one stage after the other. */
 final class Steps {
@@ -34,12 +35,13 @@ final class Steps {
      * @throws IllegalStateException if there are none
      */
     static List<NewBranch> of(Client client, List<List<Capture.Call>> stages, List<String> first) {
-        return of(stages, first, client::address);
+        Tenants tenants = client.tenants();
+        return of(stages, first, client::address, id -> tenants.branchId(id, tenants.ofCaller()));
     }
 
-    /** As {@link #of(Client, List, List)}, with the given addresses. */
+    /** As {@link #of(Client, List, List)}, with the given addresses and branch ids. */
     static List<NewBranch> of(List<List<Capture.Call>> stages, List<String> first,
-            Function<Contract, String> addresses) {
+            Function<Contract, String> addresses, UnaryOperator<String> ids) {
         List<NewBranch> branches = new ArrayList<>();
         Map<String, Integer> numbers = new HashMap<>();
         List<String> before = first;
@@ -47,7 +49,7 @@ final class Steps {
             List<String> here = new ArrayList<>();
             for (Capture.Call call : stage) {
                 String name = call.contract().name();
-                String branchId = name + "." + numbers.merge(name, 1, Integer::sum);
+                String branchId = ids.apply(name + "." + numbers.merge(name, 1, Integer::sum));
                 branches.add(new NewBranch(branchId, addresses.apply(call.contract()), call.payload().json(), before));
                 here.add(branchId);
             }

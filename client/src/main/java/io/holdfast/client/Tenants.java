@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import io.holdfast.fence.CleanThread;
+import java.sql.SQLException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -7,9 +9,35 @@ import org.jspecify.annotations.Nullable;
 final class Tenants {
 
     private volatile @Nullable TenantSource source;
+    /** Whether the source implements {@link TenantSource#callAs}. */
+    private volatile boolean restores;
+    /** What the source reports on a thread on which nobody has set a tenant. */
+    private volatile @Nullable String fallback;
 
     void use(TenantSource application) {
-        source = application;
+        try {
+            restores = application.getClass().getMethod("callAs", String.class, Callable.class)
+                    .getDeclaringClass() != TenantSource.class;
+            source = application;
+            fallback = CleanThread.call(this::ofApplication);
+        } catch (NoSuchMethodException | SQLException e) {
+            throw new IllegalStateException("the TenantSource cannot be inspected", e);
+        }
+    }
+
+    /** The id of a new branch, with the tenant of this thread if the application has switched away from that of the transaction. */
+    String branchId(String id, @Nullable String ofTransaction) {
+        String tenant = switched();
+        return tenant == null || tenant.equals(ofTransaction) ? id : BranchTenant.addTo(id, tenant);
+    }
+
+    /** @throws IllegalArgumentException if the gid of a transaction without a tenant looks as if it had one */
+    void requireNoPrefix(String gid) {
+        String prefix = BranchTenant.ofGid(gid);
+        if (restores && prefix != null && !prefix.equals(ofCaller())) {
+            throw new IllegalArgumentException("gid " + gid + " would run as the tenant \"" + prefix + "\", but this"
+                    + " thread has no tenant. Use another separator than the colon, or make that tenant current");
+        }
     }
 
     boolean areConfigured() {
@@ -21,6 +49,19 @@ final class Tenants {
     String ofCaller() {
         Scope scope = Scope.current();
         return scope == null ? ofApplication() : scope.tenant();
+    }
+
+    /** The tenant of a branch that this thread calls; null for none. */
+    @Nullable
+    String ofCall() {
+        String tenant = switched();
+        return tenant == null ? ofCaller() : tenant;
+    }
+
+    /** The tenant that the application has set on this thread, if it can be restored. */
+    private @Nullable String switched() {
+        String tenant = restores ? ofApplication() : null;
+        return tenant == null || tenant.equals(fallback) ? null : tenant;
     }
 
     boolean isCurrent(String tenant) {

@@ -26,26 +26,11 @@ final class BoundTransaction {
 
     /** The transactions of a framework. Methods that use {@link Fence#joining} join them too. */
     static Transactions within(DataSource db, Transactions framework) {
-        return new Transactions() {
+        return new ForwardingTransactions(framework) {
             @Override
             public <T> T run(Duration timeout, Body<T> body) throws Exception {
                 long deadlineNanos = System.nanoTime() + timeout.toNanos();
                 return framework.run(timeout, connection -> during(db, connection, deadlineNanos, body));
-            }
-
-            @Override
-            public void beforeCommit(LastStatement last) throws SQLException {
-                framework.beforeCommit(last);
-            }
-
-            @Override
-            public @Nullable Connection currentConnection() throws SQLException {
-                return framework.currentConnection();
-            }
-
-            @Override
-            public boolean selectsDatabase() {
-                return framework.selectsDatabase();
             }
         };
     }
@@ -84,7 +69,7 @@ final class BoundTransaction {
     /** The connection for the business method. */
     Connection connection() throws SQLException {
         if (guarded == null) {
-            guarded = GuardedConnection.of(TimedConnection.of(connection, deadlineNanos), sql -> {
+            guarded = GuardedConnection.of(TimedConnection.of(connection, deadlineNanos), () -> {
             });
         }
         return guarded;

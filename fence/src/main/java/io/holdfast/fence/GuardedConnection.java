@@ -7,7 +7,6 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -28,16 +27,16 @@ public final class GuardedConnection implements InvocationHandler {
 
     private final Connection connection;
     private final Pattern commits;
-    private final Consumer<String> beforeStatement;
+    private final Runnable beforeStatement;
 
-    private GuardedConnection(Connection connection, Pattern commits, Consumer<String> beforeStatement) {
+    private GuardedConnection(Connection connection, Pattern commits, Runnable beforeStatement) {
         this.connection = connection;
         this.commits = commits;
         this.beforeStatement = beforeStatement;
     }
 
-    /** @param beforeStatement gets the SQL of each statement, and may refuse it by throwing */
-    public static Connection of(Connection connection, Consumer<String> beforeStatement) throws SQLException {
+    /** @param beforeStatement may refuse a statement by throwing */
+    public static Connection of(Connection connection, Runnable beforeStatement) throws SQLException {
         return TimedConnection.proxy(new GuardedConnection(connection,
                 Dialect.of(connection) == Dialect.POSTGRESQL ? COMMITS : COMMITS_IMPLICITLY, beforeStatement));
     }
@@ -54,20 +53,32 @@ public final class GuardedConnection implements InvocationHandler {
                 return null;
             case "prepareStatement", "prepareCall" :
                 check(arguments);
-                break;
+                Object prepared = TimedConnection.call(connection, method, arguments);
+                // A mapper may execute it again after the application has selected another database.
+                return RouteSwitchCheck.current() == null || arguments == null
+                        ? prepared
+                        : guarded(prepared, method.getReturnType(), (String) arguments[0]);
             case "createStatement" :
-                return guarded(TimedConnection.call(connection, method, arguments));
+                return guarded(TimedConnection.call(connection, method, arguments), Statement.class, null);
             default :
                 break;
         }
         return TimedConnection.call(connection, method, arguments);
     }
 
-    private Object guarded(@Nullable Object statement) {
-        return Proxy.newProxyInstance(GuardedConnection.class.getClassLoader(), new Class<?>[]{Statement.class},
+    @SuppressWarnings("ReferenceEquality") // a proxy equals itself only
+    private Object guarded(@Nullable Object statement, Class<?> type, @Nullable String sql) {
+        return Proxy.newProxyInstance(GuardedConnection.class.getClassLoader(), new Class<?>[]{type},
                 (proxy, method, arguments) -> {
                     if (method.getName().startsWith("execute") || method.getName().equals("addBatch")) {
-                        check(arguments);
+                        // A batch was checked when it was added, and may be flushed at any time.
+                        check(sql == null
+                                || method.getName().endsWith("Batch") && method.getName().startsWith("execute")
+                                        ? arguments
+                                        : new Object[]{sql});
+                    }
+                    if (method.getName().equals("equals")) {
+                        return proxy == arguments[0];
                     }
                     try {
                         return method.invoke(statement, arguments);
@@ -79,7 +90,11 @@ public final class GuardedConnection implements InvocationHandler {
 
     private void check(Object @Nullable [] arguments) {
         if (arguments != null && arguments[0] instanceof String sql) {
-            beforeStatement.accept(sql);
+            beforeStatement.run();
+            RouteSwitchCheck route = RouteSwitchCheck.current();
+            if (route != null) {
+                route.beforeStatement(sql);
+            }
             Matcher keyword = commits.matcher(sql);
             if (keyword.lookingAt()) {
                 throw new IllegalStateException("the statement \"" + keyword.group(1)

@@ -49,7 +49,7 @@ public final class Routes {
 
     private record Target(Location location, boolean isReadOnly) {}
 
-    private Routes(FenceDatabase<?> database, Transactions transactions) {
+    Routes(FenceDatabase<?> database, Transactions transactions) {
         this.database = database;
         this.transactions = transactions;
         router = database.source() instanceof RoutingDataSource routing && !transactions.selectsDatabase()
@@ -202,10 +202,14 @@ public final class Routes {
     /** Creates nothing: a target may be a replica, or have nothing to do with branches. */
     private @Nullable String findIdOf(DataSource target) throws SQLException {
         String id = ids.get(target);
-        return id != null
-                ? id
-                : database.find(FenceDatabase.sessionOn(target),
-                        connection -> database.layoutOf(connection).findId(connection));
+        if (id == null) {
+            id = database.find(FenceDatabase.sessionOn(target),
+                    connection -> database.layoutOf(connection).findId(connection));
+            if (id != null) {
+                ids.put(target, id);
+            }
+        }
+        return id;
     }
 
     /** Whether {@link #select} can choose among the databases. Otherwise only the application can. */
@@ -234,6 +238,16 @@ public final class Routes {
         };
         try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(query)) {
             return connection.isReadOnly() || row.next() && row.getBoolean(1);
+        }
+    }
+
+    /** Whether another target is the same database, or for a query a read-only replica of it. */
+    boolean hasSameData(DataSource target, DataSource other, boolean isQuery) {
+        try {
+            return describe(other).location().equals(describe(target).location())
+                    || isQuery && describe(other).isReadOnly() && idOf(target).equals(findIdOf(other));
+        } catch (SQLException e) {
+            return false;
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses a local transaction of ShardingSphere-JDBC that has written to several databases. It commits them one after the other, so a
@@ -17,6 +18,7 @@ import java.util.Map;
 final class ShardedConnections {
 
     private static final String CONNECTION = "org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection";
+    private static final @Nullable Class<?> DRIVER = driver();
     /** MariaDB and MySQL: the characteristics of a transaction cannot change while it is in progress. */
     private static final int IN_PROGRESS = 1568;
 
@@ -25,12 +27,12 @@ final class ShardedConnections {
 
     /** @throws IllegalStateException if the commit of this transaction would not be atomic */
     static void requireAtomic(Connection transaction, BranchCall call) throws SQLException {
-        Connection driver = transaction.unwrap(Connection.class);
-        if (driver == null || !driver.getClass().getName().equals(CONNECTION)) {
+        if (DRIVER == null || !transaction.isWrapperFor(DRIVER)) {
             return;
         }
+        Object driver = transaction.unwrap(DRIVER);
         List<String> written = new ArrayList<>();
-        Collection<Map.Entry<String, Connection>> physical = localConnections(driver);
+        Collection<Map.Entry<String, Connection>> physical = localConnections(driver, call);
         if (physical.size() > 1) {
             for (Map.Entry<String, Connection> entry : physical) {
                 if (mayHaveWritten(entry.getValue())) {
@@ -48,11 +50,16 @@ final class ShardedConnections {
 
     /** By the names of their data sources; none in a distributed transaction. ShardingSphere has no public accessor for them. */
     @SuppressWarnings("unchecked")
-    private static Collection<Map.Entry<String, Connection>> localConnections(Connection driver) {
+    private static Collection<Map.Entry<String, Connection>> localConnections(Object driver, BranchCall branch) {
         try {
             Object connections = call(driver, "getDatabaseConnectionManager");
             if (!(Boolean) call(call(connections, "getConnectionTransaction"), "isLocalTransaction")) {
                 return List.of();
+            }
+            if (isRollbackOnly(connections)) {
+                throw new IllegalStateException("a statement of branch " + branch.branchId() + " failed, after which"
+                        + " ShardingSphere rolls back instead of committing, even after a savepoint. Let the exception"
+                        + " propagate, or avoid it with \"on conflict\"");
             }
             Field cached = connections.getClass().getDeclaredField("cachedConnections");
             cached.setAccessible(true);
@@ -61,6 +68,23 @@ final class ShardedConnections {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this version of ShardingSphere does not show which databases a transaction"
                     + " uses; allowed: 5.4 and 5.5, or the fence intent", e);
+        }
+    }
+
+    private static boolean isRollbackOnly(Object connections) throws ReflectiveOperationException {
+        try {
+            return (Boolean) call(call(call(connections, "getConnectionContext"), "getTransactionContext"),
+                    "isExceptionOccur");
+        } catch (NoSuchMethodException earlierVersion) {
+            return (Boolean) call(call(connections, "getConnectionTransaction"), "isRollbackOnly");
+        }
+    }
+
+    private static @Nullable Class<?> driver() {
+        try {
+            return Class.forName(CONNECTION, false, ShardedConnections.class.getClassLoader());
+        } catch (ClassNotFoundException absent) {
+            return null;
         }
     }
 

@@ -83,7 +83,8 @@ final class StepFence extends InDatabase<StepTable> implements Fence, Routed {
             return this;
         }
         DataSource source = database.source();
-        return new StepFence(database, BoundTransaction.within(source, framework.apply(source)));
+        return new StepFence(database,
+                RouteSwitchCheck.around(BoundTransaction.within(source, framework.apply(source)), database));
     }
 
     @Override

@@ -79,7 +79,8 @@ final class TransactionalFence extends InDatabase<BranchRows> implements Fence, 
             return this;
         }
         DataSource source = database.source();
-        return new TransactionalFence(kind, database, BoundTransaction.within(source, framework.apply(source)));
+        return new TransactionalFence(kind, database,
+                RouteSwitchCheck.around(BoundTransaction.within(source, framework.apply(source)), database));
     }
 
     @Override

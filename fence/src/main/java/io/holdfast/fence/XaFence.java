@@ -38,7 +38,8 @@ final class XaFence implements Fence, Routed {
             Function<DataSource, Transactions> framework) {
         this.database = database;
         this.preparing = preparing;
-        this.transactions = BoundTransaction.within(database.source(), framework.apply(preparing));
+        this.transactions = RouteSwitchCheck
+                .around(BoundTransaction.within(database.source(), framework.apply(preparing)), database);
     }
 
     private Known known() throws SQLException {

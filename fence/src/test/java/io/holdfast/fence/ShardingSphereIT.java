@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Duration;
 import javax.sql.DataSource;
@@ -58,6 +59,10 @@ class ShardingSphereIT {
                         .hasMessageContaining("one after the other");
                 assertThat(write(fence, sharded, gid, Operation.CANCEL, "near")).isEqualTo(FenceResult.RAN);
             }
+            if (variant.dialect() == Dialect.POSTGRESQL) {
+                assertThatThrownBy(() -> recoverWithASavepoint(fence, sharded))
+                        .hasMessageContaining("rolls back instead");
+            }
             assertThat(rows(near, "near")).isEqualTo(20);
             assertThat(rows(far, "far")).isZero();
         } finally {
@@ -84,6 +89,20 @@ class ShardingSphereIT {
             }
             return null;
         }).result();
+    }
+
+    private static void recoverWithASavepoint(Fence fence, DataSource sharded) throws Exception {
+        BranchCall call = new BranchCall(Participant.newGid(), "01", Operation.ACTION);
+        fence.pass(new Delivery(call, Duration.ofSeconds(30)), () -> {
+            try (Connection connection = Fence.joining(sharded).getConnection()) {
+                Savepoint before = connection.setSavepoint();
+                assertThatThrownBy(() -> Variant.execute(connection, "insert into near_entries (amount) values ('x')"))
+                        .isInstanceOf(SQLException.class);
+                connection.rollback(before);
+                Variant.execute(connection, "insert into near_entries (amount) values (1)");
+            }
+            return null;
+        });
     }
 
     private static int rows(String url, String shard) throws SQLException {

@@ -18,6 +18,17 @@ public class RoutingAutoConfiguration {
         return () -> tenants.ifAvailable(source -> HoldfastAutoConfiguration.client(client).useTenants(source));
     }
 
+    /** The starters of MyBatis and MyBatis-Plus install beans of this type. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.apache.ibatis.plugin.Interceptor")
+    static class WithMyBatis {
+
+        @Bean
+        CachedQueryCheck holdfastCachedQueryCheck() {
+            return new CachedQueryCheck();
+        }
+    }
+
     /** Where the application may have a routing data source. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource")

@@ -38,7 +38,8 @@ final class SpringCommits implements Commits {
         if (!TransactionSynchronizationManager.isActualTransactionActive()
                 && !(progress == TransactionProgress.COMPLETED && isBoundByManager())) {
             throw new IllegalStateException("no database transaction is open, so nothing could decide whether to send."
-                    + " Write @Transactional on the method that sends, and call it from another bean");
+                    + " Write @Transactional on the method that sends, and call it from another bean"
+                    + (DynamicTransactions.isOpen() ? ". @DSTransactional does not count" : ""));
         }
         if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
             throw new IllegalStateException("a transaction that only reads sends nothing. Remove readOnly = true");

@@ -81,6 +81,10 @@ final class SpringSurroundings implements Surroundings {
 
     @Override
     public void requireNoDatabaseTransaction(String what) {
+        if (DynamicTransactions.isOpen()) {
+            throw new IllegalStateException(what + " while a transaction of @DSTransactional is open: that one would be"
+                    + " committed after the decision. Remove @DSTransactional there");
+        }
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
             String name = TransactionSynchronizationManager.getCurrentTransactionName();
             throw new IllegalStateException(what + " while a database transaction is open"

@@ -135,6 +135,24 @@ final class TargetRouter implements RoutingDataSource {
 
     @Override
     public <T extends @Nullable Object> T withRoutingTarget(DataSource chosen, Callable<T> work) throws Exception {
+        return router instanceof AbstractRoutingDataSource ? withSelection(chosen, work) : withDynamicKey(chosen, work);
+    }
+
+    /** By its own key, because {@code @DSTransactional} has to see the connections. */
+    private <T extends @Nullable Object> T withDynamicKey(DataSource chosen, Callable<T> work) throws Exception {
+        String name = routingTargets().entrySet().stream().filter(entry -> entry.getValue().equals(chosen))
+                .map(Map.Entry::getKey).findFirst()
+                .orElseThrow(() -> new IllegalStateException("the database of this call was removed from " + router));
+        Class<?> keys = ClassUtils.resolveClassName(DYNAMIC_KEY, router.getClass().getClassLoader());
+        keys.getMethod("push", String.class).invoke(null, name);
+        try {
+            return work.call();
+        } finally {
+            keys.getMethod("poll").invoke(null);
+        }
+    }
+
+    private <T extends @Nullable Object> T withSelection(DataSource chosen, Callable<T> work) throws Exception {
         Selection outer = SELECTION.get();
         SELECTION.set(new Selection(router, chosen, key.get(), outer));
         try {

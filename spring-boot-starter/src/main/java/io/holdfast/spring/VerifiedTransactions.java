@@ -1,7 +1,6 @@
 package io.holdfast.spring;
 
 import io.holdfast.fence.GuardedConnection;
-import io.holdfast.fence.RoutingDataSource;
 import io.holdfast.fence.Transactions;
 import jakarta.persistence.EntityManagerFactory;
 import java.lang.reflect.Field;
@@ -56,20 +55,28 @@ final class VerifiedTransactions implements Transactions {
 
     @Override
     public <T> T run(Duration timeout, Body<T> body) throws Exception {
+        // It would take over the connection, and ignore the commit.
+        requireNoDynamicTransaction();
         return transactions.run(timeout, connection -> {
             if (!(TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder)) {
                 return body.run(connection);
             }
             Connection bound = holder.getConnection();
-            ReflectionUtils.setField(CONNECTION, holder, GuardedConnection.of(bound,
-                    database instanceof RoutingDataSource router ? new RouteSwitchCheck(router, bound) : sql -> {
-                    }));
+            ReflectionUtils.setField(CONNECTION, holder,
+                    GuardedConnection.of(bound, VerifiedTransactions::requireNoDynamicTransaction));
             try {
                 return body.run(connection);
             } finally {
                 ReflectionUtils.setField(CONNECTION, holder, bound);
             }
         });
+    }
+
+    private static void requireNoDynamicTransaction() {
+        if (DynamicTransactions.isOpen()) {
+            throw new IllegalStateException("@DSTransactional cannot roll back within the transaction of a branch."
+                    + " Use @Transactional there, and a branch for each database");
+        }
     }
 
     /** Listeners, MyBatis batches and entity callbacks still run statements after the method has returned. */

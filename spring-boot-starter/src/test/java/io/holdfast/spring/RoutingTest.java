@@ -143,11 +143,12 @@ class RoutingTest {
 
         @Override
         public <T extends @Nullable Object> T callAs(String tenant, Callable<T> work) throws Exception {
+            String previous = KEY.get();
             KEY.set(tenant);
             try {
                 return work.call();
             } finally {
-                KEY.remove();
+                KEY.set(previous);
             }
         }
     }
@@ -308,6 +309,38 @@ class RoutingTest {
         application(opaque()).withBean(RestoringTenants.class).run(context -> {
             cancelAndConfirm(context, "acme");
             assertOnlyAcmeHasOrdered();
+        });
+    }
+
+    @Test
+    void aBranchThatIsCalledAsAnotherTenantRunsAllItsOperationsAsThatTenant() {
+        application(opaque()).withBean(RestoringTenants.class).run(context -> {
+            Stock stock = context.getBean(Stock.class);
+            KEY.set("usual");
+            context.getBean(Holdfast.class).tcc().run(() -> {
+                stock.reserve("tea");
+                KEY.set("acme");
+                stock.reserve("tea");
+            }).get();
+            settle(context);
+            assertThat(entries(acme)).containsExactly("reserve", "sell");
+            assertThat(entries(usual)).containsExactly("reserve", "sell");
+        });
+    }
+
+    @Test
+    void aGidIsFoundUnderTheTenantThatWasAddedToIt() {
+        application(router(true)).withBean(RestoringTenants.class).run(context -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            Stock stock = context.getBean(Stock.class);
+            assertThatThrownBy(() -> holdfast.tcc().gid("order:1").and(stock::reserve, "tea").hold())
+                    .hasMessageContaining("would run as the tenant");
+            KEY.set("acme");
+            assertThat(holdfast.tcc().gid("order:1").and(stock::reserve, "tea").hold()).isEqualTo("acme:order:1");
+            assertThat(holdfast.ask("order:1")).isInstanceOf(Outcome.Pending.class);
+            assertThat(holdfast.cancel("order:1").gid()).isEqualTo("acme:order:1");
+            settle(context);
+            assertThat(entries(acme)).containsExactly("reserve", "release");
         });
     }
 

@@ -1,0 +1,30 @@
+package io.holdfast.fence;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/** Adds something to the way in which other transactions run, and forwards everything else. */
+abstract class ForwardingTransactions implements Transactions {
+
+    private final Transactions delegate;
+
+    ForwardingTransactions(Transactions delegate) {
+        this.delegate = delegate;
+    }
+
+    @Override
+    public final void beforeCommit(LastStatement last) throws SQLException {
+        delegate.beforeCommit(last);
+    }
+
+    @Override
+    public final @Nullable Connection currentConnection() throws SQLException {
+        return delegate.currentConnection();
+    }
+
+    @Override
+    public final boolean selectsDatabase() {
+        return delegate.selectsDatabase();
+    }
+}
