@@ -36,6 +36,11 @@ public final class Attempt {
         }).call();
     }
 
+    /** The value for {@link CurrentScope} on each thread that works for this attempt. */
+    public Object scope() {
+        return caller.in(this);
+    }
+
     /** The code has returned a future that is not complete. Until it is, tasks that {@code method} has started belong to the attempt. */
     public void continuesAfter(Method method) {
         Strays.expect(this, method, caller.transaction());

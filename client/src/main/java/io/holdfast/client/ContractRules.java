@@ -32,6 +32,10 @@ final class ContractRules {
     void marked(Method method, @Nullable Operation operation) {
         require(operation != null, "C13", simpleName + "." + method.getName()
                 + " is neither Try, Confirm nor Cancel. Move it to another interface");
+        require(!ReturnedValues.isSuspending(method), "C10", method.getName()
+                + " is a suspending function: its work has to be done when it returns. Remove suspend");
+        require(!ReturnedValues.mayReturnFailure(method), "C21", method.getName() + " returns a Result or Try, and a"
+                + " failure in it would count as success. Return the value; say no with RejectedException");
         require(method.getParameterCount() <= 1, "C11", method.getName() + " takes " + method.getParameterCount()
                 + " values, a branch takes one. Put them into a record");
     }
@@ -100,7 +104,12 @@ final class ContractRules {
     }
 
     private static boolean sameOrNone(@Nullable Type taken, @Nullable Type given) {
-        return taken == null || taken.equals(given);
+        return taken == null || given != null && withoutWildcards(taken).equals(withoutWildcards(given));
+    }
+
+    /** Kotlin adds wildcards to the types of parameters, and not to those of results. */
+    private static String withoutWildcards(Type type) {
+        return type.getTypeName().replace("? extends ", "");
     }
 
     private static @Nullable Type input(Method method) {

@@ -13,6 +13,18 @@ public final class CurrentScope {
         return Scope.bound();
     }
 
+    /**
+     * The scope for work that was prepared earlier and starts now: the attempt on this thread, if it belongs to the same transaction.
+     *
+     * @param prepared a value of {@link #get}; null for none
+     */
+    @SuppressWarnings("ReferenceEquality") // transactions are compared by identity
+    public static @Nullable Object resume(@Nullable Object prepared) {
+        Scope now = Scope.bound();
+        return prepared == null || now instanceof BodyScope body && body.attempt() != null
+                && body.transaction() == ((Scope) prepared).transaction() ? now : prepared;
+    }
+
     /** Whether this thread runs a body or a branch that has not ended. */
     public static boolean isActive() {
         return Scope.current() != null;

@@ -94,6 +94,14 @@ public final class Outgoing {
         }
     }
 
+    /** This request repeats an earlier one, whose reservations must not be confirmed as well. */
+    @SuppressWarnings("ReferenceEquality") // transactions are compared by identity
+    public void supersede(Outgoing earlier) {
+        if (earlier.transaction == transaction) {
+            earlier.abandon();
+        }
+    }
+
     /** The sender will not use the response, even a successful one. */
     void abandon() {
         if (!header.remaining().isZero()) {

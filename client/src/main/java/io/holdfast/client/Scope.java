@@ -30,7 +30,7 @@ abstract class Scope implements TransactionContext {
         }
         scope.owners.incrementAndGet();
         try {
-            return callIn(scope, code);
+            return callIn(scope, () -> Coroutines.withOwnEventLoop(code));
         } finally {
             scope.owners.decrementAndGet();
         }

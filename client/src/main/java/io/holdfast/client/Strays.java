@@ -72,9 +72,9 @@ final class Strays {
 
     /** The transaction whose body has started the task of this thread, which has no scope; null if none is known. */
     static @Nullable OpenTransaction origin() {
-        Source source = BODIES.isEmpty() || BODIES.containsKey(Thread.currentThread()) ? null : source();
+        Source source = mayBeStray() ? source() : null;
         if (source == null) {
-            return null;
+            return originOfCoroutine();
         }
         for (int sample = 0; sample < SAMPLES; sample++) {
             boolean hasCandidate = false;
@@ -91,6 +91,32 @@ final class Strays {
                 return expecting;
             }
             LockSupport.parkNanos(SAMPLE_NANOS);
+        }
+        return null;
+    }
+
+    private static boolean mayBeStray() {
+        return !BODIES.isEmpty() && !BODIES.containsKey(Thread.currentThread());
+    }
+
+    /** As {@link #origin}, for a coroutine that is written in a function in which a body now waits with runBlocking. */
+    static @Nullable OpenTransaction originOfCoroutine() {
+        String coroutine = mayBeStray() ? Coroutines.running() : null;
+        if (coroutine == null) {
+            return null;
+        }
+        for (Map.Entry<Thread, OpenTransaction> body : BODIES.entrySet()) {
+            boolean isWaiting = false;
+            for (StackTraceElement frame : body.getKey().getStackTrace()) {
+                if (frame.getClassName().equals(Coroutines.class.getName())) {
+                    // The frames below belong to the caller of the body.
+                    break;
+                }
+                isWaiting |= frame.getMethodName().startsWith("runBlocking");
+                if (isWaiting && Coroutines.isWrittenIn(coroutine, frame)) {
+                    return body.getValue();
+                }
+            }
         }
         return null;
     }

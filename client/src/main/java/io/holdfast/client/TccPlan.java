@@ -106,12 +106,13 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
 
     /** It would be confirmed even if the transaction that waits for it is cancelled. */
     private void refuseStray() {
-        if (gid == null && held == null && Thread.currentThread() instanceof ForkJoinWorkerThread
-                && Scope.bound() == null) {
-            OpenTransaction origin = Strays.origin();
+        if (gid == null && held == null && Scope.bound() == null) {
+            OpenTransaction origin = Thread.currentThread() instanceof ForkJoinWorkerThread
+                    ? Strays.origin()
+                    : Strays.originOfCoroutine();
             if (origin != null) {
                 throw new IllegalStateException("transaction " + origin.gid() + " waits for this task, but the common"
-                        + " pool does not carry it. Use an executor bean or TransactionContext.propagating to join it,"
+                        + " pool or coroutine dispatcher does not carry it. Use an executor bean or TransactionContext.propagating to join it,"
                         + " or gid(...) to start an independent transaction");
             }
         }
@@ -157,7 +158,9 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         for (List<Planned> stage : planned) {
             new Stage(client, transaction).tryAll(stage);
         }
-        return body.call();
+        T value = body.call();
+        ReturnedValues.requireSuccess(value);
+        return value;
     }
 
     /** What became of the first attempt. Values are not kept. */

@@ -87,7 +87,7 @@ public interface TransactionContext {
 
     /** A task that runs in the transaction that is current now. */
     static Runnable propagating(Runnable task) {
-        Scope scope = Scope.current();
+        Scope scope = Coroutines.scopeOf(task);
         return scope instanceof BodyScope body ? body.task(task) : () -> Scope.runIn(scope, task);
     }
 }

@@ -215,12 +215,21 @@ final class ContractRule implements TypeRule {
         boolean wantsNothing = wanted.getKind() == TypeKind.VOID;
         boolean fits = wantsNothing
                 ? parameters.isEmpty()
-                : parameters.size() == 1 && types.isSameType(parameters.get(0).asType(), wanted);
+                : parameters.size() == 1 && isSamePayload(parameters.get(0).asType(), wanted);
         if (!fits) {
             report.at(place, Message.C08, role.mark(), first.getSimpleName(), why,
                     wantsNothing ? "nothing" : TypeText.of(wanted), method.getSimpleName(),
                     parameter(wanted, "value"));
         }
+    }
+
+    /** Kotlin adds wildcards to the types of parameters, and not to those of results. */
+    private boolean isSamePayload(TypeMirror one, TypeMirror other) {
+        return types.isSameType(one, other) || withoutWildcards(one).equals(withoutWildcards(other));
+    }
+
+    private static String withoutWildcards(TypeMirror type) {
+        return type.toString().replace("? extends ", "").replace(" ", "").replace('$', '.');
     }
 
     /** What a method takes; void if that is nothing. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.annotation.processing.Messager;
 import javax.lang.model.element.AnnotationMirror;
 import javax.lang.model.element.AnnotationValue;
@@ -54,15 +55,38 @@ public final class LoadedClasses {
         if (type == null || type.getName().startsWith("java.") || !seen.add(type)) {
             return;
         }
-        if (isMarked(type)) {
+        List<String> suspending = suspendingOperations(type);
+        if (!suspending.isEmpty()) {
+            suspending.forEach(name -> mistakes.add("[holdfast C10] " + name + " is a suspending function: its work has"
+                    + " to be done when it returns. Remove suspend (" + type.getName() + ")"));
+        } else if (isMarked(type)) {
             found.messages.clear();
             rules.forEach(rule -> rule.check(ClassModel.type(type)));
-            found.messages.forEach(message -> mistakes.add(message + " (" + type.getName() + ")"));
+            found.messages.forEach(
+                    message -> mistakes.add(message + kotlinHint(type, message) + " (" + type.getName() + ")"));
         }
         for (Class<?> contract : type.getInterfaces()) {
             check(contract, mistakes);
         }
         check(type.getSuperclass(), mistakes);
+    }
+
+    /** The compiler never sees these, and its rules would describe the signatures that Kotlin generates. */
+    private static List<String> suspendingOperations(Class<?> type) {
+        return !type.isInterface() || !hasMark(type.getDeclaredAnnotations())
+                ? List.of()
+                : Stream.of(type.getMethods()).filter(method -> hasMark(method.getDeclaredAnnotations()))
+                        .filter(method -> Stream.of(method.getParameterTypes())
+                                .anyMatch(parameter -> parameter.getName().equals("kotlin.coroutines.Continuation")))
+                        .map(Method::getName).sorted().toList();
+    }
+
+    private static String kotlinHint(Class<?> type, String message) {
+        return message.startsWith("[holdfast T04]") && Stream.of(type.getDeclaredAnnotations())
+                .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"))
+                        ? ". In Kotlin, declare the class and the function open, or use the kotlin-spring plugin and"
+                                + " annotate this class with @Component"
+                        : "";
     }
 
     /** Most classes of an application have nothing to do with transactions. */

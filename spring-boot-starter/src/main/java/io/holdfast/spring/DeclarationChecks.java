@@ -19,11 +19,13 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
     private static final Logger LOG = LoggerFactory.getLogger(DeclarationChecks.class);
 
     private final LoadedClasses classes;
+    private final boolean checksSelfCalls;
     private boolean hasFailed;
 
     /** @param off the codes that are switched off */
     DeclarationChecks(String off) {
         classes = new LoadedClasses(off);
+        checksSelfCalls = !off.contains(KotlinSelfCallCheck.CODE);
     }
 
     /** Whether there is anything to check with: small images of Java may lack the model of the compiler, native ones have no declarations. */
@@ -56,7 +58,8 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
 
     private synchronized List<String> mistakes(Class<?> type) {
         try {
-            return classes.check(type);
+            List<String> mistakes = classes.check(type);
+            return mistakes.isEmpty() && checksSelfCalls ? KotlinSelfCallCheck.mistakes(type) : mistakes;
         } catch (RuntimeException | LinkageError e) {
             if (!hasFailed) {
                 hasFailed = true;

@@ -6,6 +6,7 @@ import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
+import io.holdfast.client.ReturnedValues;
 import io.holdfast.client.Tcc;
 import java.lang.reflect.Method;
 import java.util.Set;
@@ -22,6 +23,8 @@ import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Runs the methods with {@link GlobalTransaction}. Its advice stands inside aspects, security and retries, so that a retry repeats the whole
@@ -51,6 +54,29 @@ final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPostProce
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         return early.remove(name) ? bean : super.postProcessAfterInitialization(bean, name);
+    }
+
+    /** Not one of the checks that can be switched off, because such a method can never run in its transaction. */
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        Class<?> type = ClassUtils.getUserClass(bean);
+        if (isEligible(type)) {
+            ReflectionUtils.doWithMethods(type, GlobalTransactions::requireBlocking,
+                    method -> AnnotatedElementUtils.hasAnnotation(method, GlobalTransaction.class));
+        }
+        return bean;
+    }
+
+    private static void requireBlocking(Method method) {
+        String where = "[holdfast T07] " + method.getDeclaringClass().getSimpleName() + "." + method.getName();
+        if (ReturnedValues.isSuspending(method)) {
+            throw new WrongSetupException(where + " is a suspending function: it would run outside its transaction.",
+                    "Remove suspend, and call suspending functions in it with runBlocking.");
+        }
+        if (ReturnedValues.isLazy(method.getReturnType())) {
+            throw new WrongSetupException(where + " returns " + method.getReturnType().getSimpleName()
+                    + ": it would be decided before that is done.", "Wait for it, and return the value or a list.");
+        }
     }
 
     /** An attempt whose outcome was unknown, and what its method has returned. */
@@ -86,6 +112,9 @@ final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPostProce
                         return value.get();
                     });
             if (outcome instanceof Outcome.Cancelled<?> cancelled) {
+                if (ReturnedValues.failure(value.get()) != null) {
+                    return value.get();
+                }
                 Throwable cause = cancelled.cause();
                 throw cause == null
                         ? new CancelledException(outcome.gid(), "cancelled: " + cancelled.reason(), null)

@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import io.holdfast.client.Attempt;
 import io.holdfast.client.GuardedCall;
+import io.holdfast.client.ReturnedValues;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -33,6 +34,8 @@ final class JoinedRetries extends AbstractBeanFactoryAwareAdvisingPostProcessor 
     private static final String ATTRIBUTE = JoinedRetries.class.getName();
     private static final String OF_SPRING = "org.springframework.resilience.annotation.Retryable";
     private static final boolean HAS_SPRING_RETRYABLE = ClassUtils.isPresent(OF_SPRING,
+            JoinedRetries.class.getClassLoader());
+    private static final boolean HAS_REACTOR = ClassUtils.isPresent("reactor.core.publisher.Mono",
             JoinedRetries.class.getClassLoader());
     private static final List<String> ANNOTATIONS = List.of(OF_SPRING,
             "org.springframework.retry.annotation.Retryable", "io.github.resilience4j.retry.annotation.Retry",
@@ -69,9 +72,13 @@ final class JoinedRetries extends AbstractBeanFactoryAwareAdvisingPostProcessor 
         private final GuardedCall guarded;
         /** Of the future of the last attempt. */
         private volatile @Nullable Object value;
+        /** Null without Reactor. */
+        private final @Nullable Subscriptions subscriptions;
 
         Call(GuardedCall guarded) {
             this.guarded = guarded;
+            GuardedCall subscribed = HAS_REACTOR ? GuardedCall.begin() : null;
+            this.subscriptions = subscribed == null ? null : new Subscriptions(subscribed);
         }
     }
 
@@ -98,6 +105,9 @@ final class JoinedRetries extends AbstractBeanFactoryAwareAdvisingPostProcessor 
                 guarded.end();
             });
         }
+        if (call.subscriptions != null && result != null && Subscriptions.isReactive(result)) {
+            return call.subscriptions.outside(result, guarded);
+        }
         guarded.end();
         return result;
     }
@@ -112,7 +122,15 @@ final class JoinedRetries extends AbstractBeanFactoryAwareAdvisingPostProcessor 
         if (returnsFuture(invocation)) {
             attempt.continuesAfter(implementation(invocation));
         }
-        Object result = attempt.run(() -> proceed(invocation));
+        Subscriptions subscriptions = call.subscriptions;
+        // Within a chain of advice, Spring represents a suspending function as a Mono.
+        Object result = attempt.run(() -> subscriptions != null && ReturnedValues.isSuspending(invocation.getMethod())
+                ? JoinedCoroutines.proceed(invocation, subscriptions::scope)
+                : proceed(invocation));
+        if (subscriptions != null && result != null && Subscriptions.isReactive(result)) {
+            attempt.succeed();
+            return subscriptions.inside(result);
+        }
         if (!(result instanceof CompletionStage<?> future && returnsFuture(invocation))) {
             attempt.succeed();
             return result;

@@ -3,6 +3,8 @@ package io.holdfast.spring;
 import io.holdfast.client.CurrentScope;
 import io.holdfast.client.TransactionContext;
 import java.lang.reflect.Modifier;
+import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -12,6 +14,7 @@ import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.task.TaskDecorator;
 import org.springframework.core.task.TaskExecutor;
+import org.springframework.core.task.support.TaskExecutorAdapter;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
@@ -21,6 +24,12 @@ import org.springframework.scheduling.TaskScheduler;
 final class JoinedTasks implements BeanPostProcessor {
 
     private static final String DECORATOR = "taskDecorator";
+    private static final String DELEGATE = "delegate";
+    private static final Set<String> OF_SPRING_SECURITY = Set.of(
+            "org.springframework.security.concurrent.DelegatingSecurityContextExecutor",
+            "org.springframework.security.concurrent.DelegatingSecurityContextExecutorService",
+            "org.springframework.security.task.DelegatingSecurityContextTaskExecutor",
+            "org.springframework.security.task.DelegatingSecurityContextAsyncTaskExecutor");
 
     /** Before it is initialized, because a pool takes its decorator then. */
     @Override
@@ -42,6 +51,9 @@ final class JoinedTasks implements BeanPostProcessor {
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         Class<?> type = bean.getClass();
+        if (OF_SPRING_SECURITY.contains(type.getName())) {
+            joinDelegate(bean);
+        }
         if (type == ThreadPoolExecutor.class) {
             return new JoinedThreadPool((ThreadPoolExecutor) bean);
         }
@@ -52,9 +64,22 @@ final class JoinedTasks implements BeanPostProcessor {
                 : bean;
     }
 
+    /** The methods of Spring Security's executors are final, so the executor behind them is wrapped. */
+    private static void joinDelegate(Object bean) {
+        ConfigurablePropertyAccessor fields = PropertyAccessorFactory.forDirectFieldAccess(bean);
+        if (fields.getPropertyValue(DELEGATE) instanceof Executor delegate) {
+            fields.setPropertyValue(DELEGATE, bean instanceof ExecutorService
+                    ? new JoinedExecutorService((ExecutorService) delegate)
+                    : new TaskExecutorAdapter(task -> delegate.execute(inTransaction(task))));
+        }
+    }
+
     /** Outside a transaction it stays the same object, which a priority queue or a rejection handler may rely on. */
     static Runnable inTransaction(Runnable task) {
-        return CurrentScope.isActive() ? TransactionContext.propagating(task) : task;
+        // A coroutine of a transaction may be resumed from any thread.
+        return CurrentScope.isActive() || task.getClass().getName().startsWith("kotlinx.coroutines.")
+                ? TransactionContext.propagating(task)
+                : task;
     }
 
     private static TaskDecorator around(@Nullable TaskDecorator own) {

@@ -47,6 +47,33 @@ public class JoiningAutoConfiguration {
         return JoinedRetries.inside();
     }
 
+    @Bean
+    static JoinedRetryOperations holdfastJoinedRetryOperations() {
+        return new JoinedRetryOperations();
+    }
+
+    /** Where the application has Kotlin coroutines. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "kotlinx.coroutines.reactor.MonoKt")
+    static class WithCoroutines {
+
+        @Bean
+        static JoinedCoroutines holdfastJoinedCoroutines() {
+            return new JoinedCoroutines();
+        }
+    }
+
+    /** Where the application has Spring Retry. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.retry.support.RetryTemplate")
+    static class WithSpringRetry {
+
+        @Bean
+        static JoinedRetryTemplates holdfastJoinedRetryTemplates() {
+            return new JoinedRetryTemplates();
+        }
+    }
+
     /** Where the application has Spring Cloud's circuit breakers. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory")

@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import io.holdfast.client.ThreadContext;
 import io.micrometer.context.ContextSnapshotFactory;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Hooks;
 
@@ -10,8 +11,10 @@ import reactor.core.publisher.Hooks;
 public final class MicrometerThreadContext implements ThreadContext {
 
     /** Without Spring's utilities: a plain Java program may have the starter on its class path, and no Spring. */
-    private static final boolean HAS_WEBFLUX = MicrometerThreadContext.class
-            .getResource("/org/springframework/web/reactive/function/client/WebClient.class") != null;
+    private static final boolean HAS_REACTOR = MicrometerThreadContext.class
+            .getResource("/reactor/core/publisher/Hooks.class") != null
+            && Stream.of(Hooks.class.getMethods())
+                    .anyMatch(method -> method.getName().equals("isAutomaticContextPropagationEnabled"));
 
     private final ContextSnapshotFactory snapshots = ContextSnapshotFactory.builder().build();
 
@@ -26,7 +29,7 @@ public final class MicrometerThreadContext implements ThreadContext {
      */
     @Override
     public void beforeTransaction() {
-        if (HAS_WEBFLUX && !Hooks.isAutomaticContextPropagationEnabled()) {
+        if (HAS_REACTOR && !Hooks.isAutomaticContextPropagationEnabled()) {
             Hooks.enableAutomaticContextPropagation();
         }
     }

@@ -4,6 +4,7 @@ import io.holdfast.client.CurrentScope;
 import io.holdfast.client.Outgoing;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
@@ -16,8 +17,27 @@ final class OutgoingExchanges implements ExchangeFilterFunction {
 
     /** What the thread did that made the request. Reactor may send it on another one, and does so when it sends it again. */
     private static final String SCOPE = OutgoingExchanges.class.getName();
+    private static final String SENT = Sent.class.getName();
     /** Others are wrappers or mocks, which building them anew would lose. */
     private static final String CLIENT_OF_SPRING = "org.springframework.web.reactive.function.client.DefaultWebClient";
+
+    /** The last subscription to one request. Operators such as retry subscribe again even if the request itself has succeeded. */
+    private static final class Sent {
+        private String target = "";
+        private @Nullable Outgoing last;
+
+        synchronized @Nullable Outgoing replace(ClientRequest request, Outgoing next) {
+            // A filter may derive a request to another address, for example for a token.
+            String nextTarget = request.method() + " " + request.url().getRawPath();
+            if (last != null && !target.equals(nextTarget)) {
+                return null;
+            }
+            Outgoing earlier = last;
+            target = nextTarget;
+            last = next;
+            return earlier;
+        }
+    }
 
     /** @param bean may be anything; a WebClient and its builder join */
     static Object joining(Object bean) {
@@ -37,6 +57,7 @@ final class OutgoingExchanges implements ExchangeFilterFunction {
                 .noneMatch(OutgoingExchanges.class::isInstance) && all.add(new OutgoingExchanges()));
         if (isNew[0]) {
             builder.defaultRequest(request -> {
+                request.attribute(SENT, new Sent());
                 Object scope = CurrentScope.get();
                 if (scope != null) {
                     request.attribute(SCOPE, scope);
@@ -48,10 +69,13 @@ final class OutgoingExchanges implements ExchangeFilterFunction {
 
     @Override
     public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-        Object scope = request.attributes().get(SCOPE);
-        Outgoing outgoing = Outgoing.begin(scope == null ? CurrentScope.get() : scope);
+        Outgoing outgoing = Outgoing.begin(CurrentScope.resume(request.attributes().get(SCOPE)));
         if (outgoing == null) {
             return next.exchange(request);
+        }
+        Outgoing earlier = request.attributes().get(SENT) instanceof Sent sent ? sent.replace(request, outgoing) : null;
+        if (earlier != null) {
+            outgoing.supersede(earlier);
         }
         AtomicBoolean isAnswered = new AtomicBoolean();
         return next.exchange(ClientRequest.from(request)

@@ -51,8 +51,13 @@ final class ReachableCode {
         }
 
         Optional<Method> method() {
-            return Stream.of(ReflectionUtils.getUniqueDeclaredMethods(type))
-                    .filter(method -> ClassCode.signature(method).equals(signature)).findFirst();
+            try {
+                return Stream.of(ReflectionUtils.getUniqueDeclaredMethods(type))
+                        .filter(method -> ClassCode.signature(method).equals(signature)).findFirst();
+            } catch (IllegalStateException e) {
+                // The class names an absent library, so Spring cannot advise it either.
+                return Optional.empty();
+            }
         }
     }
 

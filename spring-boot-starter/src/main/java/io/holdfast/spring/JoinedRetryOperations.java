@@ -1,0 +1,46 @@
+package io.holdfast.spring;
+
+import io.holdfast.client.GuardedCall;
+import java.lang.reflect.Modifier;
+import java.util.List;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+
+/** Lets only one attempt of a RetryTemplate bean of Spring Framework 7 count. By name, because the starter also runs with version 6. */
+final class JoinedRetryOperations implements BeanPostProcessor {
+
+    private static final String TEMPLATE = "org.springframework.core.retry.RetryTemplate";
+    /** Their only parameter is a functional interface with the code. */
+    private static final List<String> OPERATIONS = List.of("execute", "invoke");
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        return bean.getClass().getName().equals(TEMPLATE) ? joining(bean) : bean;
+    }
+
+    static Object joining(Object template) {
+        ProxyFactory proxy = new ProxyFactory(template);
+        proxy.setProxyTargetClass(true);
+        proxy.addAdvice((MethodInterceptor) JoinedRetryOperations::execute);
+        return proxy.getProxy(template.getClass().getClassLoader());
+    }
+
+    private static @Nullable Object execute(MethodInvocation invocation) throws Throwable {
+        GuardedCall call = OPERATIONS.contains(invocation.getMethod().getName()) ? GuardedCall.begin() : null;
+        if (call != null) {
+            Object[] arguments = invocation.getArguments();
+            ProxyFactory code = new ProxyFactory();
+            code.setTarget(arguments[0]);
+            code.addInterface(invocation.getMethod().getParameterTypes()[0]);
+            // The template also asks the code for its name, with a default method.
+            code.addAdvice((MethodInterceptor) attempt -> Modifier.isAbstract(attempt.getMethod().getModifiers())
+                    ? call.next().run(() -> JoinedRetries.proceed(attempt))
+                    : attempt.proceed());
+            arguments[0] = code.getProxy();
+        }
+        return invocation.proceed();
+    }
+}

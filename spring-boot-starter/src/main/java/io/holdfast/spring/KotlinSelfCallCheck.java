@@ -1,0 +1,59 @@
+package io.holdfast.spring;
+
+import io.holdfast.api.GlobalTransaction;
+import io.holdfast.client.Tcc;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Check T11 for Kotlin classes, which the Java compiler does not see: a call of a {@link GlobalTransaction} method on {@code this}. */
+final class KotlinSelfCallCheck {
+
+    static final String CODE = "T11";
+
+    private KotlinSelfCallCheck() {
+    }
+
+    static List<String> mistakes(Class<?> type) {
+        if (!KotlinDetector.isKotlinType(type)) {
+            return List.of();
+        }
+        List<Method> methods = List
+                .of(ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS));
+        List<Method> transactions = methods.stream()
+                .filter(method -> AnnotatedElementUtils.hasAnnotation(method, GlobalTransaction.class)).toList();
+        ClassCode code = new ClassCode(type.getClassLoader());
+        List<String> mistakes = new ArrayList<>();
+        for (Method caller : transactions.isEmpty() ? List.<Method>of() : methods) {
+            int modifiers = caller.getModifiers();
+            if (!transactions.contains(caller) && !Modifier.isPrivate(modifiers) && !Modifier.isStatic(modifiers)) {
+                List<ClassCode.Member> calls = ownCalls(code, type, caller);
+                transactions.stream().filter(called -> calls.stream().anyMatch(call -> invokes(call, called)))
+                        .forEach(called -> mistakes.add("[holdfast " + CODE + "] the call of " + called.getName()
+                                + " in " + caller.getName() + " bypasses the proxy and begins no transaction. Call it"
+                                + " from another bean (" + type.getName() + ")"));
+            }
+        }
+        return mistakes;
+    }
+
+    /** None if the method starts a transaction itself. One that obtains another reference of its class calls through the proxy. */
+    private static List<ClassCode.Member> ownCalls(ClassCode code, Class<?> type, Method caller) {
+        List<ClassCode.Body> bodies = code.closure(type, List.of(ClassCode.signature(caller)));
+        return bodies.stream().anyMatch(body -> body.obtained().contains(Tcc.class.getName()))
+                ? List.of()
+                : bodies.stream().flatMap(body -> body.calls().stream()
+                        .filter(call -> code.isOwn(call, type) && !body.obtained().contains(call.owner()))).toList();
+    }
+
+    /** A call that omits arguments goes through a generated method. */
+    private static boolean invokes(ClassCode.Member call, Method method) {
+        return Stream.of(ClassCode.signature(method), method.getName() + "$default(")
+                .anyMatch(call.signature()::startsWith);
+    }
+}
