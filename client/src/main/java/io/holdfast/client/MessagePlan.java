@@ -127,10 +127,7 @@ final class MessagePlan extends CallList<Message> implements Message {
             return withFirstUsableGid(gidFor(null), transaction);
         }
         DerivedGid derived = branch.nextGid();
-        if (phase == Phase.CALLBACK) {
-            return withUniqueGid(unique(derived), transaction);
-        }
-        if (new LegacyTransactions(client).messageExists(derived.unqualified(), stages)
+        if (phase == Phase.BODY && new LegacyTransactions(client).messageExists(derived.unqualified(), stages)
                 && commits.markers().claim(derived.unqualified(), digest(), transaction) != Claim.ROLLED_BACK) {
             return new OutgoingMessage(client, commits, derived.unqualified(), null);
         }

@@ -99,7 +99,7 @@ public final class Workflow {
         }
         WorkflowStep<T> step = new WorkflowStep<>(steps, workflow, name, type, work);
         try {
-            return step.read(steps.step(name, step::run, undo == null ? null : step.undoneBy(undo)));
+            return step.runOrReplay(undo);
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {

@@ -31,9 +31,14 @@ final class WorkflowStep<T extends @Nullable Object> {
         this.work = work;
     }
 
+    /** The scope lasts until the transaction has completed, so that its listeners and entity callbacks have the key of the step. */
+    T runOrReplay(@Nullable Consumer<? super T> undo) throws Exception {
+        return read(Scope.call(scope, () -> steps.step(name, this::run, undo == null ? null : undoneBy(undo))));
+    }
+
     /** Returns the result as JSON. A result that a later run could not restore is refused in this one. */
-    String run() throws Exception {
-        T result = Scope.call(scope, this::callWork);
+    private String run() throws Exception {
+        T result = callWork();
         try {
             return new String(Payloads.snapshot(result, type).json(), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
@@ -59,7 +64,7 @@ final class WorkflowStep<T extends @Nullable Object> {
     }
 
     @SuppressWarnings({"unchecked", "NullAway"}) // a step that returns null has a type that allows it
-    T read(String result) {
+    private T read(String result) {
         try {
             return (T) Payloads.read(result.getBytes(StandardCharsets.UTF_8), Payloads.type(type));
         } catch (IllegalArgumentException e) {
@@ -72,11 +77,17 @@ final class WorkflowStep<T extends @Nullable Object> {
                 cause);
     }
 
-    RecordedSteps.Undo undoneBy(Consumer<? super T> undo) {
+    private RecordedSteps.Undo undoneBy(Consumer<? super T> undo) {
+        BranchScope ofUndo = workflow.undo(number);
         return new RecordedSteps.Undo() {
             @Override
+            public void enclose(Callable<?> transactions) throws Exception {
+                Scope.call(ofUndo, transactions);
+            }
+
+            @Override
             public void run(String result) throws Exception {
-                runIn(workflow.undo(number), result);
+                runIn(ofUndo, result);
             }
 
             private void runIn(BranchScope undoScope, String result) throws Exception {

@@ -43,7 +43,7 @@ final class CommitVerification {
             if (ABORTED_TRANSACTION.equals(e.getSQLState())) {
                 throw new SQLException("the method of " + call + " caught an SQL error and continued, but PostgreSQL"
                         + " has aborted the whole transaction. Let the exception propagate, avoid it with"
-                        + " \"on conflict\", or run the statement in a savepoint (Propagation.NESTED)",
+                        + " \"on conflict\", or run the statement in a JDBC savepoint",
                         ABORTED_TRANSACTION, e);
             }
             throw e;

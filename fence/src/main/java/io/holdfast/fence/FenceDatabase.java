@@ -184,7 +184,11 @@ final class FenceDatabase<R extends OwnTable> {
     }
 
     int clean() throws Exception {
-        return new Retention(rows(), Transactions.of(db), settings.keep()).clean();
+        return clean(Transactions.of(db));
+    }
+
+    int clean(Transactions transactions) throws Exception {
+        return new Retention(rows(), transactions, settings.keep()).clean();
     }
 
     interface Use<T extends @Nullable Object> {
@@ -203,18 +207,22 @@ final class FenceDatabase<R extends OwnTable> {
         return sessionOn(db).run(use);
     }
 
+    static <T extends @Nullable Object> T autoCommitted(Connection connection, Use<T> use) throws SQLException {
+        boolean autoCommit = connection.getAutoCommit();
+        connection.setAutoCommit(true);
+        try {
+            return use.with(connection);
+        } finally {
+            connection.setAutoCommit(autoCommit);
+        }
+    }
+
     static Session sessionOn(DataSource source) {
         return new Session() {
             @Override
             public <T extends @Nullable Object> T run(Use<T> use) throws SQLException {
                 try (Connection connection = source.getConnection()) {
-                    boolean autoCommit = connection.getAutoCommit();
-                    connection.setAutoCommit(true);
-                    try {
-                        return use.with(connection);
-                    } finally {
-                        connection.setAutoCommit(autoCommit);
-                    }
+                    return autoCommitted(connection, use);
                 }
             }
         };

@@ -27,4 +27,24 @@ abstract class ForwardingTransactions implements Transactions {
     public final boolean selectsDatabase() {
         return delegate.selectsDatabase();
     }
+
+    @Override
+    public final <T> T onSelectedDatabase(Body<T> body) throws Exception {
+        return delegate.onSelectedDatabase(body);
+    }
+
+    @Override
+    public final @Nullable String rowTenant() {
+        return delegate.rowTenant();
+    }
+
+    @Override
+    public final boolean filtersRows() {
+        return delegate.filtersRows();
+    }
+
+    @Override
+    public final Runnable rejectWrites() {
+        return delegate.rejectWrites();
+    }
 }

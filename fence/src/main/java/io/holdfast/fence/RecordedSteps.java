@@ -38,6 +38,11 @@ public final class RecordedSteps {
         /** @param result what the step has returned */
         void run(String result) throws Exception;
 
+        /** Runs the transactions of the undo, with their callbacks, in its context. */
+        default void enclose(Callable<?> transactions) throws Exception {
+            transactions.call();
+        }
+
         /** Whether it uses the result, which a waiting step does not have yet. */
         default boolean needsResult() {
             return true;
@@ -71,6 +76,7 @@ public final class RecordedSteps {
     private int last;
     private long recordedAtMillis;
     private boolean isInStep;
+    private @Nullable Runnable allowWrites;
     /** Whether this run has recorded a step, or taken one back. */
     private boolean hasMoved;
     /** Why no further step runs. A workflow that catches it must not go another way. */
@@ -129,33 +135,53 @@ public final class RecordedSteps {
         while (!undoable.isEmpty()) {
             requireTime();
             Undoable next = undoable.pop();
-            if (WaitingStep.isCancelled(next.step())) {
-                new WaitingStep(log, next.step().step(), next.undo()).takeBack(next.step(), askAgain());
-                hasMoved = true;
-                continue;
-            }
-            log.change(askAgain(), (connection, now) -> {
-                Row row = log.table().find(connection, log.call(), next.step().step());
-                if (row != null && row.state() == StepState.DONE) {
-                    next.undo().run(row.result());
-                    log.table().update(connection, log.call(),
-                            new Row(row.step(), row.name(), StepState.TAKEN_BACK, row.result()));
-                }
-                return now;
+            next.undo().enclose(() -> {
+                undo(next);
+                return true;
             });
             hasMoved = true;
+        }
+    }
+
+    private void undo(Undoable next) throws Exception {
+        if (WaitingStep.isCancelled(next.step())) {
+            new WaitingStep(log, next.step().step(), next.undo()).takeBack(next.step(), askAgain());
+            return;
+        }
+        log.change(askAgain(), (connection, now) -> {
+            Row row = log.table().find(connection, log.call(), next.step().step());
+            if (row != null && row.state() == StepState.DONE) {
+                next.undo().run(row.result());
+                log.table().update(connection, log.call(),
+                        new Row(row.step(), row.name(), StepState.TAKEN_BACK, row.result()));
+            }
+            return now;
+        });
+    }
+
+    private void rejectWrites() {
+        allowWrites = log.transactions().rejectWrites();
+    }
+
+    private void allowWrites() {
+        Runnable allow = allowWrites;
+        allowWrites = null;
+        if (allow != null) {
+            allow.run();
         }
     }
 
     private @Nullable Throwable call(Callable<?> action) {
         CURRENT.set(this);
         try {
+            rejectWrites();
             action.call();
             return null;
         } catch (Throwable e) {
             return e;
         } finally {
             CURRENT.remove();
+            allowWrites();
         }
     }
 
@@ -206,6 +232,7 @@ public final class RecordedSteps {
         raise(end);
         isInStep = true;
         try {
+            allowWrites();
             Row row = next(name, work, undo);
             if (row.state() == StepState.REFUSED) {
                 int line = row.result().indexOf('\n');
@@ -222,6 +249,7 @@ public final class RecordedSteps {
             throw e;
         } finally {
             isInStep = false;
+            rejectWrites();
         }
     }
 

@@ -6,7 +6,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Routes {
 
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
     private static final int HASH_CHARS = 8;
     private static final int MAX_LOCATIONS = 100_000;
 
@@ -36,7 +34,7 @@ public final class Routes {
     private final Map<DataSource, String> ids = new ConcurrentHashMap<>();
     private final Map<DataSource, Target> described = new ConcurrentHashMap<>();
     /** Without a router. */
-    private final Map<Location, String> locatedRoutes = new ConcurrentHashMap<>();
+    private final Map<Location, String> locatedIds = new ConcurrentHashMap<>();
 
     /** Where a connection leads, as this process reaches it. */
     private record Location(String url, String catalog, String schema) {
@@ -64,7 +62,9 @@ public final class Routes {
 
     /** Null if all calls reach the same database. */
     static @Nullable Routes of(FenceDatabase<?> database, Transactions transactions) {
-        return database.isFixed() && !transactions.selectsDatabase() ? null : new Routes(database, transactions);
+        return database.isFixed() && !transactions.selectsDatabase() && !transactions.filtersRows()
+                ? null
+                : new Routes(database, transactions);
     }
 
     /**
@@ -77,39 +77,49 @@ public final class Routes {
             DataSource target = router.currentRoutingTarget();
             return target == null ? null : route(target);
         }
+        Connection open = transactions.currentConnection();
+        if (open != null) {
+            return routeOf(open);
+        }
+        Location location;
         try {
-            return probe();
+            // Only these two ask the application for its selection. Any later failure is an error.
+            transactions.rowTenant();
+            location = session().run(Location::of);
         } catch (RuntimeException e) {
             if (FenceDatabase.isMissingTarget(e)) {
                 return null;
             }
             throw e;
         }
+        String id = locatedIds.get(location);
+        return id != null ? route(id, location) : remember(location, database.idIn(session()));
     }
 
-    private String probe() throws SQLException {
-        Connection open = transactions.currentConnection();
-        return open == null ? probeAlone() : routeOf(open);
+    /** Deletes one batch of finished rows in the database of the calling thread. */
+    public int clean() throws Exception {
+        return transactions.selectsDatabase() ? database.clean(transactions) : database.clean();
     }
 
-    private String probeAlone() throws SQLException {
-        FenceDatabase.Session session = transactions.selectsDatabase() ? this::inTransaction : database::alone;
-        Location location = session.run(Location::of);
-        String route = locatedRoutes.get(location);
-        return route != null ? route : remember(location, database.idIn(session));
+    private FenceDatabase.Session session() {
+        return transactions.selectsDatabase() ? this::onSelectedDatabase : database::alone;
     }
 
     private String remember(Location location, String id) {
-        String route = route(id, location.catalog() + "/" + location.schema());
-        if (locatedRoutes.size() < MAX_LOCATIONS) {
-            locatedRoutes.put(location, route);
+        if (locatedIds.size() < MAX_LOCATIONS) {
+            locatedIds.put(location, id);
         }
-        return route;
+        return route(id, location);
     }
 
-    private <T extends @Nullable Object> T inTransaction(FenceDatabase.Use<T> use) throws SQLException {
+    private String route(String id, Location location) {
+        String tenant = transactions.rowTenant();
+        return route(id, location.catalog() + "/" + location.schema() + (tenant == null ? "" : "/" + tenant));
+    }
+
+    private <T extends @Nullable Object> T onSelectedDatabase(FenceDatabase.Use<T> use) throws SQLException {
         try {
-            return transactions.run(PROBE_TIMEOUT, use::with);
+            return transactions.onSelectedDatabase(connection -> FenceDatabase.autoCommitted(connection, use));
         } catch (SQLException | RuntimeException e) {
             throw e;
         } catch (Exception e) {
@@ -140,9 +150,9 @@ public final class Routes {
 
     /** Uses a second connection only if the table has to be created. */
     private @Nullable String routeAt(Location location, Connection transaction) throws SQLException {
-        String known = locatedRoutes.get(location);
+        String known = locatedIds.get(location);
         if (known != null) {
-            return known;
+            return route(known, location);
         }
         Savepoint before = transaction.setSavepoint();
         try {
@@ -156,8 +166,7 @@ public final class Routes {
             }
             transaction.rollback(before);
         }
-        probeAlone();
-        return locatedRoutes.get(location);
+        return location.equals(session().run(Location::of)) ? remember(location, database.idIn(session())) : null;
     }
 
     private Target describe(DataSource target) throws SQLException {

@@ -54,6 +54,30 @@ public interface Transactions {
         return false;
     }
 
+    /**
+     * Lends a connection to the database that {@link #selectsDatabase the framework selects} for the calling thread, outside any
+     * transaction of the application.
+     */
+    default <T> T onSelectedDatabase(Body<T> body) throws Exception {
+        return run(Duration.ofSeconds(10), body);
+    }
+
+    /** The tenant to whose rows the framework restricts the calling thread within one database; null if it does not. */
+    default @Nullable String rowTenant() {
+        return null;
+    }
+
+    /** Whether {@link #rowTenant} may have a value. */
+    default boolean filtersRows() {
+        return false;
+    }
+
+    /** Rejects writes of the calling thread between the steps of a workflow, until the result is run. */
+    default Runnable rejectWrites() {
+        return () -> {
+        };
+    }
+
     /** Transactions on connections of a data source. {@link Fence#joining} hands out the same connection to the body. */
     static Transactions of(DataSource db) {
         return new OwnTransactions(JoiningDataSource.target(db));

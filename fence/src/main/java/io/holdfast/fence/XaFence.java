@@ -43,6 +43,11 @@ final class XaFence implements Fence, Routed {
     }
 
     private Known known() throws SQLException {
+        if (transactions.selectsDatabase()) {
+            throw new IllegalStateException("@Try(xa = true) takes its connection from the DataSource, so it would miss"
+                    + " the database or schema that Hibernate selects for the tenant. Give the branch a Confirm and a"
+                    + " Cancel, or select the tenant with an AbstractRoutingDataSource");
+        }
         Known present = known;
         if (present == null) {
             present = new Known(database.alone(XaDatabase::of), database.id());
@@ -176,7 +181,7 @@ final class XaFence implements Fence, Routed {
     @Override
     public String id() throws SQLException {
         // A routing data source without a default target has no database to check yet.
-        return database.isFixed() || !database.id().isEmpty() ? known().table() : "";
+        return database.isFixed() || transactions.selectsDatabase() || !database.id().isEmpty() ? known().table() : "";
     }
 
     @Override

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,7 +41,8 @@ final class ParticipantFences {
     private final ListableBeanFactory beans;
     /** Branches with the same kind of fence share it. */
     private final Map<String, Fence> known = new ConcurrentHashMap<>();
-    private final Set<Fence> all = ConcurrentHashMap.newKeySet();
+    /** Each shared fence, and the same one with the transactions of the application. */
+    private final Map<Fence, Fence> all = new ConcurrentHashMap<>();
     private final Map<String, Fence> ofBranches = new ConcurrentSkipListMap<>();
 
     ParticipantFences(HoldfastSettings settings, ListableBeanFactory beans) {
@@ -56,8 +56,8 @@ final class ParticipantFences {
      */
     Fence of(String branch, boolean isXa) {
         Fence shared = chosen(branch, isXa);
-        all.add(shared);
         Fence fence = shared.within(this::transactionsOn);
+        all.putIfAbsent(shared, fence);
         ofBranches.put(branch, fence);
         return fence;
     }
@@ -65,7 +65,6 @@ final class ParticipantFences {
     /** Messages that belong to the transactions of the database that the fence is on. */
     Messages messages(Client client) {
         Fence shared = chosen(MESSAGES, false);
-        all.add(shared);
         List<DataSource> databases = new ArrayList<>();
         Fence fence = shared.within(database -> {
             databases.add(database);
@@ -75,6 +74,7 @@ final class ParticipantFences {
             throw new WrongSetupException("The fence " + fence.kind() + " is no part of a database transaction, and"
                     + " messages have to be.", "Write which one they use:\n\n" + key(MESSAGES) + "=local");
         }
+        all.putIfAbsent(shared, fence);
         ofBranches.put(MESSAGES, fence);
         return client.messages(fence, new SpringCommits(databases.get(0)));
     }
@@ -119,7 +119,7 @@ final class ParticipantFences {
     /** Deletes the rows of branches that were finished long ago. */
     void clean() {
         TenantSource tenants = beans.getBeanProvider(TenantSource.class).getIfUnique();
-        for (Fence fence : all) {
+        for (Fence fence : all.values()) {
             Callable<?> clean = () -> cleanCurrentDatabase(fence);
             Routes routes = Routes.of(fence);
             List<Callable<?>> databases = new ArrayList<>();
@@ -139,9 +139,10 @@ final class ParticipantFences {
     }
 
     private static boolean cleanCurrentDatabase(Fence fence) throws Exception {
+        Routes routes = Routes.of(fence);
         int deleted;
         do {
-            deleted = fence.clean();
+            deleted = routes == null ? fence.clean() : routes.clean();
         } while (deleted == FenceSettings.CLEAN_ROWS && !Thread.currentThread().isInterrupted());
         return true;
     }

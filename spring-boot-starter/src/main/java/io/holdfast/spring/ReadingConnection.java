@@ -39,8 +39,10 @@ final class ReadingConnection implements InvocationHandler {
     }
 
     void close() throws SQLException {
-        if (opened != null) {
-            opened.close();
+        Connection present = opened;
+        opened = null;
+        if (present != null) {
+            present.close();
         }
     }
 

@@ -16,11 +16,16 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /** The transactions that Spring opens on one database. */
 final class SpringCommits implements Commits {
 
     private static final Logger LOG = LoggerFactory.getLogger(SpringCommits.class);
+
+    private static final boolean HAS_JPA = ClassUtils.isPresent("org.springframework.orm.jpa.EntityManagerHolder",
+            SpringCommits.class.getClassLoader())
+            && ClassUtils.isPresent("jakarta.persistence.EntityManager", SpringCommits.class.getClassLoader());
 
     private final DataSource database;
     private final JdbcTransactions jdbc;
@@ -116,9 +121,16 @@ final class SpringCommits implements Commits {
      * The connection still belongs to a transaction that has ended, so nobody else commits the marker; or a callback has opened a new
      * transaction. Both look the same. Committing the connection when the innermost transaction scope ends is right for both.
      */
-    private static String afterCompletion(Sender sender, Connection connection) throws SQLException {
+    private String afterCompletion(Sender sender, Connection connection) throws SQLException {
+        boolean hasJpaEnded = HAS_JPA && isBoundByManager() && !jdbc.isActive()
+                && EntityTransactions.hasEnded(database);
+        if (hasJpaEnded && TransactionProgress.isInScopeOfCallback()) {
+            throw new IllegalStateException("this method has joined a JPA transaction that has already ended, so the"
+                    + " message would be delivered and its entities never saved. Use @Transactional(propagation ="
+                    + " REQUIRES_NEW) on the method that the listener calls");
+        }
         boolean autoCommit = connection.getAutoCommit();
-        if (!autoCommit && TransactionSynchronizationManager.isSynchronizationActive()) {
+        if (!autoCommit && !hasJpaEnded && TransactionSynchronizationManager.isSynchronizationActive()) {
             Part message = sender.write(connection, Phase.CALLBACK);
             TransactionSynchronizationManager.registerSynchronization(new LateCommit(message, connection));
             return message.gid();

@@ -116,12 +116,20 @@ final class SpringTransactions implements Transactions {
             } finally {
                 DataSourceUtils.releaseConnection(connection, database);
             }
+            if (isPrepared) {
+                AfterCommitCheck.register();
+            }
             commit(chosen, transaction);
             return result;
         } catch (Exception | Error e) {
             rollBack(chosen, transaction, e);
             throw e;
         }
+    }
+
+    @Override
+    public Runnable rejectWrites() {
+        return BetweenSteps.begin(database, others());
     }
 
     private TransactionDefinition definition(TransactionDefinition declared, Duration timeout) {

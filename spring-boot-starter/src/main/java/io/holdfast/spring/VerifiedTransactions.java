@@ -1,13 +1,14 @@
 package io.holdfast.spring;
 
 import io.holdfast.fence.GuardedConnection;
+import io.holdfast.fence.PreparingDataSource;
 import io.holdfast.fence.Transactions;
-import jakarta.persistence.EntityManagerFactory;
 import java.lang.reflect.Field;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -31,7 +32,8 @@ final class VerifiedTransactions implements Transactions {
     private static final Field CONNECTION = Objects
             .requireNonNull(ReflectionUtils.findField(ConnectionHolder.class, "currentConnection"));
 
-    private static final String TENANT_CONNECTIONS = "hibernate.multi_tenant_connection_provider";
+    private static final boolean HAS_HIBERNATE = HAS_JPA
+            && isPresent("org.hibernate.engine.spi.SessionFactoryImplementor");
 
     static {
         ReflectionUtils.makeAccessible(CONNECTION);
@@ -41,7 +43,7 @@ final class VerifiedTransactions implements Transactions {
     private final DataSource database;
 
     private final ListableBeanFactory beans;
-    private volatile @Nullable Boolean hasTenantConnections;
+    private volatile @Nullable Optional<HibernateTenants> tenants;
 
     VerifiedTransactions(Transactions transactions, DataSource database, ListableBeanFactory beans) {
         this.beans = beans;
@@ -58,12 +60,19 @@ final class VerifiedTransactions implements Transactions {
         // It would take over the connection, and ignore the commit.
         requireNoDynamicTransaction();
         return transactions.run(timeout, connection -> {
+            HibernateTenants hibernate = database instanceof PreparingDataSource ? null : tenants();
+            Runnable requireTenant = hibernate == null ? null : hibernate.pin();
             if (!(TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder)) {
                 return body.run(connection);
             }
             Connection bound = holder.getConnection();
             ReflectionUtils.setField(CONNECTION, holder,
-                    GuardedConnection.of(bound, VerifiedTransactions::requireNoDynamicTransaction));
+                    GuardedConnection.of(bound, () -> {
+                        requireNoDynamicTransaction();
+                        if (requireTenant != null) {
+                            requireTenant.run();
+                        }
+                    }));
             try {
                 return body.run(connection);
             } finally {
@@ -103,6 +112,11 @@ final class VerifiedTransactions implements Transactions {
 
     @Override
     public @Nullable Connection currentConnection() {
+        HibernateTenants hibernate = tenants();
+        if (hibernate != null && TransactionSynchronizationManager.isActualTransactionActive()
+                && hibernate.isSwitched()) {
+            return null;
+        }
         return TransactionSynchronizationManager.isActualTransactionActive()
                 && TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder
                         ? holder.getConnection()
@@ -111,13 +125,39 @@ final class VerifiedTransactions implements Transactions {
 
     @Override
     public boolean selectsDatabase() {
-        Boolean known = hasTenantConnections;
+        HibernateTenants hibernate = tenants();
+        return hibernate != null && hibernate.selectsDatabase();
+    }
+
+    @Override
+    public <T> T onSelectedDatabase(Body<T> body) throws Exception {
+        return Objects.requireNonNull(tenants()).withConnection(body);
+    }
+
+    @Override
+    public boolean filtersRows() {
+        return tenants() != null && !selectsDatabase();
+    }
+
+    @Override
+    public @Nullable String rowTenant() {
+        HibernateTenants hibernate = tenants();
+        return hibernate == null || hibernate.selectsDatabase() ? null : hibernate.current();
+    }
+
+    @Override
+    public Runnable rejectWrites() {
+        return transactions.rejectWrites();
+    }
+
+    private @Nullable HibernateTenants tenants() {
+        Optional<HibernateTenants> known = tenants;
         if (known == null) {
-            known = HAS_JPA && beans.getBeanProvider(EntityManagerFactory.class).stream()
-                    .anyMatch(factory -> factory.getProperties().containsKey(TENANT_CONNECTIONS));
-            hasTenantConnections = known;
+            DataSource target = database instanceof PreparingDataSource preparing ? preparing.target() : database;
+            known = Optional.ofNullable(HAS_HIBERNATE ? HibernateTenants.on(target, beans) : null);
+            tenants = known;
         }
-        return known;
+        return known.orElse(null);
     }
 
     private static void flushEntities() {

@@ -14,6 +14,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Keeps JPA out of transactions that a database prepares: it would lose what it writes there, or write it beside them. */
@@ -34,20 +35,29 @@ final class WithoutEntities implements Transactions {
     public <T> T run(Duration timeout, Body<T> body) throws Exception {
         List<EntityManagerFactory> refused = beans.getBeanProvider(EntityManagerFactory.class).stream()
                 .filter(this::isOnDatabase).toList();
+        AtomicBoolean rollbackOnly = new AtomicBoolean();
         return prepared.run(timeout, connection -> {
-            AtomicBoolean rollbackOnly = new AtomicBoolean();
             refused.forEach(factory -> TransactionSynchronizationManager.bindResource(factory,
                     new ActiveHolder(refusing(rollbackOnly))));
             try {
-                T result = body.run(connection);
-                if (rollbackOnly.get()) {
-                    throw new UnexpectedRollbackException(
-                            "the transaction of this XA branch is marked as rollback-only."
-                                    + " Let the exception of the @Transactional method propagate");
-                }
-                return result;
+                return body.run(connection);
             } finally {
-                refused.forEach(TransactionSynchronizationManager::unbindResourceIfPossible);
+                // Registered last, because before-commit listeners belong to the Try.
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean isReadOnly) {
+                        if (rollbackOnly.get()) {
+                            throw new UnexpectedRollbackException(
+                                    "the transaction of this XA branch is marked as rollback-only."
+                                            + " Let the exception of the @Transactional method propagate");
+                        }
+                    }
+
+                    @Override
+                    public void beforeCompletion() {
+                        refused.forEach(TransactionSynchronizationManager::unbindResourceIfPossible);
+                    }
+                });
             }
         });
     }

@@ -112,7 +112,12 @@ class MessagePhasesTest {
 
             @Override
             public void afterCompletion(int status) {
-                transaction.executeWithoutResult(joined -> sender.send("joined"));
+                if (transaction.getTransactionManager() instanceof JpaTransactionManager) {
+                    assertThatThrownBy(() -> transaction.executeWithoutResult(joined -> sender.send("joined")))
+                            .hasMessageContaining("REQUIRES_NEW");
+                } else {
+                    transaction.executeWithoutResult(joined -> sender.send("joined"));
+                }
                 sender.send("afterCompletion");
             }
         });
@@ -161,7 +166,7 @@ class MessagePhasesTest {
                         sendInEachPhase(sender, transaction);
                     });
                     assertDelivered("entity", "body", "beforeCommit", "beforeCompletion", "afterCommit",
-                            "afterCompletion", "joined");
+                            "afterCompletion");
                 });
             }
         }

@@ -1,0 +1,87 @@
+package io.holdfast.spring;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Gives JdbcTemplate and MyBatis read-only connections between two steps of a workflow. Belongs to the thread of the workflow. */
+final class BetweenSteps implements TransactionSynchronization {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BetweenSteps.class);
+    /** A scope without a transaction. Spring suspends it when a read-only transaction begins. */
+    private static final TransactionDefinition SCOPE = new DefaultTransactionDefinition(
+            TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+
+    private final DataSource database;
+    private final ReadingConnection connection;
+    private final ConnectionHolder holder;
+
+    private BetweenSteps(DataSource database) {
+        this.database = database;
+        connection = new ReadingConnection(database::getConnection, () -> new IllegalStateException(
+                "a statement writes between the steps of a workflow, so each run would repeat it. Move it into a step"));
+        holder = new ConnectionHolder(connection.handle()) {
+            @Override
+            public void released() {
+                super.released();
+                if (!isOpen()) {
+                    release();
+                }
+            }
+        };
+        holder.setSynchronizedWithTransaction(true);
+    }
+
+    /** Returns the action that allows writes again. */
+    static Runnable begin(DataSource fenced, List<DataSource> others) {
+        DataSourceTransactionManager manager = new DataSourceTransactionManager(fenced);
+        TransactionStatus scope = manager.getTransaction(SCOPE);
+        List<DataSource> databases = new ArrayList<>(others);
+        databases.add(fenced);
+        List<BetweenSteps> guards = new ArrayList<>();
+        for (DataSource database : databases) {
+            if (!TransactionSynchronizationManager.hasResource(database)) {
+                BetweenSteps guard = new BetweenSteps(database);
+                guard.resume();
+                TransactionSynchronizationManager.registerSynchronization(guard);
+                guards.add(guard);
+            }
+        }
+        return () -> {
+            try {
+                manager.commit(scope);
+            } finally {
+                guards.forEach(BetweenSteps::suspend);
+            }
+        };
+    }
+
+    @Override
+    public void suspend() {
+        TransactionSynchronizationManager.unbindResourceIfPossible(database);
+        release();
+    }
+
+    @Override
+    public void resume() {
+        TransactionSynchronizationManager.bindResource(database, holder);
+    }
+
+    private void release() {
+        try {
+            connection.close();
+        } catch (SQLException e) {
+            LOG.debug("A read-only connection could not be closed", e);
+        }
+    }
+}

@@ -1,0 +1,325 @@
+package io.holdfast.spring;
+
+import static io.holdfast.client.Workflow.step;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.api.Action;
+import io.holdfast.api.Branch;
+import io.holdfast.api.Compensate;
+import io.holdfast.api.RejectedException;
+import io.holdfast.api.Try;
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.Outcome;
+import io.holdfast.client.TenantSource;
+import io.holdfast.client.TransactionContext;
+import io.holdfast.spring.MessagePhasesTest.Invoice;
+import io.holdfast.spring.MessagePhasesTest.Sender;
+import io.holdfast.spring.MessagesTest.Post;
+import io.holdfast.tenantrows.TenantRow;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
+import org.hibernate.engine.jdbc.connections.spi.AbstractDataSourceBasedMultiTenantConnectionProviderImpl;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.event.TransactionalApplicationListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Branches with JPA: tenants of Hibernate, and listeners of the transaction. */
+class JpaBranchesTest {
+
+    private static final ThreadLocal<@Nullable String> TENANT = new ThreadLocal<>();
+
+    @Branch("job")
+    interface Job {
+        @Action
+        void start(int number);
+
+        @Compensate
+        void revert(int number);
+    }
+
+    @Branch("prepared")
+    interface Prepared {
+        @Try(xa = true)
+        void prepare(int number);
+    }
+
+    final class Jobs implements Job {
+        @Override
+        public void start(int number) {
+            code.run();
+        }
+
+        @Override
+        public void revert(int number) {
+            // The tests look at the action only.
+        }
+    }
+
+    static class ReadOnlySource implements TenantSource {
+        @Override
+        public @Nullable String tenant() {
+            return TENANT.get();
+        }
+    }
+
+    static final class RestoringSource extends ReadOnlySource {
+        @Override
+        public <T extends @Nullable Object> T callAs(String tenant, Callable<T> work) throws Exception {
+            String before = TENANT.get();
+            TENANT.set(tenant);
+            try {
+                return work.call();
+            } finally {
+                TENANT.set(before);
+            }
+        }
+    }
+
+    static final class Resolver implements CurrentTenantIdentifierResolver<String> {
+        @Override
+        public String resolveCurrentTenantIdentifier() {
+            return Objects.requireNonNullElse(TENANT.get(), "PUBLIC");
+        }
+
+        @Override
+        public boolean validateExistingCurrentSessions() {
+            return true;
+        }
+    }
+
+    @SuppressWarnings("serial") // never serialized
+    final class Schemas extends AbstractDataSourceBasedMultiTenantConnectionProviderImpl<String> {
+        @Override
+        protected DataSource selectAnyDataSource() {
+            return pool;
+        }
+
+        @Override
+        protected DataSource selectDataSource(String tenant) {
+            return pool;
+        }
+
+        @Override
+        public Connection getConnection(String tenant) throws SQLException {
+            Connection connection = pool.getConnection();
+            connection.setSchema(tenant);
+            return connection;
+        }
+
+        @Override
+        public void releaseConnection(String tenant, Connection connection) throws SQLException {
+            connection.setSchema("PUBLIC");
+            connection.close();
+        }
+    }
+
+    private final HikariDataSource pool = new HikariDataSource();
+    private final Map<String, Object> hibernate = new HashMap<>(
+            Map.of("hibernate.hbm2ddl.auto", "create", "jakarta.persistence.validation.mode", "none"));
+    private final Post post = new Post();
+    private volatile Runnable code = () -> {
+    };
+
+    @AfterEach
+    void close() {
+        TENANT.remove();
+        pool.close();
+    }
+
+    private ApplicationContextRunner application(Class<?> entity) {
+        pool.setDataSource(Databases.fresh());
+        LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
+        jpa.setDataSource(pool);
+        jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+        jpa.setManagedTypes(PersistenceManagedTypes.of(entity.getName()));
+        jpa.setJpaPropertyMap(hibernate);
+        jpa.afterPropertiesSet();
+        EntityManagerFactory entities = Objects.requireNonNull(jpa.getObject());
+        return Applications.with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=embedded").withBean(DataSource.class, () -> pool)
+                .withBean(EntityManagerFactory.class, () -> entities)
+                .withBean(PlatformTransactionManager.class, () -> new JpaTransactionManager(entities))
+                .withBean(Jobs.class, Jobs::new).withBean(Post.class, () -> post).withBean(Sender.class);
+    }
+
+    private ApplicationContextRunner withSchemas() {
+        hibernate.put("hibernate.tenant_identifier_resolver", new Resolver());
+        hibernate.put("hibernate.multi_tenant_connection_provider", new Schemas());
+        ApplicationContextRunner application = application(Invoice.class);
+        new JdbcTemplate(pool).execute("create schema ACME");
+        return application;
+    }
+
+    private static EntityManager entities(ApplicationContext context) {
+        return SharedEntityManagerCreator.createSharedEntityManager(context.getBean(EntityManagerFactory.class));
+    }
+
+    private static TransactionTemplate transaction(ApplicationContext context) {
+        return new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+    }
+
+    private static Outcome<?> runJob(ApplicationContext context) {
+        Holdfast holdfast = context.getBean(Holdfast.class);
+        return holdfast.saga().then(holdfast.branch(Job.class)::start, 1).run();
+    }
+
+    private static void beforeCommit(Runnable listener) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean isReadOnly) {
+                listener.run();
+            }
+        });
+    }
+
+    /** Ends an action at its first failure, which is otherwise retried. */
+    private static void rejectOnFailure(Runnable work) {
+        try {
+            work.run();
+        } catch (IllegalStateException e) {
+            throw new RejectedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void assertCancelled(Outcome<?> outcome, String reason) {
+        assertThat(outcome).isInstanceOfSatisfying(Outcome.Cancelled.class,
+                cancelled -> assertThat(cancelled.reason()).contains(reason));
+    }
+
+    @Test
+    void xaDoesNotStartWhenHibernateSelectsTheSchema() {
+        withSchemas().withBean(Prepared.class, () -> number -> code.run()).run(context -> assertThat(context)
+                .getFailure().hasStackTraceContaining("cannot hold what it writes"));
+    }
+
+    @Test
+    void anActionCannotUseItsSessionForAnotherTenant() {
+        withSchemas().withBean(RestoringSource.class).run(context -> {
+            code = () -> {
+                TENANT.set("PUBLIC");
+                rejectOnFailure(() -> entities(context).persist(new Invoice()));
+            };
+            TENANT.set("ACME");
+            assertCancelled(runJob(context), "the tenant was switched");
+        });
+    }
+
+    private static void assertTryIsRejected(ApplicationContextRunner application) {
+        application.withBean(ReadOnlySource.class).withBean(Tickets.class).run(context -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            Ticket ticket = holdfast.branch(Ticket.class);
+            TENANT.set("ACME");
+            assertThatThrownBy(() -> holdfast.tcc().run(() -> ticket.hold("A1")).get())
+                    .hasStackTraceContaining("implements callAs");
+        });
+    }
+
+    @Test
+    void aTryInASchemaThatItsCancelCannotReachIsRejected() {
+        assertTryIsRejected(withSchemas());
+    }
+
+    @Test
+    void aTryUnderATenantIdThatItsCancelCannotRestoreIsRejected() {
+        hibernate.put("hibernate.tenant_identifier_resolver", new Resolver());
+        assertTryIsRejected(application(TenantRow.class));
+    }
+
+    @Test
+    void listenersHaveTheKeyOfTheirStepAndWritesBetweenStepsAreRejected() {
+        application(Invoice.class).withPropertyValues("holdfast.branches.job.fence=steps").run(context -> {
+            List<String> keys = new CopyOnWriteArrayList<>();
+            CountDownLatch listeners = new CountDownLatch(4);
+            Runnable work = () -> beforeCommit(() -> {
+                keys.add(TransactionContext.current().key());
+                listeners.countDown();
+            });
+            JdbcTemplate db = new JdbcTemplate(pool);
+            code = () -> {
+                step("one", work, work);
+                step("two", work, work);
+                TransactionTemplate reading = transaction(context);
+                reading.setReadOnly(true);
+                reading.executeWithoutResult(status -> entities(context).find(Invoice.class, 1L));
+                db.queryForList("select id from Invoice");
+                rejectOnFailure(() -> db.update("insert into Invoice(id) values (1)"));
+            };
+            assertCancelled(runJob(context), "between the steps");
+            assertThat(listeners.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(keys.get(0)).isNotEqualTo(keys.get(1));
+            assertThat(keys).containsExactly(keys.get(0), keys.get(1), keys.get(1), keys.get(0));
+            assertThat(db.queryForList("select id from Invoice")).isEmpty();
+        });
+    }
+
+    @Test
+    void anXaTryRejectsEntitiesInItsListenersAndListenersAfterTheCommit() {
+        application(Invoice.class).withBean(Prepared.class, () -> number -> code.run()).run(context -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            Prepared branch = holdfast.branch(Prepared.class);
+            code = () -> beforeCommit(() -> entities(context).persist(new Invoice()));
+            assertCancelled(holdfast.tcc().and(branch::prepare, 1).run(), "JPA cannot write");
+
+            context.getSourceApplicationContext()
+                    .addApplicationListener(TransactionalApplicationListener.forPayload(event -> {
+                    }));
+            code = () -> context.publishEvent("paid");
+            assertCancelled(holdfast.tcc().and(branch::prepare, 2).run(), "AFTER_COMMIT listener");
+        });
+    }
+
+    @Test
+    void aPostCommitCallbackOfHibernateSendsWithoutAutoCommit() {
+        pool.setAutoCommit(false);
+        application(Invoice.class).run(context -> {
+            transaction(context).executeWithoutResult(status -> entities(context).unwrap(SessionImplementor.class)
+                    .getActionQueue()
+                    .registerProcess((success, session) -> context.getBean(Sender.class).send("committed")));
+            assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("committed");
+        });
+    }
+
+    @Test
+    void aListenerInARetriedIntentActionSendsTheSameMessage() {
+        application(Invoice.class).withPropertyValues("holdfast.branches.job.fence=intent").run(context -> {
+            List<String> gids = new CopyOnWriteArrayList<>();
+            code = () -> {
+                transaction(context).executeWithoutResult(
+                        status -> beforeCommit(() -> gids.add(context.getBean(Sender.class).send("once"))));
+                if (gids.size() == 1) {
+                    throw new IllegalStateException("the first attempt fails");
+                }
+            };
+            assertThat(runJob(context)).isInstanceOf(Outcome.Confirmed.class);
+            assertThat(gids).containsExactly(gids.get(0), gids.get(0));
+        });
+    }
+}
