@@ -35,8 +35,10 @@ public final class OpenTransactions {
 
     /** Adds a source. Rows are deleted only if no source reports their transaction as open. */
     public static Registration register(Source source) {
-        SOURCES.add(source);
-        return () -> SOURCES.remove(source);
+        // A wrapper has an identity of its own, whatever the source takes for equal.
+        Source registered = source::isOpen;
+        SOURCES.add(registered);
+        return () -> SOURCES.remove(registered);
     }
 
     static boolean hasSource() {

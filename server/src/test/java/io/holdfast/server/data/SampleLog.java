@@ -28,7 +28,7 @@ final class SampleLog {
     static final byte[] PAYLOAD = {0, -1, 'x'};
     static final int ENTRIES = 12;
     /** One entry holds two commands, one holds three. */
-    static final int LINES = ENTRIES + 3;
+    static final int LINES = ENTRIES + 4;
     private static final long FIRST_WALL_MILLIS = 1_700_000_000_000L;
     private static final FileLogOptions SMALL = new FileLogOptions(64 << 10, 4, 1 << 20);
 
@@ -53,7 +53,7 @@ final class SampleLog {
         append(log, 10, new Command.Operate("two", Command.OperatorAction.SETTLE, "ann", "as agreed"));
         append(log, 11, new Command.Answered("two", 0, Operation.ACTION, false, false, "sold out"));
         append(log, ENTRIES, new Command.Heartbeat(List.of("three")), new Command.Activate(1),
-                new Command.PutValue("topics", "paid", "[1]", 0));
+                new Command.PutValue("topics", "paid", "[1]", 0), new Command.Bind("three", "01", "branch:stock@a"));
         return log;
     }
 
