@@ -12,7 +12,6 @@ import io.holdfast.fence.MissingFenceTableException;
 import io.holdfast.fence.Routes;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -86,9 +85,7 @@ final class BranchRouting {
         if (reachable.contains(known)) {
             return;
         }
-        BranchScope scope = new BranchScope(new BranchRequest((tenant == null ? "" : tenant + ":") + "probe", "probe",
-                Operation.CANCEL, "", new byte[0], Duration.ofSeconds(1)));
-        if (!route.equals(CleanThread.call(() -> Scope.call(scope, () -> tenants.callAs(tenant, routes::current))))) {
+        if (!route.equals(tenants.asCoordinator(tenant, routes::current))) {
             throw new IllegalStateException("this thread has selected a database that calls from the coordinator cannot"
                     + " reach, so a Confirm or Cancel would miss it. Declare a TenantSource bean that implements callAs,"
                     + " or use a bean of Spring's AbstractRoutingDataSource");

@@ -87,9 +87,13 @@ final class BranchScope extends Scope {
             case UNDO, EMPTY_UNDO -> "undo";
             case METHOD, STEP -> operation().wireName();
         };
-        boolean isForward = part == Part.STEP
+        return new DerivedGid(gidPrefix(), role, isForward(), begun.incrementAndGet());
+    }
+
+    /** Whether this is a Try, an action or a step. */
+    boolean isForward() {
+        return part == Part.STEP
                 || part == Part.METHOD && (operation() == Operation.TRY || operation() == Operation.ACTION);
-        return new DerivedGid(gidPrefix(), role, isForward, begun.incrementAndGet());
     }
 
     /** Called before each attempt of the method, so that a retry by advice derives the same gids. */

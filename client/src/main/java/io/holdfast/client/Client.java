@@ -24,6 +24,7 @@ import java.util.ServiceLoader;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -46,6 +47,7 @@ public final class Client implements Holdfast {
     private final Watchers watchers = new Watchers();
     private final AtomicBoolean hasMessages = new AtomicBoolean();
     private final Tenants tenants = new Tenants();
+    private final List<CallerState> callerStates = new CopyOnWriteArrayList<>();
     private volatile boolean isTakingCalls;
     /** For branches that are called side by side. */
     private final ExecutorService callers = Executors.newCachedThreadPool(task -> {
@@ -191,6 +193,9 @@ public final class Client implements Holdfast {
         if (url != null) {
             return url;
         }
+        if (offer != null) {
+            callerStates.forEach(state -> state.requireRestorable(contract.name(), tenants));
+        }
         return (offer == null
                 ? new BranchAddress(contract.name(), "")
                 : offer.access().addressFromCaller(contract.isSaga())).toString();
@@ -216,7 +221,7 @@ public final class Client implements Holdfast {
     /** Whether the Try of a branch depends on values that its caller has bound to the thread, and that no other thread can get. */
     boolean needsCallerThread(Contract contract) {
         Offer offer = offer(contract);
-        return offer != null && (offer.access().isRouted() || surroundings.tenant() != null);
+        return offer != null && (offer.access().isRouted() || !callerStates.isEmpty() || surroundings.tenant() != null);
     }
 
     void pause(Duration duration) throws InterruptedException {
@@ -330,6 +335,11 @@ public final class Client implements Holdfast {
 
     FenceAccess access(String branch, Fence fence) {
         return new FenceAccess(branch, fence, link, tenants);
+    }
+
+    /** Refuses calls to the participants of this process while this state could not be restored for them. */
+    public void verify(CallerState state) {
+        callerStates.add(state);
     }
 
     /** Lets calls from the coordinator run for the tenant of their transaction. */

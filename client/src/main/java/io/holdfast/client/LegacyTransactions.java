@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Finds transactions that an earlier version has started, so that an operation that is retried after an upgrade does not start them again.
- * That version derived the same gids for all operations of a branch; only the content tells which operation a transaction belongs to.
+ * That version derived the same gids for all operations of a branch; only content and time tell which operation a transaction belongs to.
  */
 final class LegacyTransactions {
 
@@ -45,7 +45,7 @@ final class LegacyTransactions {
 
     private boolean exists(String gid, boolean isSaga, List<NewBranch> first, List<List<Capture.Call>> stages) {
         try {
-            if (client.link().label(gid, LABEL) != null) {
+            if (client.link().label(gid, LABEL) != null || isFromFirstPhase(gid)) {
                 return false;
             }
             List<NewBranch> branches = new ArrayList<>(first);
@@ -65,6 +65,15 @@ final class LegacyTransactions {
         } catch (NoAnswerException e) {
             throw OutgoingMessage.unavailable(e);
         }
+    }
+
+    /** Whether phase 2 runs here, and the transaction began before the decision: then the Try, action or step has started it. */
+    private boolean isFromFirstPhase(String gid) {
+        if (!(Scope.current() instanceof BranchScope branch) || branch.isForward()) {
+            return false;
+        }
+        long decidedMillis = client.link().timeline(branch.gid()).decidedMillis();
+        return client.link().timeline(gid).beganMillis() < decidedMillis;
     }
 
     private static List<NewBranch> unordered(List<NewBranch> branches) {

@@ -77,7 +77,8 @@ final class PayloadComparison {
     private @Nullable Difference compare(@Nullable Object original, @Nullable Object copy) {
         Object left = original instanceof Optional<?> optional ? optional.orElse(null) : original;
         Object right = copy instanceof Optional<?> optional ? optional.orElse(null) : copy;
-        if (left == right) {
+        // A getter may create an empty collection on demand, which is then left out of the JSON.
+        if (left == right || left == null && isEmpty(right) || right == null && isEmpty(left)) {
             return null;
         }
         if (left == null || right == null || left instanceof Enum && right instanceof Enum) {
@@ -103,6 +104,11 @@ final class PayloadComparison {
             return isSamePlatformValue(left, right) ? null : CHANGED;
         }
         return compareFields(left, right);
+    }
+
+    private static boolean isEmpty(@Nullable Object value) {
+        return value instanceof Map<?, ?> map && map.isEmpty()
+                || value instanceof Collection<?> items && items.isEmpty();
     }
 
     @SuppressWarnings("JavaUtilDate") // payloads may contain one, or one of its subclasses from JDBC

@@ -1,7 +1,10 @@
 package io.holdfast.client;
 
+import io.holdfast.api.Operation;
+import io.holdfast.client.link.BranchRequest;
 import io.holdfast.fence.CleanThread;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +80,13 @@ final class Tenants {
             // A source that reads the web request has none on the threads of the coordinator's calls.
             return null;
         }
+    }
+
+    /** Runs work as a call from the coordinator to a branch of a tenant would run: without the thread-locals of this thread. */
+    <T extends @Nullable Object> T asCoordinator(@Nullable String tenant, Callable<T> work) throws SQLException {
+        BranchScope scope = new BranchScope(new BranchRequest((tenant == null ? "" : tenant + ":") + "probe", "probe",
+                Operation.CANCEL, "", new byte[0], Duration.ofSeconds(1)));
+        return CleanThread.call(() -> Scope.call(scope, () -> callAs(tenant, work)));
     }
 
     /** @param tenant null for none */

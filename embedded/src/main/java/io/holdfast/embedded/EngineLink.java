@@ -15,6 +15,7 @@ import io.holdfast.client.link.NoAnswerException;
 import io.holdfast.client.link.Participant;
 import io.holdfast.client.link.RefusedException;
 import io.holdfast.client.link.Registration;
+import io.holdfast.client.link.Timeline;
 import io.holdfast.client.link.TransactionStatus;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
@@ -139,6 +140,12 @@ public class EngineLink implements Link {
     public @Nullable String label(String gid, String name) {
         return view(gid).transaction().terms().attributes().labels().stream()
                 .filter(label -> label.name().equals(name)).map(Attributes.Label::value).findFirst().orElse(null);
+    }
+
+    @Override
+    public Timeline timeline(String gid) {
+        Transaction transaction = view(gid).transaction();
+        return new Timeline(transaction.terms().createdWallMillis(), transaction.decidedWallMillis());
     }
 
     private Reply.Done submit(Command command) {

@@ -13,7 +13,8 @@ public final class MissingFenceTableException extends IllegalStateException {
 
     MissingFenceTableException(String table, List<String> statements, @Nullable Throwable cause) {
         super("the table " + table + " is missing. Create it with the statements below, or allow the fence to create it"
-                + " (holdfast.fence.create=always):\n\n" + script(statements), cause);
+                + " (holdfast.fence.create=always, or FenceSettings.withCreate for a Fence of your own):\n\n"
+                + script(statements), cause);
         this.table = table;
         createSql = script(statements);
     }

@@ -54,6 +54,9 @@ final class Ownership {
         try {
             AccountState logged = log.ask(ledger -> ledger.state(account));
             StoredAccount stored = StoredAccount.read(redis, account);
+            if (load == null || logged == null || load.version() <= logged.version()) {
+                requireOrdered(account, stored, logged);
+            }
             AccountState known = stored == null ? logged : stored.state();
             boolean loads = load != null && (known == null || load.version() > known.version());
             if (logged != null && isOutdated(account, logged, stored)) {
@@ -94,6 +97,7 @@ final class Ownership {
         if (isOutdated(account, logged, stored)) {
             return;
         }
+        requireOrdered(account, stored, logged);
         // A new writer after every failover, because the former primary may have numbered changes that this server never saw.
         if (stored == null || isOwn(stored)) {
             replace(account, logged, null);
@@ -122,6 +126,25 @@ final class Ownership {
         return log.ask(ledger -> ledger.isSuperseded(account)) && (stored == null
                 || stored.tracking() == StoredAccount.Tracking.COMPLETE && !stored.owner().startsWith(CLAIM)
                         && logged.includes(stored.state()));
+    }
+
+    /**
+     * A state without history that another log has written may be an old snapshot, or the work of an earlier release after a downgrade.
+     * Choosing either side could erase confirmed changes.
+     */
+    private void requireOrdered(String account, @Nullable StoredAccount stored, @Nullable AccountState logged) {
+        if (stored == null || logged == null || stored.tracking() == StoredAccount.Tracking.COMPLETE
+                || stored.tracking() == StoredAccount.Tracking.INTERRUPTED || logged.history().current() == null
+                || logged.history().floor() == 0 || stored.state().version() > logged.version()
+                || stored.owner().isEmpty() || stored.owner().equals(log.id()) || isOwn(stored)) {
+            return;
+        }
+        if (stored.state().free() != logged.free() || !stored.state().holds().equals(logged.holds())) {
+            throw new IllegalStateException("an earlier release has written the account " + account + " to Redis from"
+                    + " another log, so it is unknown which state is newer: Redis has " + stored.state().free()
+                    + " free, this log " + logged.free() + ". Stop that instance. Then move this log away to keep the"
+                    + " state in Redis, or load the account with a higher version");
+        }
     }
 
     private boolean isOwn(StoredAccount stored) {

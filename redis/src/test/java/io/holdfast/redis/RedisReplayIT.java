@@ -256,6 +256,19 @@ class RedisReplayIT {
     }
 
     @Test
+    void whatAnEarlierReleaseHasWrittenAfterADowngradeIsNeverOverwritten() throws Exception {
+        String earlier = "HSET " + TEA + " version 1 log 00ff00ff00ff00ff held 0 free ";
+        server.command((earlier + 98).split(" ", -1));
+        Instance upgraded = start("log");
+        upgraded.done("sale", ACTION, 1);
+        upgraded.stop();
+        server.restart();
+        server.command((earlier + 90).split(" ", -1));
+        assertThatThrownBy(() -> start("log")).hasStackTraceContaining("unknown which state is newer");
+        assertThat(amounts()).isEqualTo("90 0");
+    }
+
+    @Test
     void aBackupThatIsOlderThanTheListedWritersCountsNothingTwice() throws Exception {
         for (int i = 0; i < 20; i++) {
             Instance instance = start("log");

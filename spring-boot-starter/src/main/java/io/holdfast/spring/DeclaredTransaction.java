@@ -149,7 +149,7 @@ record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
     void requireManagersOn(DataSource database) {
         namedManagers.forEach((qualifier, named) -> {
             DataSource managed = TransactionGuard.databaseOf(named);
-            if (managed != null && !OtherDatabases.isSame(managed, database)) {
+            if (managed != null && !OtherDatabases.sharesTransaction(managed, database)) {
                 throw new IllegalStateException("the participant names the transaction manager " + qualifier
                         + ", which manages another database than that of its fence. Declare a Fence bean on that"
                         + " database, and name it in holdfast.branches.NAME.fence");

@@ -4,8 +4,9 @@ import io.holdfast.api.UnavailableException;
 import io.holdfast.client.Client;
 import io.holdfast.client.Incoming;
 import io.holdfast.client.Outgoing;
-import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.server.reactive.ServerHttpRequest;
@@ -18,6 +19,8 @@ import reactor.core.scheduler.Schedulers;
 
 /** As {@link JoinedRequests}, for WebFlux. Reactor takes the transaction to the threads that work for the request. */
 final class JoinedExchanges implements WebFilter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JoinedExchanges.class);
 
     private final Supplier<Client> client;
 
@@ -44,8 +47,8 @@ final class JoinedExchanges implements WebFilter {
 
     private static Mono<Incoming> refuse(ServerHttpResponse response, HttpStatus status, RuntimeException why) {
         response.setStatusCode(status);
-        return response.writeWith(Mono.just(response.bufferFactory()
-                .wrap(String.valueOf(why.getMessage()).getBytes(StandardCharsets.UTF_8)))).then(Mono.empty());
+        LOG.warn("A request cannot join its transaction: {}", why.getMessage());
+        return Mono.empty();
     }
 
     private static Mono<Void> join(Incoming incoming, ServerWebExchange exchange, WebFilterChain chain) {

@@ -10,12 +10,18 @@ import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
 
 /** A servlet request that has joined a transaction. If it goes on asynchronously, it ends when it is completed. */
 final class JoinedRequest extends HttpServletRequestWrapper {
+
+    /** Spring Boot notes an exception before its handler runs, Spring MVC afterwards. */
+    private static final List<String> HANDLED_EXCEPTIONS = List.of(".DefaultErrorAttributes.ERROR",
+            ".DispatcherServlet.EXCEPTION");
 
     private final JoinedResponse response;
     private final Incoming incoming;
@@ -38,6 +44,15 @@ final class JoinedRequest extends HttpServletRequestWrapper {
     /** If this has grown during a dispatch, the request outlives the dispatch. */
     int asyncStarts() {
         return asyncStarts.get();
+    }
+
+    /** An exception handler may respond with status 200 and an error code in the body. The request has failed all the same. */
+    @Override
+    public void setAttribute(String name, @Nullable Object value) {
+        if (value instanceof Throwable && HANDLED_EXCEPTIONS.stream().anyMatch(name::endsWith)) {
+            response.fail();
+        }
+        super.setAttribute(name, value);
     }
 
     @Override

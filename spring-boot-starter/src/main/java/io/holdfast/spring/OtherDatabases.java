@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.TransactionContext;
+import io.holdfast.fence.Fence;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,7 +12,10 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.core.InfrastructureProxy;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -65,7 +69,7 @@ final class OtherDatabases implements TransactionSynchronization, AutoCloseable 
     static void requireFenced(TransactionManager manager) {
         if (TransactionSynchronizationManager.getResource(OtherDatabases.class) instanceof OtherDatabases closed) {
             DataSource database = TransactionGuard.databaseOf(manager);
-            if (database != null && !isSame(database, closed.fenced)) {
+            if (database != null && !sharesTransaction(database, closed.fenced)) {
                 throw refusal();
             }
             if (closed.isSuspended && closed.requiresAtomicity) {
@@ -103,6 +107,20 @@ final class OtherDatabases implements TransactionSynchronization, AutoCloseable 
         }
     }
 
+    /**
+     * Whether the connections of a data source are those of the transaction on the fenced one. Spring binds them by data source, so the same
+     * database is not enough: a router and its target have separate transactions.
+     */
+    static boolean sharesTransaction(DataSource other, DataSource fenced) {
+        return other.equals(fenced) || (joins(other) || joins(fenced)) && isSame(other, fenced);
+    }
+
+    private static boolean joins(DataSource wrapper) {
+        return wrapper instanceof TransactionAwareDataSourceProxy || wrapper instanceof InfrastructureProxy
+                || wrapper instanceof ScopedObject
+                || wrapper.getClass().getPackageName().equals(Fence.class.getPackageName());
+    }
+
     /** Whether they are one, or one of them wraps the other. */
     static boolean isSame(DataSource one, DataSource other) {
         return wraps(one, other) || wraps(other, one);
@@ -120,7 +138,9 @@ final class OtherDatabases implements TransactionSynchronization, AutoCloseable 
     private static IllegalStateException refusal() {
         return new IllegalStateException("branch " + TransactionContext.current().branch() + " writes to a second"
                 + " database, which the transaction of its fence does not hold: a crash would leave half of it. Make"
-                + " that write a branch of its own, or write holdfast.branches.NAME.fence=intent");
+                + " that write a branch of its own, or write holdfast.branches.NAME.fence=intent. If it is the same"
+                + " database, write through the DataSource of the fence; with a routing data source, that has to be the"
+                + " router");
     }
 
     /** Another transaction begins within the branch. It reads, and has connections of its own. */

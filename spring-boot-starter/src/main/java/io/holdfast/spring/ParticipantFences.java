@@ -7,6 +7,7 @@ import io.holdfast.fence.Fence;
 import io.holdfast.fence.FenceSettings;
 import io.holdfast.fence.MissingFenceTableException;
 import io.holdfast.fence.Routes;
+import io.holdfast.fence.RoutingDataSource;
 import io.holdfast.fence.Transactions;
 import java.util.ArrayList;
 import java.util.List;
@@ -233,6 +234,12 @@ final class ParticipantFences {
                             + " where there is Redis alone. If the participant itself remembers what it has"
                             + " done, write:\n\n" + key + "=none");
         }
+        DataSource primary = beans.getBeanProvider(DataSource.class).getIfUnique();
+        if (primary instanceof RoutingDataSource) {
+            return primary;
+        }
+        String suggested = names.stream().filter(name -> beans.getBean(name).equals(primary)).findFirst()
+                .orElse(names.get(0));
         throw new WrongSetupException("There are several databases: " + String.join(", ", names)
                 + ". The table of the fence belongs to the one that the participants write to.", """
                         Name it in a class with @Configuration:
@@ -240,7 +247,7 @@ final class ParticipantFences {
                             @Bean
                             Fence fence(@Qualifier("%s") DataSource db) {
                                 return Fence.%s(db);
-                            }""".formatted(names.get(0), fence));
+                            }""".formatted(suggested, fence));
     }
 
     private FenceSettings fenceSettings() {

@@ -1,7 +1,9 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.CallerState;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.TenantSource;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -26,6 +28,18 @@ public class RoutingAutoConfiguration {
         @Bean
         CachedQueryCheck holdfastCachedQueryCheck() {
             return new CachedQueryCheck();
+        }
+
+        @Bean
+        SmartInitializingSingleton holdfastMyBatisPlusState(ObjectProvider<Holdfast> client, ParticipantFences fences,
+                ListableBeanFactory beans) {
+            return () -> {
+                MyBatisPlusState state = MyBatisPlusState.of(beans);
+                if (state != null) {
+                    HoldfastAutoConfiguration.client(client).verify(new CallerState(
+                            "the tenant or table name of MyBatis-Plus", state, branch -> !fences.isConfigured(branch)));
+                }
+            };
         }
     }
 

@@ -92,7 +92,7 @@ final class SpringTransactions implements Transactions {
         if (known == null) {
             known = manager instanceof ResourceTransactionManager
                     ? beans.getBeanProvider(DataSource.class).stream()
-                            .filter(other -> !OtherDatabases.isSame(other, database)).toList()
+                            .filter(other -> !OtherDatabases.sharesTransaction(other, database)).toList()
                     : List.of();
             others = known;
         }

@@ -186,6 +186,11 @@ class JoinedRequestsTest {
                     response.flushBuffer();
                     throw new IOException("the connection breaks");
                 }
+                if (request.getParameter("handled") != null) {
+                    // As Spring MVC does when an exception handler has responded.
+                    request.setAttribute("org.springframework.web.servlet.DispatcherServlet.EXCEPTION",
+                            new IllegalStateException("no receipt"));
+                }
                 if (request.getParameter("early") != null) {
                     response.getWriter().write("accepted");
                     response.flushBuffer();
@@ -290,6 +295,16 @@ class JoinedRequestsTest {
         STATUSES.add(500);
         assertThatThrownBy(() -> open.getBean(Seller.class).sell(url, "a")).isInstanceOf(CancelledException.class);
         assertThat(calls(6)).startsWith("hold own", "hold a", "hold a").contains("free own", "free a");
+    }
+
+    @Test
+    void anExceptionThatIsAnsweredWithStatus200CancelsItsReservations() throws InterruptedException {
+        RestClient http = open.getBean(RestClient.Builder.class).build();
+        Outcome<Void> outcome = open.getBean(Holdfast.class).tcc().run(() -> assertThat(
+                http.post().uri(url + "/hold?handled=1&seat=a").retrieve().toBodilessEntity().getStatusCode().value())
+                .isEqualTo(200));
+        assertThat(outcome).isInstanceOf(Outcome.Cancelled.class);
+        assertThat(calls(2)).containsExactly("hold a", "free a");
     }
 
     @Test

@@ -316,6 +316,21 @@ class MessagesFromBranchesTest {
     }
 
     @Test
+    void aConfirmAfterAnUpgradeMayRepeatTheContentOfItsTry() {
+        assertDelivered(order(() -> {
+            startedByEarlierVersion(1, "saga");
+            sentByEarlierVersion(2, "message");
+            long sentMillis = System.currentTimeMillis();
+            while (System.currentTimeMillis() <= sentMillis + 1) {
+                Thread.onSpinWait();
+            }
+        }, () -> {
+            start("saga");
+            send("message");
+        }), "saga", "message", "saga", "message");
+    }
+
+    @Test
     void aConfirmAfterAnUpgradeIsNotMistakenForItsTry() {
         assertDelivered(order(() -> {
             startedByEarlierVersion(1, "saga of Try");

@@ -51,7 +51,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Every operation of a branch reaches the database on which the branch began. */
 class RoutingTest {
 
-    private static final ThreadLocal<@Nullable String> KEY = new ThreadLocal<>();
+    static final ThreadLocal<@Nullable String> KEY = new ThreadLocal<>();
 
     private final DataSource usual = ledger();
     private final DataSource acme = ledger();
@@ -342,6 +342,19 @@ class RoutingTest {
             settle(context);
             assertThat(entries(acme)).containsExactly("reserve", "release");
         });
+    }
+
+    @Test
+    void aWriteThroughATargetOfTheRouterCannotEscapeTheTransaction() {
+        Applications.with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=test").withBean("usual", DataSource.class, () -> usual)
+                .withBean("router", DataSource.class, () -> router(true), definition -> definition.setPrimary(true))
+                .withBean(Shelf.class, () -> new Shelf(usual)).run(context -> {
+                    Outcome<Void> outcome = context.getBean(Holdfast.class).tcc()
+                            .and(context.getBean(Stock.class)::reserve, "tea").run();
+                    assertThatThrownBy(outcome::get).hasMessageContaining("the DataSource of the fence");
+                    assertThat(entries(usual)).isEmpty();
+                });
     }
 
     @Test

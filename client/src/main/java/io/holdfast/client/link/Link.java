@@ -41,6 +41,9 @@ public interface Link extends AutoCloseable {
     @Nullable
     String label(String gid, String name);
 
+    /** When a transaction began and was decided. */
+    Timeline timeline(String gid);
+
     /** The present state. */
     TransactionStatus find(String gid);
 

@@ -20,6 +20,7 @@ import io.holdfast.client.link.NodeStatus;
 import io.holdfast.client.link.Participant;
 import io.holdfast.client.link.RefusedException;
 import io.holdfast.client.link.Registration;
+import io.holdfast.client.link.Timeline;
 import io.holdfast.client.link.TransactionStatus;
 import io.holdfast.rpc.v1.BeginRequest;
 import io.holdfast.rpc.v1.BindRequest;
@@ -422,6 +423,13 @@ final class RemoteLink implements Link {
     public @Nullable String label(String gid, String name) {
         return ask(ANSWER_LIMIT, stub -> stub.get(GetRequest.newBuilder().setGid(gid).build())).getSummary()
                 .getLabelsMap().get(name);
+    }
+
+    @Override
+    public Timeline timeline(String gid) {
+        TransactionSummary summary = ask(ANSWER_LIMIT, stub -> stub.get(GetRequest.newBuilder().setGid(gid).build()))
+                .getSummary();
+        return new Timeline(summary.getCreatedUnixMillis(), summary.getDecidedUnixMillis());
     }
 
     @Override

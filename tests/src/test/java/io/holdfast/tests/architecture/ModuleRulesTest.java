@@ -50,7 +50,7 @@ class ModuleRulesTest {
     @ArchTest
     static final ArchRule apiAndFenceBringNothingIntoAService = classes().that()
             .resideInAnyPackage(Production.packagesOf("api"), Production.packagesOf("fence")).should()
-            .onlyDependOnClassesThat().resideInAnyPackage("java..", "javax.sql..", "org.jspecify..",
+            .onlyDependOnClassesThat().resideInAnyPackage("java..", "javax.sql..", "javax.crypto..", "org.jspecify..",
                     Production.packagesOf("api"), Production.packagesOf("fence"));
 
     @ArchTest

@@ -1,0 +1,90 @@
+package io.holdfast.spring;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** What the tenant and table name plugins of MyBatis-Plus would put into the statements of the calling thread. Thread-safe. */
+final class MyBatisPlusState implements Supplier<String> {
+
+    private static final String PLUGINS = "com.baomidou.mybatisplus.extension.plugins.";
+    private static final String INTERCEPTOR = PLUGINS + "MybatisPlusInterceptor";
+    private static final @Nullable ClassLoader LOADER = MyBatisPlusState.class.getClassLoader();
+
+    private final List<Supplier<@Nullable Object>> values = new ArrayList<>();
+
+    private MyBatisPlusState() {
+    }
+
+    /** Null if the application has neither plugin. */
+    static @Nullable MyBatisPlusState of(ListableBeanFactory beans) {
+        if (!ClassUtils.isPresent(INTERCEPTOR, LOADER)) {
+            return null;
+        }
+        MyBatisPlusState state = new MyBatisPlusState();
+        for (Object interceptor : beans.getBeansOfType(type(INTERCEPTOR)).values()) {
+            ((List<?>) property(interceptor, "interceptors")).forEach(state::add);
+        }
+        return state.values.isEmpty() ? null : state;
+    }
+
+    private void add(Object plugin) {
+        if (is(plugin, "inner.TenantLineInnerInterceptor")) {
+            Object handler = property(plugin, "tenantLineHandler");
+            values.add(() -> call(type(PLUGINS + "handler.TenantLineHandler"), handler, "getTenantId"));
+        } else if (is(plugin, "inner.DynamicTableNameInnerInterceptor")) {
+            Object handler = property(plugin, "tableNameHandler");
+            Class<?> handlerType = type(PLUGINS + "handler.TableNameHandler");
+            for (String table : tables()) {
+                values.add(() -> call(handlerType, handler, "dynamicTableName", "select * from " + table, table));
+            }
+        }
+    }
+
+    /** A handler usually renames only certain tables. The last name is for one that renames all. */
+    private static List<String> tables() {
+        List<String> names = new ArrayList<>();
+        Object all = call(type("com.baomidou.mybatisplus.core.metadata.TableInfoHelper"), null, "getTableInfos");
+        ((List<?>) Objects.requireNonNull(all)).forEach(table -> names.add((String) property(table, "tableName")));
+        names.add("holdfast");
+        return names.stream().distinct().toList();
+    }
+
+    @Override
+    public String get() {
+        StringBuilder state = new StringBuilder();
+        for (Supplier<@Nullable Object> value : values) {
+            try {
+                state.append(value.get());
+            } catch (RuntimeException missing) {
+                // Handlers throw on a thread without a tenant.
+            }
+            state.append('\n');
+        }
+        return state.toString();
+    }
+
+    private static boolean is(Object plugin, String name) {
+        return ClassUtils.isPresent(PLUGINS + name, LOADER) && type(PLUGINS + name).isInstance(plugin);
+    }
+
+    private static Class<?> type(String name) {
+        return ClassUtils.resolveClassName(name, LOADER);
+    }
+
+    private static Object property(Object owner, String name) {
+        return Objects.requireNonNull(PropertyAccessorFactory.forDirectFieldAccess(owner).getPropertyValue(name), name);
+    }
+
+    private static @Nullable Object call(Class<?> type, @Nullable Object target, String method, String... arguments) {
+        return ReflectionUtils.invokeMethod(
+                Objects.requireNonNull(ReflectionUtils.findMethod(type, method, (Class<?>[]) null), method), target,
+                (Object[]) arguments);
+    }
+}

@@ -1,0 +1,62 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor;
+import com.baomidou.mybatisplus.extension.plugins.inner.DynamicTableNameInnerInterceptor;
+import com.baomidou.mybatisplus.extension.plugins.inner.InnerInterceptor;
+import com.baomidou.mybatisplus.extension.plugins.inner.TenantLineInnerInterceptor;
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.Outcome;
+import javax.sql.DataSource;
+import net.sf.jsqlparser.expression.StringValue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** A plugin that reads a thread-local of the caller must see the same value in phase 2. */
+class MyBatisPlusTest {
+
+    @AfterEach
+    void clearKey() {
+        RoutingTest.KEY.remove();
+    }
+
+    private static ApplicationContextRunner application(String plugin) {
+        InnerInterceptor inner = plugin.equals("tenant")
+                ? new TenantLineInnerInterceptor(() -> new StringValue(String.valueOf(RoutingTest.KEY.get())))
+                : new DynamicTableNameInnerInterceptor((sql, table) -> table + "_" + RoutingTest.KEY.get());
+        MybatisPlusInterceptor interceptor = new MybatisPlusInterceptor();
+        interceptor.addInnerInterceptor(inner);
+        return Applications.with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=test").withBean(DataSource.class, Databases::fresh)
+                .withBean(MybatisPlusInterceptor.class, () -> interceptor).withBean(Warehouse.class);
+    }
+
+    private static Outcome<Void> orderAsTenant(ApplicationContext context) {
+        RoutingTest.KEY.set("acme");
+        return context.getBean(Holdfast.class).tcc().and(context.getBean(Stock.class)::reserve, "tea").run();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tenant", "table"})
+    void aValueThatPhaseTwoWouldLackIsRefusedBeforeTheTry(String plugin) {
+        application(plugin).run(context -> {
+            assertThatThrownBy(orderAsTenant(context)::get).hasMessageContaining("MyBatis-Plus")
+                    .hasMessageContaining("callAs");
+            assertThat(new JdbcTemplate(context.getBean(DataSource.class)).queryForObject("select free from stock",
+                    Integer.class)).isEqualTo(5);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tenant", "table"})
+    void aValueThatTheTenantSourceRestoresIsAccepted(String plugin) {
+        application(plugin).withBean(RoutingTest.RestoringTenants.class)
+                .run(context -> assertThat(orderAsTenant(context)).isInstanceOf(Outcome.Confirmed.class));
+    }
+}
