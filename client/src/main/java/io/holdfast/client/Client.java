@@ -3,6 +3,7 @@ package io.holdfast.client;
 import io.holdfast.api.BranchAddress;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Ids;
+import io.holdfast.api.Mode;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.Operation;
 import io.holdfast.client.link.Choice;
@@ -31,6 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** {@link Holdfast} over a link. For Holdfast's own modules; applications use {@link Holdfast#connect}. */
@@ -280,6 +282,15 @@ public final class Client implements Holdfast {
     static NoTransactionException notFound(String gid, RefusedException refused) {
         return new NoTransactionException(gid, "there is no transaction " + gid
                 + ": it never began, or its retention is over", refused);
+    }
+
+    /** Runs a transaction whose caller waits for the outcome. */
+    <T extends @Nullable Object> Outcome<T> awaited(String gid, Mode mode, Supplier<Outcome<T>> transaction) {
+        Outcome<T> outcome = watchers.during(gid, mode, () -> surroundings.around(transaction));
+        if (outcome instanceof Outcome.Confirmed) {
+            surroundings.afterBranches();
+        }
+        return outcome;
     }
 
     /** Waits for the decision of a transaction. */

@@ -30,7 +30,7 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
     @Override
     public Outcome<Void> run() {
         String id = gidFor(Scope.current());
-        return client.watchers().during(id, Mode.SAGA, () -> runAs(id));
+        return client.awaited(id, Mode.SAGA, () -> runAs(id));
     }
 
     private Outcome<Void> runAs(String id) {

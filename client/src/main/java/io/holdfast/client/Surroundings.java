@@ -1,6 +1,7 @@
 package io.holdfast.client;
 
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What a framework binds to threads. For Holdfast's own modules. Thread-safe. */
@@ -13,6 +14,15 @@ public interface Surroundings {
     /** Runs a Try so that it sees nothing that its caller has bound to the thread. */
     default <T extends @Nullable Object> T apart(Callable<T> work) throws Exception {
         return work.call();
+    }
+
+    /** Runs a global transaction so that its caller keeps no connection or cached result from one query to the next. */
+    default <T> T around(Supplier<T> transaction) {
+        return transaction.get();
+    }
+
+    /** Called when branches have written and will not be cancelled: what the caller has cached may be stale. */
+    default void afterBranches() {
     }
 
     /** Called when a caller begins to wait: gives back what others may need meanwhile, for example a connection. */

@@ -66,7 +66,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         refuseStray();
         requireNothingOpen();
         OpenTransaction transaction = open(scope);
-        return client.watchers().during(transaction.gid(), Mode.TCC, () -> execute(transaction, body, hasValue));
+        return client.awaited(transaction.gid(), Mode.TCC, () -> execute(transaction, body, hasValue));
     }
 
     @SuppressWarnings("NullAway") // the value is read only if the body has returned one
@@ -207,6 +207,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
             if (prepare(transaction, true)) {
                 asBody(transaction, Outcomes::nothing);
                 transaction.leaveUndecided();
+                client.surroundings().afterBranches();
             }
             return transaction.gid();
         } catch (Throwable e) {

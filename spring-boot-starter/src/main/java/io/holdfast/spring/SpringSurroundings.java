@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -69,6 +70,27 @@ final class SpringSurroundings implements Surroundings {
                 one.resume();
                 TransactionSynchronizationManager.registerSynchronization(one);
             }
+        }
+    }
+
+    /** With the propagation {@code NOT_SUPPORTED} or {@code SUPPORTS}, Spring keeps connections and sessions without a transaction. */
+    @Override
+    public <T> T around(Supplier<T> transaction) {
+        if (TransactionSynchronizationManager.isActualTransactionActive()) {
+            return transaction.get();
+        }
+        List<TransactionSynchronization> synchronizations = suspendSynchronizations();
+        try {
+            return transaction.get();
+        } finally {
+            resumeSynchronizations(synchronizations);
+        }
+    }
+
+    @Override
+    public void afterBranches() {
+        if (HAS_HIBERNATE && !TransactionSynchronizationManager.isActualTransactionActive()) {
+            StaleEntities.reload(TransactionSynchronizationManager.getResourceMap().values());
         }
     }
 

@@ -1,0 +1,117 @@
+package io.holdfast.spring;
+
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityNotFoundException;
+import jakarta.persistence.PersistenceException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.spi.Status;
+import org.hibernate.type.BasicType;
+import org.hibernate.type.Type;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.orm.jpa.EntityManagerHolder;
+
+/**
+ * Reloads the entities of a session that outlives a global transaction, as that of {@code spring.jpa.open-in-view} does. Branches write through
+ * sessions of their own. Hibernate updates all columns of an entity, so a later write of a stale one would erase what they have committed.
+ */
+final class StaleEntities {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StaleEntities.class);
+
+    private record Loaded(Object entity, EntityEntry entry) {}
+
+    private StaleEntities() {
+    }
+
+    /** @param resources what Spring has bound to the thread, which has no database transaction */
+    static void reload(Collection<Object> resources) {
+        for (Object resource : List.copyOf(resources)) {
+            if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().isOpen()) {
+                reload(holder.getEntityManager());
+            }
+        }
+    }
+
+    private static void reload(EntityManager manager) {
+        SharedSessionContractImplementor session;
+        try {
+            session = manager.unwrap(SharedSessionContractImplementor.class);
+        } catch (PersistenceException notOfHibernate) {
+            return;
+        }
+        try {
+            List<Loaded> loaded = new ArrayList<>();
+            boolean hasChanges = false;
+            for (Map.Entry<Object, EntityEntry> one : session.getPersistenceContextInternal()
+                    .reentrantSafeEntityEntries()) {
+                EntityEntry entry = one.getValue();
+                if (entry.getStatus() == Status.MANAGED && entry.isExistsInDatabase()
+                        && entry.getLoadedState() != null) {
+                    loaded.add(new Loaded(one.getKey(), entry));
+                    hasChanges |= isChanged(one.getKey(), entry, session);
+                } else {
+                    hasChanges |= entry.getStatus() != Status.READ_ONLY;
+                }
+            }
+            for (Loaded one : loaded) {
+                if (hasChanges) {
+                    merge(one.entity(), one.entry(), session);
+                } else {
+                    refresh(one.entity(), manager);
+                }
+            }
+        } catch (RuntimeException e) {
+            // The outcome is final, and has to reach the caller.
+            LOG.warn("The entities of this request could not be reloaded after a transaction, and are detached", e);
+            manager.clear();
+        }
+    }
+
+    private static boolean isChanged(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
+        Object[] values = entry.getPersister().getValues(entity);
+        for (int i = 0; i < values.length; i++) {
+            if (entry.getPersister().getPropertyTypes()[i].isCollectionType() && values[i] != null
+                    && !(values[i] instanceof PersistentCollection<?> collection && !collection.isDirty())) {
+                return true;
+            }
+        }
+        return entry.getPersister().findDirty(values, entry.getLoadedState(), entity, session) != null;
+    }
+
+    private static void refresh(Object entity, EntityManager manager) {
+        try {
+            if (manager.contains(entity)) {
+                manager.refresh(entity);
+            }
+        } catch (EntityNotFoundException deleted) {
+            manager.detach(entity);
+        }
+    }
+
+    /** A refresh would discard unsaved changes, also by cascade. A versioned entity is left to its optimistic lock. */
+    private static void merge(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
+        Object[] stored = entry.getPersister().isVersioned()
+                ? null
+                : entry.getPersister().getDatabaseSnapshot(entry.getId(), session);
+        if (stored == null) {
+            return;
+        }
+        Object[] loaded = entry.getLoadedState();
+        Object[] values = entry.getPersister().getValues(entity);
+        Type[] types = entry.getPersister().getPropertyTypes();
+        for (int i = 0; i < types.length; i++) {
+            if (types[i] instanceof BasicType && types[i].isEqual(values[i], loaded[i])
+                    && !types[i].isEqual(stored[i], loaded[i])) {
+                entry.getPersister().setValue(entity, i, stored[i]);
+                loaded[i] = types[i].deepCopy(stored[i], session.getFactory());
+            }
+        }
+    }
+}

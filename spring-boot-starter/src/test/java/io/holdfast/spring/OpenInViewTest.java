@@ -1,0 +1,109 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.client.Holdfast;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
+import jakarta.persistence.Table;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Sessions and connections that a caller keeps around its global transaction. */
+class OpenInViewTest {
+
+    private final HikariDataSource pool = new HikariDataSource();
+
+    @Entity(name = "Shelf")
+    @Table(name = "stock")
+    static class Shelf {
+        @Id
+        int id;
+        int free;
+        int held;
+        int visits;
+    }
+
+    @AfterEach
+    void close() {
+        pool.close();
+    }
+
+    private ApplicationContextRunner application() {
+        pool.setDataSource(Databases.fresh());
+        return Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=embedded")
+                .withBean(DataSource.class, () -> pool).withBean(Warehouse.class);
+    }
+
+    private static void order(ApplicationContext context) {
+        context.getBean(Holdfast.class).tcc().waitUpTo(Duration.ofSeconds(30))
+                .and(context.getBean(Stock.class)::reserve, "tea").run().get();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLaterWriteOfTheRequestKeepsWhatTheBranchesHaveCommitted(boolean isChangedBefore) {
+        application().run(context -> {
+            JdbcTemplate db = new JdbcTemplate(pool);
+            db.execute("alter table stock add (id int default 1, visits int default 0)");
+            LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
+            jpa.setDataSource(pool);
+            jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+            jpa.setManagedTypes(PersistenceManagedTypes.of(Shelf.class.getName()));
+            jpa.setJpaPropertyMap(Map.of("jakarta.persistence.validation.mode", "none"));
+            jpa.afterPropertiesSet();
+            try (EntityManagerFactory factory = Objects.requireNonNull(jpa.getObject());
+                    EntityManager request = factory.createEntityManager()) {
+                TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(request));
+                try {
+                    Shelf shelf = request.find(Shelf.class, 1);
+                    shelf.visits += isChangedBefore ? 1 : 0;
+                    order(context);
+                    new TransactionTemplate(new JpaTransactionManager(factory))
+                            .executeWithoutResult(status -> shelf.visits++);
+                } finally {
+                    TransactionSynchronizationManager.unbindResource(factory);
+                }
+            }
+            assertThat(db.queryForObject("select free || ' ' || held || ' ' || visits from stock", String.class))
+                    .isEqualTo(isChangedBefore ? "4 0 2" : "4 0 1");
+        });
+    }
+
+    @Test
+    void aCallerWithoutATransactionHoldsNoConnectionWhileItsBranchesRun() {
+        pool.setMaximumPoolSize(1);
+        pool.setConnectionTimeout(10_000);
+        application().run(context -> {
+            JdbcTemplate db = new JdbcTemplate(pool);
+            TransactionTemplate notSupported = new TransactionTemplate(new DataSourceTransactionManager(pool));
+            notSupported.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+            notSupported.executeWithoutResult(status -> context.getBean(Holdfast.class).tcc().run(() -> {
+                assertThat(db.queryForObject("select free from stock", Integer.class)).isEqualTo(5);
+                context.getBean(Stock.class).reserve("tea");
+            }).get());
+            assertThat(db.queryForObject("select free from stock", Integer.class)).isEqualTo(4);
+        });
+    }
+}
