@@ -13,6 +13,7 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.engine.spi.Status;
 import org.hibernate.type.BasicType;
 import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -103,6 +104,7 @@ final class StaleEntities {
         if (stored == null) {
             return;
         }
+        @Nullable
         Object[] loaded = entry.getLoadedState();
         Object[] values = entry.getPersister().getValues(entity);
         Type[] types = entry.getPersister().getPropertyTypes();
