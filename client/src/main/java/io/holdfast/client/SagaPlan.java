@@ -4,6 +4,7 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.api.UnknownOutcomeException;
+import io.holdfast.client.link.NewBranch;
 import io.holdfast.client.link.NewTransaction;
 import io.holdfast.client.link.NoAnswerException;
 import io.holdfast.client.link.RefusedException;
@@ -68,8 +69,16 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
         }
         try {
             client.surroundings().beforeWaiting();
-            return client.link().begin(new NewTransaction(id, true, bound, labels,
-                    Steps.of(client, stages, List.of()), answerLimit())).gid();
+            List<NewBranch> steps = Steps.of(client, stages, List.of());
+            try {
+                return begin(id, bound, steps);
+            } catch (RefusedException e) {
+                if (gid != null || e.code() != ErrorCode.BRANCH_CONFLICT) {
+                    throw e;
+                }
+                // An earlier attempt of this operation has started it, from a thread that had selected another database.
+                return begin(id, bound, steps.stream().map(Steps::fromAnyOrigin).toList());
+            }
         } catch (RefusedException e) {
             throw OpenTransaction.refusedBegin(e);
         } catch (NoAnswerException e) {
@@ -78,5 +87,9 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
             }
             throw new UnavailableException(ErrorCode.NO_LEADER, "no coordinator answers: " + e.getMessage(), e);
         }
+    }
+
+    private String begin(String id, Duration bound, List<NewBranch> steps) {
+        return client.link().begin(new NewTransaction(id, true, bound, labels, steps, answerLimit())).gid();
     }
 }

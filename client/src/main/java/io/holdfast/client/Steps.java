@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Operation;
 import io.holdfast.client.link.NewBranch;
 import java.util.ArrayList;
@@ -59,5 +60,13 @@ final class Steps {
             throw new IllegalStateException("this Saga has no steps. Add one: then(flight::book, seats)");
         }
         return branches;
+    }
+
+    /** The step with an address that matches a registered one whatever its origin is. */
+    static NewBranch fromAnyOrigin(NewBranch step) {
+        BranchAddress address = BranchAddress.tryParse(step.address());
+        return address == null
+                ? step
+                : new NewBranch(step.branchId(), address.withOrigin("").toString(), step.payload(), step.after());
     }
 }
