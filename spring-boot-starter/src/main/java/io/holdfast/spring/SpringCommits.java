@@ -118,8 +118,8 @@ final class SpringCommits implements Commits {
     }
 
     /**
-     * The connection still belongs to a transaction that has ended, so nobody else commits the marker; or a callback has opened a new
-     * transaction. Both look the same. Committing the connection when the innermost transaction scope ends is right for both.
+     * The connection still belongs to a transaction that has ended, so the marker is committed before this returns. If the callback has
+     * joined that transaction or begun a new one, the marker shares the fate of what it writes, when the innermost scope ends.
      */
     private String afterCompletion(Sender sender, Connection connection) throws SQLException {
         boolean hasJpaEnded = HAS_JPA && isBoundByManager() && !jdbc.isActive()
@@ -130,7 +130,8 @@ final class SpringCommits implements Commits {
                     + " REQUIRES_NEW) on the method that the listener calls");
         }
         boolean autoCommit = connection.getAutoCommit();
-        if (!autoCommit && !hasJpaEnded && TransactionSynchronizationManager.isSynchronizationActive()) {
+        if (!autoCommit && !hasJpaEnded && TransactionSynchronizationManager.isSynchronizationActive()
+                && !TransactionProgress.isBetweenTransactions()) {
             Part message = sender.write(connection, Phase.CALLBACK);
             TransactionSynchronizationManager.registerSynchronization(new LateCommit(message, connection));
             return message.gid();

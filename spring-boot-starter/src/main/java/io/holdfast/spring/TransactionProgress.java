@@ -1,9 +1,12 @@
 package io.holdfast.spring;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
@@ -30,9 +33,26 @@ enum TransactionProgress {
                 .anyMatch(frame -> SCOPES.contains(frame.getClassName())));
     }
 
+    /** Whether a callback runs after the completion of its transaction, and has neither begun nor joined one since. */
+    static boolean isBetweenTransactions() {
+        List<StackWalker.StackFrame> stack = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(Stream::toList);
+        List<StackWalker.StackFrame> callback = stack.stream().takeWhile(frame -> of(frame) == RUNNING).toList();
+        if (callback.size() == stack.size() || of(stack.get(callback.size())) != COMPLETED
+                || callback.stream().anyMatch(frame -> SCOPES.contains(frame.getClassName()))) {
+            return false;
+        }
+        // A transaction that the callback has begun with the manager itself has other synchronizations.
+        return !TransactionSynchronizationManager.isSynchronizationActive()
+                || TransactionSynchronizationManager.getSynchronizations().stream().anyMatch(one -> callback.stream()
+                        .anyMatch(frame -> frame.getMethodName().equals("afterCommit")
+                                && frame.getDeclaringClass().isInstance(one)));
+    }
+
     private static TransactionProgress of(StackWalker.StackFrame frame) {
         if (frame.getClassName().equals(MANAGER)) {
-            return frame.getMethodName().startsWith("triggerAfter") ? COMPLETED : COMPLETING;
+            String method = frame.getMethodName();
+            return method.startsWith("triggerAfter") || method.startsWith("invokeAfter") ? COMPLETED : COMPLETING;
         }
         // Hibernate calls its post-commit listeners before the manager's commit returns.
         return frame.getClassName().startsWith("org.hibernate.")

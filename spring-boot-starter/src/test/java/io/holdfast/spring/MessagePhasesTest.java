@@ -34,6 +34,8 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -195,6 +197,31 @@ class MessagePhasesTest {
                 assertThat(new JdbcTemplate(pool).queryForList(
                         "select state from holdfast_fence where gid = 'rolled-back'", String.class))
                         .isSubsetOf("never_tried");
+            });
+        }
+    }
+
+    @Test
+    void aMessageAfterTheCommitIsDurableWhenSendReturns() {
+        try (HikariDataSource pool = pool(3, true)) {
+            PlatformTransactionManager manager = new DataSourceTransactionManager(pool);
+            run(pool, manager, context -> {
+                Sender sender = context.getBean(Sender.class);
+                new TransactionTemplate(manager).executeWithoutResult(outer -> TransactionSynchronizationManager
+                        .registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void afterCommit() {
+                                TransactionStatus inner = manager.getTransaction(new DefaultTransactionDefinition(
+                                        TransactionDefinition.PROPAGATION_REQUIRES_NEW));
+                                sender.send("rolled back");
+                                manager.rollback(inner);
+
+                                sender.send("durable");
+                                // As the database does when the connection breaks.
+                                new JdbcTemplate(pool).execute("rollback");
+                            }
+                        }));
+                assertDelivered("durable");
             });
         }
     }
