@@ -4,6 +4,7 @@ import io.holdfast.api.CancelledException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ public final class Attempt {
 
     /** The code has returned a future that is not complete. Until it is, tasks that {@code method} has started belong to the attempt. */
     public void continuesAfter(Method method) {
-        Strays.expect(this, method, caller.transaction());
+        Strays.expect(this, Set.of(MethodName.of(method)), caller.transaction());
     }
 
     /** The code has produced its result. */

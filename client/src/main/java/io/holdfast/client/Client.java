@@ -289,6 +289,8 @@ public final class Client implements Holdfast {
         Outcome<T> outcome = watchers.during(gid, mode, () -> surroundings.around(transaction));
         if (outcome instanceof Outcome.Confirmed) {
             surroundings.afterBranches();
+        } else if (outcome instanceof Outcome.Cancelled) {
+            surroundings.afterCancel();
         }
         return outcome;
     }

@@ -38,6 +38,30 @@ public final class CurrentScope {
         return Scope.current() instanceof BodyScope body && !body.awaitIndependence();
     }
 
+    /** Whether this thread runs a body, or a task of one. */
+    public static boolean isInBody() {
+        return Scope.current() instanceof BodyScope;
+    }
+
+    /**
+     * Registers a callback with the transaction of this thread. Nothing happens outside a body, and in the handler of a joined request unless
+     * it has called a transactional method.
+     *
+     * @param name begins the error message
+     * @throws IllegalStateException in a transactional method that has joined the transaction of another service
+     */
+    public static void register(String name, OutcomeCallback callback) {
+        if (Scope.current() instanceof BodyScope body) {
+            OpenTransaction transaction = body.transaction();
+            if (!transaction.isGuest()) {
+                transaction.callbacks().add(callback);
+            } else if (transaction.activity().isRunningHere()) {
+                throw new IllegalStateException(name + " would never run: another service decides transaction "
+                        + transaction.gid() + ". Publish the event in the Confirm or Cancel of a branch");
+            }
+        }
+    }
+
     /** @param scope a value of {@link #get}; null for none */
     public static void set(@Nullable Object scope) {
         Scope.set((Scope) scope);

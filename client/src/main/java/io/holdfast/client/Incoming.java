@@ -5,6 +5,7 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.client.link.NoAnswerException;
 import io.holdfast.client.link.RefusedException;
 import io.holdfast.client.link.Registration;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,11 @@ public final class Incoming {
             Strays.exit(outer);
             CurrentScope.set(before);
         }
+    }
+
+    /** The handler returns a future. Until the request ends, the tasks that these methods start belong to it. */
+    public void continuesAfter(Set<MethodName> methods) {
+        Strays.expect(this, methods, transaction);
     }
 
     /** Runs a callback that may respond before it returns. {@link #complete} is then delayed until it has. */

@@ -47,6 +47,7 @@ final class OpenTransaction {
     private final Map<String, Integer> numbers = new HashMap<>();
     private final Map<String, byte[]> tryResults = new ConcurrentHashMap<>();
     private final Activity activity = new Activity();
+    private final OutcomeCallbacks callbacks = new OutcomeCallbacks();
     private final SentRequests requests;
     /** Of a guest; null in the other roles. */
     private final @Nullable Reservations reservations;
@@ -102,6 +103,15 @@ final class OpenTransaction {
         return new OpenTransaction(client, request.gid(),
                 new Terms(false, request.remaining(), Map.of(), Client.ANSWER_LIMIT), Role.GUEST, request.path() + ".",
                 reservations);
+    }
+
+    OutcomeCallbacks callbacks() {
+        return callbacks;
+    }
+
+    /** Whether another service decides, so that this process does not learn the outcome. */
+    boolean isGuest() {
+        return role == Role.GUEST;
     }
 
     Activity activity() {

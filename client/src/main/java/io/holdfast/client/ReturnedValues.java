@@ -2,6 +2,8 @@ package io.holdfast.client;
 
 import java.lang.reflect.Method;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,10 +46,13 @@ public final class ReturnedValues {
                 || type == Object.class && method.getName().contains("-");
     }
 
-    /** The exception in a failed Result of Kotlin or Try of Vavr; null for any other value. */
+    /** The exception in a failed CompletableFuture, Result of Kotlin or Try of Vavr; null for any other value. */
     public static @Nullable Throwable failure(@Nullable Object value) {
         if (value == null) {
             return null;
+        }
+        if (value instanceof CompletableFuture<?> future) {
+            return future.isCompletedExceptionally() ? future.handle((result, failure) -> failure).join() : null;
         }
         Class<?> type = value.getClass();
         try {
@@ -71,7 +76,8 @@ public final class ReturnedValues {
         if (failure != null) {
             throw failure instanceof Exception exception ? exception : new IllegalStateException(failure);
         }
-        if (value != null && isLazy(value.getClass()) && !Coroutines.isSuccessfulJob(value)) {
+        if (value != null && isLazy(value.getClass()) && !Coroutines.isSuccessfulJob(value)
+                || value instanceof Future<?> future && !future.isDone()) {
             throw new IllegalStateException("[holdfast T07] the body returns " + value.getClass().getName()
                     + ": the transaction would be decided before that is done. Wait for it, and return the value");
         }

@@ -2,10 +2,10 @@ package io.holdfast.client;
 
 import java.lang.StackWalker.Option;
 import java.lang.StackWalker.StackFrame;
-import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -23,15 +23,23 @@ final class Strays {
     private static final String LAMBDA_METHOD = "lambda$";
     private static final List<String> WAITS = List.of("java.util.concurrent.CompletableFuture",
             "java.util.concurrent.FutureTask", "java.util.concurrent.ForkJoinTask");
+    /** These wait for a response, not for a task. */
+    private static final List<String> CLIENTS = List.of("io.holdfast.client.", "io.holdfast.embedded.",
+            "org.springframework.http.", "jdk.internal.net.");
     /** A task may start before its caller has begun to wait. */
     private static final int SAMPLES = 10;
     private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** Reading the stacks of all bodies is expensive, so a source that is in none of them is not checked again at once. */
+    private static final long UNRELATED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final Map<Thread, OpenTransaction> BODIES = new ConcurrentHashMap<>();
-    private static final Map<Attempt, Expected> FUTURES = new ConcurrentHashMap<>();
+    private static final Map<Object, Expected> FUTURES = new ConcurrentHashMap<>();
+    private static final Map<Source, Long> UNRELATED = new ConcurrentHashMap<>();
+    /** Set on threads that no executor of the JDK has started, such as those of a web server. */
+    private static final ThreadLocal<Boolean> RUNS_NO_TASKS = ThreadLocal.withInitial(() -> false);
 
-    /** A method that has returned a future for which a body waits. */
-    private record Expected(Method method, OpenTransaction transaction) {}
+    /** Methods that have returned a future for which a body waits. */
+    private record Expected(Set<MethodName> methods, OpenTransaction transaction) {}
 
     /**
      * Where a task was written.
@@ -61,57 +69,95 @@ final class Strays {
         }
     }
 
-    static void expect(Attempt attempt, Method method, OpenTransaction transaction) {
+    /** Until the transaction ends or {@link #forget} is called with the same key, it waits for the tasks of these methods. */
+    static void expect(Object key, Set<MethodName> methods, OpenTransaction transaction) {
         FUTURES.values().removeIf(expected -> expected.transaction().activity().hasEnded());
-        FUTURES.put(attempt, new Expected(method, transaction));
+        FUTURES.put(key, new Expected(methods, transaction));
     }
 
-    static void forget(Attempt attempt) {
-        FUTURES.remove(attempt);
+    static void forget(Object key) {
+        FUTURES.remove(key);
     }
 
     /** The transaction whose body has started the task of this thread, which has no scope; null if none is known. */
     static @Nullable OpenTransaction origin() {
-        Source source = mayBeStray() ? source() : null;
+        if (!mayBeStray()) {
+            return null;
+        }
+        Source source = source();
         if (source == null) {
             return originOfCoroutine();
         }
+        OpenTransaction expecting = expecting(source);
+        Long checkedNanos = UNRELATED.get(source);
+        return expecting != null || checkedNanos != null && System.nanoTime() - checkedNanos < UNRELATED_NANOS
+                ? expecting
+                : waitingFor(source);
+    }
+
+    private static @Nullable OpenTransaction waitingFor(Source source) {
         for (int sample = 0; sample < SAMPLES; sample++) {
             boolean hasCandidate = false;
             for (Map.Entry<Thread, OpenTransaction> body : BODIES.entrySet()) {
-                List<StackTraceElement> stack = Arrays.asList(body.getKey().getStackTrace());
+                List<StackTraceElement> stack = framesOfBody(body.getKey());
                 int start = indexOf(source, stack);
-                if (start >= 0 && stack.subList(0, start).stream().anyMatch(Strays::isWait)) {
+                if (start >= 0 && waitsForTask(stack, start)) {
                     return body.getValue();
                 }
                 hasCandidate |= start >= 0;
             }
             OpenTransaction expecting = expecting(source);
-            if (expecting != null || !hasCandidate) {
+            if (expecting != null) {
                 return expecting;
+            }
+            if (!hasCandidate) {
+                if (sample == 0) {
+                    UNRELATED.put(source, System.nanoTime());
+                }
+                return null;
             }
             LockSupport.parkNanos(SAMPLE_NANOS);
         }
         return null;
     }
 
+    /** Without the frames of its caller, which may be a task from the same source. */
+    private static List<StackTraceElement> framesOfBody(Thread thread) {
+        List<StackTraceElement> stack = Arrays.asList(thread.getStackTrace());
+        for (int i = 0; i < stack.size(); i++) {
+            StackTraceElement frame = stack.get(i);
+            if (frame.getClassName().equals(TccPlan.class.getName()) && frame.getMethodName().equals("asBody")
+                    || frame.getClassName().equals(Incoming.class.getName())
+                            && frame.getMethodName().equals("handle")) {
+                return stack.subList(0, i);
+            }
+        }
+        return List.of();
+    }
+
+    private static boolean waitsForTask(List<StackTraceElement> stack, int caller) {
+        for (int i = caller - 1; i >= 0; i--) {
+            String type = stack.get(i).getClassName();
+            if (WAITS.contains(type) || CLIENTS.stream().anyMatch(type::startsWith)) {
+                return WAITS.contains(type);
+            }
+        }
+        return false;
+    }
+
     private static boolean mayBeStray() {
-        return !BODIES.isEmpty() && !BODIES.containsKey(Thread.currentThread());
+        return !(BODIES.isEmpty() && FUTURES.isEmpty()) && !BODIES.containsKey(Thread.currentThread());
     }
 
     /** As {@link #origin}, for a coroutine that is written in a function in which a body now waits with runBlocking. */
-    static @Nullable OpenTransaction originOfCoroutine() {
-        String coroutine = mayBeStray() ? Coroutines.running() : null;
+    private static @Nullable OpenTransaction originOfCoroutine() {
+        String coroutine = Coroutines.running();
         if (coroutine == null) {
             return null;
         }
         for (Map.Entry<Thread, OpenTransaction> body : BODIES.entrySet()) {
             boolean isWaiting = false;
-            for (StackTraceElement frame : body.getKey().getStackTrace()) {
-                if (frame.getClassName().equals(Coroutines.class.getName())) {
-                    // The frames below belong to the caller of the body.
-                    break;
-                }
+            for (StackTraceElement frame : framesOfBody(body.getKey())) {
                 isWaiting |= frame.getMethodName().startsWith("runBlocking");
                 if (isWaiting && Coroutines.isWrittenIn(coroutine, frame)) {
                     return body.getValue();
@@ -122,9 +168,9 @@ final class Strays {
     }
 
     private static @Nullable OpenTransaction expecting(Source source) {
+        FUTURES.values().removeIf(expected -> expected.transaction().activity().hasEnded());
         return FUTURES.values().stream()
-                .filter(expected -> !expected.transaction().activity().hasEnded()
-                        && source.isIn(expected.method().getDeclaringClass().getName(), expected.method().getName()))
+                .filter(expected -> expected.methods().stream().anyMatch(one -> source.isIn(one.type(), one.method())))
                 .map(Expected::transaction).findAny().orElse(null);
     }
 
@@ -138,18 +184,18 @@ final class Strays {
         return -1;
     }
 
-    private static boolean isWait(StackTraceElement frame) {
-        return WAITS.contains(frame.getClassName());
-    }
-
     /** Null unless an executor of the JDK has called a lambda of the application on this thread. */
     private static @Nullable Source source() {
+        if (RUNS_NO_TASKS.get()) {
+            return null;
+        }
         List<StackFrame> stack = WALKER.walk(frames -> frames.toList());
         int entry = stack.size() - 1;
         boolean isTask = false;
         for (; entry > 0 && runsTasks(stack.get(entry).getClassName()); entry--) {
             isTask |= stack.get(entry).getClassName().startsWith("java.util.concurrent.");
         }
+        RUNS_NO_TASKS.set(!isTask);
         String lambda = stack.get(entry).getClassName();
         int end = lambda.indexOf(LAMBDA_CLASS);
         if (!isTask || end < 0 || entry == 0 || lambda.startsWith(Strays.class.getPackageName() + ".")) {

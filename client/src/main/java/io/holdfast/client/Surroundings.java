@@ -25,6 +25,10 @@ public interface Surroundings {
     default void afterBranches() {
     }
 
+    /** Called when a transaction is cancelled: what its caller has changed in memory must not be saved by accident. */
+    default void afterCancel() {
+    }
+
     /** Called when a caller begins to wait: gives back what others may need meanwhile, for example a connection. */
     default void beforeWaiting() {
     }

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ForkJoinWorkerThread;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a TCC, or a part of the one that it meets on its thread. */
@@ -66,7 +65,9 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         refuseStray();
         requireNothingOpen();
         OpenTransaction transaction = open(scope);
-        return client.awaited(transaction.gid(), Mode.TCC, () -> execute(transaction, body, hasValue));
+        Outcome<T> outcome = client.awaited(transaction.gid(), Mode.TCC, () -> execute(transaction, body, hasValue));
+        transaction.callbacks().afterOutcome(outcome);
+        return outcome;
     }
 
     @SuppressWarnings("NullAway") // the value is read only if the body has returned one
@@ -98,7 +99,11 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
     private <T extends @Nullable Object> T asBody(OpenTransaction transaction, Callable<T> body) throws Exception {
         OpenTransaction outer = Strays.enter(transaction);
         try {
-            return Scope.call(new BodyScope(transaction), () -> inOrder(transaction, body));
+            return Scope.call(new BodyScope(transaction), () -> {
+                T value = inOrder(transaction, body);
+                transaction.callbacks().beforeDecision();
+                return value;
+            });
         } finally {
             Strays.exit(outer);
         }
@@ -107,13 +112,11 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
     /** It would be confirmed even if the transaction that waits for it is cancelled. */
     private void refuseStray() {
         if (gid == null && held == null && Scope.bound() == null) {
-            OpenTransaction origin = Thread.currentThread() instanceof ForkJoinWorkerThread
-                    ? Strays.origin()
-                    : Strays.originOfCoroutine();
+            OpenTransaction origin = Strays.origin();
             if (origin != null) {
-                throw new IllegalStateException("transaction " + origin.gid() + " waits for this task, but the common"
-                        + " pool or coroutine dispatcher does not carry it. Use an executor bean or TransactionContext.propagating to join it,"
-                        + " or gid(...) to start an independent transaction");
+                throw new IllegalStateException("transaction " + origin.gid() + " waits for this task, but its thread"
+                        + " does not carry the transaction. Use an executor bean or TransactionContext.propagating to"
+                        + " join it, or gid(...) to start an independent transaction");
             }
         }
     }

@@ -74,6 +74,19 @@ public interface TransactionContext {
         }
     }
 
+    /**
+     * Runs code of a body outside its transaction. Its writes and requests remain whatever the outcome is, as those of an audit log should.
+     *
+     * @throws IllegalStateException in a branch, whose writes belong to the transaction of its fence
+     */
+    static void independently(Runnable code) {
+        if (Scope.current() instanceof BranchScope branch) {
+            throw new IllegalStateException("branch " + branch.branch() + " cannot leave its transaction. Use"
+                    + " REQUIRES_NEW, and name the fence in holdfast.branches.NAME.fence");
+        }
+        Scope.runIn(null, code);
+    }
+
     /** Runs tasks in the transaction that is current when they are given. A task is detached from it when it has ended. */
     static Executor propagating(Executor executor) {
         return task -> executor.execute(propagating(task));

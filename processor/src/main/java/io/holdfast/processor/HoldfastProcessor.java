@@ -83,7 +83,7 @@ public class HoldfastProcessor extends AbstractProcessor {
     List<TypeRule> rules(Elements elements, Types types, Report report) {
         Payloads payloads = new Payloads(types, report, this::isCompiledHere);
         return List.of(new ContractRule(elements, types, payloads, report), new ParticipantRule(elements, report),
-                new TransactionRule(report));
+                new TransactionRule(report), new IntendedWritesRule(processingEnv));
     }
 
     private static void readBodies(ProcessingEnvironment environment, Report report, Guard guarded) {

@@ -25,12 +25,17 @@ final class Report {
 
     /** Whether neither the option nor {@code @SuppressWarnings} at the element, or around it, switches the message off. */
     boolean isOn(Message message, @Nullable Element element) {
+        return !isSuppressed(message, element) && !off.contains(message.code());
+    }
+
+    /** Whether {@code @SuppressWarnings} at the element, or around it, names the message. */
+    static boolean isSuppressed(Message message, @Nullable Element element) {
         for (Element part = element; part != null; part = part.getEnclosingElement()) {
             SuppressWarnings suppressed = part.getAnnotation(SuppressWarnings.class);
             if (suppressed != null && Arrays.asList(suppressed.value()).contains("holdfast:" + message.code())) {
-                return false;
+                return true;
             }
         }
-        return !off.contains(message.code());
+        return false;
     }
 }

@@ -25,7 +25,8 @@ class ChecksPageTest {
 
             ## Switch it on
 
-            The checker is an annotation processor. It writes no code and needs no other library.
+            The checker is an annotation processor. It writes no code and needs no other library. It lists the methods that suppress T13 in
+            `META-INF/holdfast`, because Spring applications also [refuse such writes](spring.md#callers) at run time.
 
             | build | add |
             |---|---|

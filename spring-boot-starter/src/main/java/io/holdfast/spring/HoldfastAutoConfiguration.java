@@ -15,13 +15,18 @@ import org.springframework.beans.factory.config.InstantiationAwareBeanPostProces
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
 import org.springframework.util.ClassUtils;
@@ -133,10 +138,41 @@ public class HoldfastAutoConfiguration {
             return new TransactionGuard();
         }
 
+        @Bean
+        TransactionalEvents holdfastTransactionalEvents(ApplicationContext context) {
+            return new TransactionalEvents(context);
+        }
+
         /** A participant may be {@code @Transactional} too: what it wrote before an OngoingException stays. */
         @Bean
         static KeepsNotes holdfastKeepsNotes() {
             return new KeepsNotes();
+        }
+    }
+
+    /** Where a statement can run without a database transaction. */
+    @Configuration(proxyBeanMethods = false)
+    @Conditional(ChecksBodyWrites.class)
+    static class Statements {
+
+        @Bean
+        @ConditionalOnClass(name = "org.springframework.jdbc.core.JdbcTemplate")
+        static BeanPostProcessor holdfastBodyWritesOfJdbc() {
+            return new BodyWritesOfJdbc();
+        }
+
+        @Bean
+        @ConditionalOnClass(name = "org.apache.ibatis.plugin.Interceptor")
+        static BeanPostProcessor holdfastBodyWritesOfMyBatis() {
+            return new BodyWritesOfMyBatis();
+        }
+    }
+
+    static final class ChecksBodyWrites implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            String off = context.getEnvironment().getProperty(DeclarationChecks.SETTING, "").strip();
+            return !off.equals("off") && !off.contains(BodyWrites.CODE);
         }
     }
 

@@ -22,6 +22,8 @@ final class JoinedExchanges implements WebFilter {
 
     private static final Logger LOG = LoggerFactory.getLogger(JoinedExchanges.class);
 
+    private static final String ATTRIBUTE = JoinedExchanges.class.getName();
+
     private final Supplier<Client> client;
 
     JoinedExchanges(Supplier<Client> client) {
@@ -53,6 +55,7 @@ final class JoinedExchanges implements WebFilter {
 
     private static Mono<Void> join(Incoming incoming, ServerWebExchange exchange, WebFilterChain chain) {
         ServerHttpResponse response = exchange.getResponse();
+        exchange.getAttributes().put(ATTRIBUTE, incoming);
         response.beforeCommit(() -> blocking(isSuccess(response) ? incoming::respond : incoming::fail));
         return Mono.defer(() -> chain.filter(exchange))
                 .contextWrite(context -> context.put(ScopeAccessor.KEY, incoming.scope()))
@@ -60,6 +63,11 @@ final class JoinedExchanges implements WebFilter {
                         .then(Mono.error(failure)))
                 .then(Mono.defer(() -> blocking(isSuccess(response) ? incoming::end : incoming::fail)))
                 .doOnCancel(incoming::disconnect);
+    }
+
+    /** Keeps the reservations of the exchange from being confirmed, whatever its response is. */
+    static Mono<Void> fail(ServerWebExchange exchange) {
+        return exchange.getAttribute(ATTRIBUTE) instanceof Incoming incoming ? blocking(incoming::fail) : Mono.empty();
     }
 
     private static boolean isSuccess(ServerHttpResponse response) {

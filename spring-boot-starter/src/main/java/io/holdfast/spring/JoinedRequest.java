@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.web.method.HandlerMethod;
 
 /** A servlet request that has joined a transaction. If it goes on asynchronously, it ends when it is completed. */
 final class JoinedRequest extends HttpServletRequestWrapper {
@@ -25,10 +26,12 @@ final class JoinedRequest extends HttpServletRequestWrapper {
 
     private final JoinedResponse response;
     private final Incoming incoming;
+    private final AsyncHandlers handlers;
     private final AtomicInteger asyncStarts = new AtomicInteger();
 
-    JoinedRequest(HttpServletRequest request, JoinedResponse response, Incoming incoming) {
+    JoinedRequest(HttpServletRequest request, JoinedResponse response, Incoming incoming, AsyncHandlers handlers) {
         super(request);
+        this.handlers = handlers;
         this.response = response;
         this.incoming = incoming;
     }
@@ -51,6 +54,8 @@ final class JoinedRequest extends HttpServletRequestWrapper {
     public void setAttribute(String name, @Nullable Object value) {
         if (value instanceof Throwable && HANDLED_EXCEPTIONS.stream().anyMatch(name::endsWith)) {
             response.fail();
+        } else if (value instanceof HandlerMethod handler && name.endsWith(".bestMatchingHandler")) {
+            handlers.beforeHandler(handler, incoming);
         }
         super.setAttribute(name, value);
     }

@@ -21,8 +21,10 @@ final class JoinedRequests implements Filter {
     private static final String ATTRIBUTE = JoinedRequests.class.getName();
 
     private final Supplier<Client> client;
+    private final AsyncHandlers handlers;
 
-    JoinedRequests(Supplier<Client> client) {
+    JoinedRequests(Supplier<Client> client, AsyncHandlers handlers) {
+        this.handlers = handlers;
         this.client = client;
     }
 
@@ -51,7 +53,7 @@ final class JoinedRequests implements Filter {
             return;
         }
         JoinedRequest joined = new JoinedRequest(http, new JoinedResponse((HttpServletResponse) response, incoming),
-                incoming);
+                incoming, handlers);
         request.setAttribute(ATTRIBUTE, joined);
         dispatch(joined, () -> chain.doFilter(joined, joined.response()));
     }

@@ -6,6 +6,7 @@ import io.holdfast.client.Holdfast;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
@@ -18,6 +19,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.grpc.client.GlobalClientInterceptor;
 import org.springframework.grpc.server.GlobalServerInterceptor;
+import org.springframework.web.reactive.HandlerResultHandler;
 import org.springframework.web.server.WebFilter;
 
 /** Carries transactions to other threads, and with requests to other services. */
@@ -114,9 +116,10 @@ public class JoiningAutoConfiguration {
     static class Incoming {
 
         @Bean
-        FilterRegistrationBean<Filter> holdfastJoinedRequests(ObjectProvider<Holdfast> client) {
+        FilterRegistrationBean<Filter> holdfastJoinedRequests(ObjectProvider<Holdfast> client,
+                ConfigurableListableBeanFactory beans) {
             FilterRegistrationBean<Filter> filter = new FilterRegistrationBean<>(
-                    new JoinedRequests(() -> HoldfastAutoConfiguration.client(client)));
+                    new JoinedRequests(() -> HoldfastAutoConfiguration.client(client), new AsyncHandlers(beans)));
             filter.setOrder(ORDER);
             filter.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
             return filter;
@@ -132,6 +135,11 @@ public class JoiningAutoConfiguration {
         @Order(ORDER)
         WebFilter holdfastJoinedExchanges(ObjectProvider<Holdfast> client) {
             return new JoinedExchanges(() -> HoldfastAutoConfiguration.client(client));
+        }
+
+        @Bean
+        HandledExceptions holdfastHandledExceptions(ObjectProvider<HandlerResultHandler> handlers) {
+            return new HandledExceptions(handlers);
         }
     }
 

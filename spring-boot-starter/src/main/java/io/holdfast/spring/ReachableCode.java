@@ -99,7 +99,7 @@ final class ReachableCode {
                         || beanNamesOf(call.type()).length > 0);
     }
 
-    private static boolean isLibrary(Class<?> type) {
+    static boolean isLibrary(Class<?> type) {
         return LIBRARIES.stream().anyMatch(type.getName()::startsWith);
     }
 

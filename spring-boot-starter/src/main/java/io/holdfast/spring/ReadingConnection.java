@@ -9,15 +9,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A connection that reads and refuses to write. It is opened when it is needed first. Belongs to one thread. */
 final class ReadingConnection implements InvocationHandler {
-
-    private static final Pattern READS = Pattern.compile("(?is)(?:\\s++|\\(|--[^\\n]*+\\n|/\\*.*?\\*/)*+"
-            + "(?:(?:select|values|show|explain|describe|table)\\b.*"
-            + "|with\\b(?!.*\\b(?:insert|update|delete|merge)\\b).*)");
 
     /** Opens the connection that does the reading. */
     interface Source {
@@ -99,7 +94,7 @@ final class ReadingConnection implements InvocationHandler {
     }
 
     private void requireReading(@Nullable Object @Nullable [] arguments) {
-        if (arguments != null && arguments[0] instanceof String sql && !READS.matcher(sql).matches()) {
+        if (arguments != null && arguments[0] instanceof String sql && !SqlText.onlyReads(sql)) {
             throw refusal.get();
         }
     }

@@ -40,17 +40,25 @@ final class SpringSurroundings implements Surroundings {
 
     @Override
     public <T extends @Nullable Object> T apart(Callable<T> work) throws Exception {
+        Runnable resume = suspend();
+        try {
+            return work.call();
+        } finally {
+            resume.run();
+        }
+    }
+
+    /** Returns the action that binds everything again. */
+    private static Runnable suspend() {
         List<TransactionSynchronization> synchronizations = suspendSynchronizations();
         Map<Object, Object> resources = new LinkedHashMap<>();
         for (Object key : new ArrayList<>(TransactionSynchronizationManager.getResourceMap().keySet())) {
             resources.put(key, TransactionSynchronizationManager.unbindResource(key));
         }
-        try {
-            return work.call();
-        } finally {
+        return () -> {
             resources.forEach(TransactionSynchronizationManager::bindResource);
             resumeSynchronizations(synchronizations);
-        }
+        };
     }
 
     private static @Nullable List<TransactionSynchronization> suspendSynchronizations() {
@@ -77,13 +85,32 @@ final class SpringSurroundings implements Surroundings {
     @Override
     public <T> T around(Supplier<T> transaction) {
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
-            return transaction.get();
+            return TransactionProgress.isBetweenTransactions() ? afterCompletion(transaction) : transaction.get();
         }
         List<TransactionSynchronization> synchronizations = suspendSynchronizations();
         try {
             return transaction.get();
         } finally {
             resumeSynchronizations(synchronizations);
+        }
+    }
+
+    /** Spring keeps the connection of a transaction bound until its last callback has returned. */
+    private static <T> T afterCompletion(Supplier<T> transaction) {
+        Runnable resume = suspend();
+        TransactionSynchronizationManager.setActualTransactionActive(false);
+        try {
+            return transaction.get();
+        } finally {
+            TransactionSynchronizationManager.setActualTransactionActive(true);
+            resume.run();
+        }
+    }
+
+    @Override
+    public void afterCancel() {
+        if (HAS_HIBERNATE && !TransactionSynchronizationManager.isActualTransactionActive()) {
+            StaleEntities.discardChanges(TransactionSynchronizationManager.getResourceMap().values());
         }
     }
 
@@ -107,7 +134,8 @@ final class SpringSurroundings implements Surroundings {
             throw new IllegalStateException(what + " while a transaction of @DSTransactional is open: that one would be"
                     + " committed after the decision. Remove @DSTransactional there");
         }
-        if (TransactionSynchronizationManager.isActualTransactionActive()) {
+        if (TransactionSynchronizationManager.isActualTransactionActive()
+                && !TransactionProgress.isBetweenTransactions()) {
             String name = TransactionSynchronizationManager.getCurrentTransactionName();
             throw new IllegalStateException(what + " while a database transaction is open"
                     + (name == null ? "" : " (" + name + ")") + ": that one would be committed after the decision."

@@ -33,14 +33,21 @@ final class StaleEntities {
 
     /** @param resources what Spring has bound to the thread, which has no database transaction */
     static void reload(Collection<Object> resources) {
-        for (Object resource : List.copyOf(resources)) {
-            if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().isOpen()) {
-                reload(holder.getEntityManager());
-            }
-        }
+        sessions(resources).forEach(manager -> reload(manager, true));
     }
 
-    private static void reload(EntityManager manager) {
+    /** As {@link #reload}, but a session with unsaved changes is cleared, as Spring does after a rollback. */
+    static void discardChanges(Collection<Object> resources) {
+        sessions(resources).forEach(manager -> reload(manager, false));
+    }
+
+    private static List<EntityManager> sessions(Collection<Object> resources) {
+        return resources.stream().filter(EntityManagerHolder.class::isInstance)
+                .map(holder -> ((EntityManagerHolder) holder).getEntityManager()).filter(EntityManager::isOpen)
+                .toList();
+    }
+
+    private static void reload(EntityManager manager, boolean keepsChanges) {
         SharedSessionContractImplementor session;
         try {
             session = manager.unwrap(SharedSessionContractImplementor.class);
@@ -60,6 +67,10 @@ final class StaleEntities {
                 } else {
                     hasChanges |= entry.getStatus() != Status.READ_ONLY;
                 }
+            }
+            if (hasChanges && !keepsChanges) {
+                manager.clear();
+                return;
             }
             for (Loaded one : loaded) {
                 if (hasChanges) {

@@ -39,8 +39,8 @@ final class TransactionGuard implements BeanPostProcessor {
             }
             if (CurrentScope.wouldWriteInBody()) {
                 throw new IllegalStateException(transaction.getTransactionName()
-                        + " writes in a global transaction, outside a branch: that would stay when the rest is"
-                        + " cancelled. Make it a branch, or @Transactional(readOnly = true)");
+                        + " writes in a global transaction, outside a branch: " + BodyWrites.ADVICE
+                        + ". If it only reads, write @Transactional(readOnly = true)");
             }
             if (RecordedSteps.isBetweenSteps()) {
                 throw new IllegalStateException(transaction.getTransactionName()

@@ -3,9 +3,10 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.api.CancelledException;
 import io.holdfast.client.Holdfast;
+import io.holdfast.client.Outcome;
 import java.net.InetAddress;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -17,9 +18,13 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestClient;
-import org.springframework.web.server.WebHandler;
+import org.springframework.web.reactive.config.EnableWebFlux;
 import org.springframework.web.server.adapter.WebHttpHandlerBuilder;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -30,6 +35,7 @@ class JoinedExchangesTest {
     private static final Tickets TICKETS = new Tickets();
 
     @Configuration(proxyBeanMethods = false)
+    @EnableWebFlux
     static class Application {
         @Bean
         DataSource db() {
@@ -46,12 +52,30 @@ class JoinedExchangesTest {
             return RestClient.create();
         }
 
-        /** Blocks, so it takes another thread. */
         @Bean
-        WebHandler webHandler(Ticket ticket) {
-            return exchange -> Mono.fromRunnable(() -> ticket.hold(
-                    Objects.requireNonNull(exchange.getRequest().getQueryParams().getFirst("seat"))))
-                    .subscribeOn(Schedulers.boundedElastic()).then(exchange.getResponse().setComplete());
+        Counter counter(Ticket ticket) {
+            return new Counter(ticket);
+        }
+    }
+
+    @RestController
+    record Counter(Ticket ticket) {
+
+        /** Blocks, so it takes another thread. */
+        @GetMapping("/")
+        Mono<String> hold(@RequestParam("seat") String seat) {
+            return Mono.fromCallable(() -> {
+                ticket.hold(seat);
+                if (seat.equals("broken")) {
+                    throw new ArithmeticException("no receipt");
+                }
+                return seat;
+            }).subscribeOn(Schedulers.boundedElastic());
+        }
+
+        @ExceptionHandler
+        String handled(ArithmeticException failure) {
+            return String.valueOf(failure.getMessage());
         }
     }
 
@@ -92,5 +116,16 @@ class JoinedExchangesTest {
         serve((context, url) -> assertThatThrownBy(() -> RestClient.create().get().uri(url + "/?seat=a")
                 .header("holdfast-context", "someone").retrieve().toBodilessEntity())
                 .isInstanceOf(HttpClientErrorException.BadRequest.class));
+    }
+
+    @Test
+    void anExceptionThatIsAnsweredWithSuccessIsNotConfirmed() {
+        serve((context, url) -> {
+            RestClient http = context.getBean(RestClient.class);
+            Outcome<Void> outcome = context.getBean(Holdfast.class).tcc().run(() -> assertThat(
+                    http.get().uri(url + "/?seat=broken").retrieve().body(String.class)).isEqualTo("no receipt"));
+            assertThat(TICKETS.next(2)).containsExactly("hold broken", "free broken");
+            assertThatThrownBy(outcome::get).isInstanceOf(CancelledException.class);
+        });
     }
 }

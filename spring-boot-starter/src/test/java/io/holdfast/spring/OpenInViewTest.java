@@ -10,8 +10,11 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,8 +67,25 @@ class OpenInViewTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aLaterWriteOfTheRequestKeepsWhatTheBranchesHaveCommitted(boolean isChangedBefore) {
+        assertThat(afterRequest((context, shelf) -> {
+            shelf.visits += isChangedBefore ? 1 : 0;
+            order(context);
+        })).isEqualTo(isChangedBefore ? "4 0 2" : "4 0 1");
+    }
+
+    @Test
+    void aLaterTransactionDoesNotSaveWhatACancelledBodyHasChanged() {
+        assertThat(afterRequest((context, shelf) -> context.getBean(Holdfast.class).tcc().run(() -> {
+            shelf.free = 100;
+            context.getBean(Stock.class).reserve("caviar");
+        }))).startsWith("5 0 ");
+    }
+
+    /** The row after a request that loads it, runs the handler, and counts a visit in a transaction. */
+    private String afterRequest(BiConsumer<ApplicationContext, Shelf> handler) {
+        JdbcTemplate db = new JdbcTemplate(pool);
+        List<String> row = new ArrayList<>();
         application().run(context -> {
-            JdbcTemplate db = new JdbcTemplate(pool);
             db.execute("alter table stock add (id int default 1, visits int default 0)");
             LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
             jpa.setDataSource(pool);
@@ -78,17 +98,16 @@ class OpenInViewTest {
                 TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(request));
                 try {
                     Shelf shelf = request.find(Shelf.class, 1);
-                    shelf.visits += isChangedBefore ? 1 : 0;
-                    order(context);
+                    handler.accept(context, shelf);
                     new TransactionTemplate(new JpaTransactionManager(factory))
                             .executeWithoutResult(status -> shelf.visits++);
                 } finally {
                     TransactionSynchronizationManager.unbindResource(factory);
                 }
             }
-            assertThat(db.queryForObject("select free || ' ' || held || ' ' || visits from stock", String.class))
-                    .isEqualTo(isChangedBefore ? "4 0 2" : "4 0 1");
+            row.addAll(db.queryForList("select free || ' ' || held || ' ' || visits from stock", String.class));
         });
+        return row.get(0);
     }
 
     @Test
@@ -106,4 +125,5 @@ class OpenInViewTest {
             assertThat(db.queryForObject("select free from stock", Integer.class)).isEqualTo(4);
         });
     }
+
 }

@@ -1,0 +1,137 @@
+package io.holdfast.spring;
+
+import io.holdfast.client.CurrentScope;
+import java.lang.reflect.Modifier;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.InfrastructureProxy;
+import org.springframework.core.NativeDetector;
+import org.springframework.jdbc.core.JdbcOperations;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcOperations;
+import org.springframework.jdbc.core.simple.AbstractJdbcInsert;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Applies {@link BodyWrites} to the JDBC templates that are beans, or fields of the application's beans. */
+final class BodyWritesOfJdbc implements BeanPostProcessor {
+
+    private static final List<Class<?>> TEMPLATES = List.of(JdbcOperations.class, NamedParameterJdbcOperations.class,
+            JdbcClient.class, AbstractJdbcInsert.class);
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (NativeDetector.inNativeImage()) {
+            return bean;
+        }
+        if (bean instanceof JdbcTemplate template) {
+            DataSource database = template.getDataSource();
+            return database != null && canBeProxied(template) && guard(template) ? showing(database, template) : bean;
+        }
+        Object target = AdviceChain.singletonTarget(bean);
+        guard(target);
+        if (!target.getClass().getName().startsWith("org.springframework.")) {
+            guardFields(target);
+        }
+        return bean;
+    }
+
+    private static boolean canBeProxied(JdbcTemplate template) {
+        return !Modifier.isFinal(template.getClass().getModifiers());
+    }
+
+    private static void guardFields(Object bean) {
+        try {
+            ReflectionUtils.doWithFields(bean.getClass(), field -> guard(field.get(bean)),
+                    field -> TEMPLATES.stream().anyMatch(type -> type.isAssignableFrom(field.getType()))
+                            && field.trySetAccessible());
+        } catch (IllegalStateException absentLibrary) {
+            // The class has a field of a type that is not on the class path.
+        }
+    }
+
+    /** Returns whether the value is a template that had no guard. */
+    private static boolean guard(@Nullable Object value) {
+        if (value == null || AopUtils.isAopProxy(value)) {
+            return false;
+        }
+        if (value instanceof JdbcTemplate template) {
+            DataSource database = template.getDataSource();
+            if (database == null || database instanceof Guarded) {
+                return false;
+            }
+            template.setDataSource(new Guarded(database));
+            return true;
+        }
+        if (value instanceof NamedParameterJdbcOperations named) {
+            return guard(named.getJdbcOperations());
+        }
+        if (value instanceof AbstractJdbcInsert insert) {
+            return guard(insert.getJdbcTemplate());
+        }
+        if (value instanceof JdbcClient) {
+            DirectFieldAccessor fields = new DirectFieldAccessor(value);
+            return fields.isReadableProperty("namedParamOps") && guard(fields.getPropertyValue("namedParamOps"));
+        }
+        return false;
+    }
+
+    /** The template as the application has configured it: {@code getDataSource()} may be cast or compared. */
+    private static Object showing(DataSource database, JdbcTemplate template) {
+        NameMatchMethodPointcutAdvisor getter = new NameMatchMethodPointcutAdvisor(
+                (MethodInterceptor) call -> template.getDataSource() instanceof Guarded ? database : call.proceed());
+        getter.setMappedName("getDataSource");
+        ProxyFactory proxy = new ProxyFactory(template);
+        proxy.setProxyTargetClass(true);
+        proxy.addAdvisor(getter);
+        return proxy.getProxy(template.getClass().getClassLoader());
+    }
+
+    /** Spring looks up the transaction of its target, so it is asked for a connection only if there is none. */
+    private static final class Guarded extends DelegatingDataSource implements InfrastructureProxy {
+
+        Guarded(DataSource database) {
+            super(database);
+        }
+
+        @Override
+        public Object getWrappedObject() {
+            return TransactionSynchronizationUtils.unwrapResourceIfNecessary(obtainTargetDataSource());
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            Connection connection = super.getConnection();
+            return CurrentScope.isInBody() ? checking(Connection.class, connection) : connection;
+        }
+    }
+
+    /** Every method of a connection or statement that takes SQL takes it first. */
+    private static <T> T checking(Class<T> type, T target) {
+        ProxyFactory proxy = new ProxyFactory(type, (MethodInterceptor) call -> {
+            String method = call.getMethod().getName();
+            if ((method.startsWith("prepare") || method.startsWith("execute") || method.equals("addBatch"))
+                    && call.getArguments().length > 0 && call.getArguments()[0] instanceof String sql) {
+                BodyWrites.check(sql);
+            }
+            Object result = call.proceed();
+            return method.equals("createStatement") && result instanceof Statement statement
+                    ? checking(Statement.class, statement)
+                    : result;
+        });
+        proxy.setTarget(target);
+        return type.cast(proxy.getProxy(BodyWritesOfJdbc.class.getClassLoader()));
+    }
+}

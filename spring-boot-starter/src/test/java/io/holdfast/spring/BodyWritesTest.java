@@ -1,0 +1,169 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.Outcome;
+import io.holdfast.client.TransactionContext;
+import io.holdfast.processor.HoldfastProcessor;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import javax.sql.DataSource;
+import javax.tools.ToolProvider;
+import org.apache.ibatis.annotations.Select;
+import org.apache.ibatis.annotations.Update;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.mybatis.spring.SqlSessionFactoryBean;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** A statement of a body that would remain after a cancel is refused, with or without a database transaction. */
+class BodyWritesTest {
+
+    private static final String WRITE = "update stock set free = 100";
+
+    interface StockMapper {
+        @Update(WRITE)
+        void refill();
+
+        @Select("select free from stock")
+        int free();
+    }
+
+    /** Has templates that are no beans. */
+    record Dao(JdbcTemplate template, JdbcClient client, NamedParameterJdbcTemplate named) {}
+
+    private final DataSource database = Databases.fresh();
+
+    private ApplicationContextRunner application() {
+        return Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=embedded")
+                .withBean(DataSource.class, () -> database).withBean(Warehouse.class)
+                .withBean(JdbcTemplate.class, () -> new JdbcTemplate(database))
+                .withBean(Dao.class, () -> new Dao(new JdbcTemplate(database), JdbcClient.create(database),
+                        new NamedParameterJdbcTemplate(database)))
+                .withBean(SqlSessionFactoryBean.class, () -> {
+                    SqlSessionFactoryBean sessions = new SqlSessionFactoryBean();
+                    sessions.setDataSource(database);
+                    sessions.setConfiguration(new Configuration());
+                    return sessions;
+                });
+    }
+
+    private static StockMapper mapper(ApplicationContext context) {
+        SqlSessionFactory sessions = context.getBean(SqlSessionFactory.class);
+        sessions.getConfiguration().addMapper(StockMapper.class);
+        return new SqlSessionTemplate(sessions).getMapper(StockMapper.class);
+    }
+
+    private int free() {
+        return Objects
+                .requireNonNull(new JdbcTemplate(database).queryForObject("select free from stock", Integer.class));
+    }
+
+    private static Outcome<Void> inBody(ApplicationContext context, Runnable body) {
+        return context.getBean(Holdfast.class).tcc().waitUpTo(Duration.ofSeconds(30)).run(body);
+    }
+
+    @Test
+    void eachWayToWriteIsRefusedInABodyAndWorksOutside() {
+        application().run(context -> {
+            JdbcTemplate bean = context.getBean(JdbcTemplate.class);
+            Dao dao = context.getBean(Dao.class);
+            List<Runnable> writes = List.of(() -> bean.update(WRITE), () -> bean.batchUpdate(WRITE, WRITE),
+                    () -> bean.update("update stock set free = ?", 100),
+                    () -> bean.execute((ConnectionCallback<Boolean>) raw -> raw.createStatement().execute(WRITE)),
+                    () -> dao.template().execute(WRITE), () -> dao.client().sql(WRITE).update(),
+                    () -> dao.named().update(WRITE, Map.of()), mapper(context)::refill);
+            for (Runnable write : writes) {
+                assertThatThrownBy(inBody(context, write)::get).hasStackTraceContaining("[holdfast T13]");
+                assertThat(free()).isEqualTo(5);
+                write.run();
+                assertThat(free()).isEqualTo(100);
+                bean.update("update stock set free = 5");
+            }
+            assertThat(bean.getDataSource()).isSameAs(database);
+        });
+    }
+
+    @Test
+    void aBodyReadsWhatItsBranchesHaveWritten() {
+        application().run(context -> {
+            JdbcTemplate db = context.getBean(JdbcTemplate.class);
+            StockMapper mapper = mapper(context);
+            inBody(context, () -> {
+                db.execute("set schema public");
+                assertThat(mapper.free()).isEqualTo(5);
+                context.getBean(Stock.class).reserve("tea");
+                assertThat(mapper.free()).isEqualTo(4);
+                assertThat(db.queryForObject("select free from stock", Integer.class)).isEqualTo(4);
+            }).get();
+        });
+    }
+
+    @Test
+    void anIndependentWriteRemainsAfterACancel() {
+        application().withBean(PlatformTransactionManager.class, () -> new DataSourceTransactionManager(database))
+                .run(context -> {
+                    JdbcTemplate db = context.getBean(JdbcTemplate.class);
+                    TransactionTemplate transaction = new TransactionTemplate(
+                            context.getBean(PlatformTransactionManager.class));
+                    Outcome<Void> outcome = inBody(context, () -> {
+                        TransactionContext.independently(() -> {
+                            db.update(WRITE);
+                            transaction.executeWithoutResult(status -> db.update("update stock set free = free + 1"));
+                        });
+                        context.getBean(Stock.class).reserve("caviar");
+                    });
+                    assertThatThrownBy(outcome::get).hasMessageContaining("sold out");
+                    assertThat(free()).isEqualTo(101);
+                });
+    }
+
+    @Test
+    void thePropertySwitchesTheCheckOff() {
+        application().withPropertyValues("holdfast.checks=T13").run(context -> {
+            inBody(context, () -> context.getBean(JdbcTemplate.class).update(WRITE)).get();
+            assertThat(free()).isEqualTo(100);
+        });
+    }
+
+    @Test
+    void aMethodThatSuppressesTheCompilersWarningKeepsItsWrites(@TempDir Path folder) throws Exception {
+        Path source = Files.writeString(folder.resolve("Audit.java"), """
+                public class Audit {
+                    @SuppressWarnings("holdfast:T13")
+                    public static Runnable intended(Runnable write) { return () -> write.run(); }
+                    public static Runnable other(Runnable write) { return () -> write.run(); }
+                }""");
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-processor",
+                HoldfastProcessor.class.getName(), "-d", folder.toString(), source.toString())).isZero();
+        try (URLClassLoader loader = new URLClassLoader(new URL[]{folder.toUri().toURL()})) {
+            Class<?> audit = loader.loadClass("Audit");
+            application().run(context -> {
+                Runnable write = () -> context.getBean(JdbcTemplate.class).update(WRITE);
+                assertThat(inBody(context, (Runnable) audit.getMethod("other", Runnable.class).invoke(null, write)))
+                        .isInstanceOf(Outcome.Cancelled.class);
+                inBody(context, (Runnable) audit.getMethod("intended", Runnable.class).invoke(null, write)).get();
+                assertThat(free()).isEqualTo(100);
+            });
+        }
+    }
+}

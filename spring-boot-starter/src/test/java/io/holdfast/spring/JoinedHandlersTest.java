@@ -1,0 +1,183 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.api.GlobalTransaction;
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.Outcome;
+import io.holdfast.client.TransactionContext;
+import java.net.InetAddress;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.web.embedded.tomcat.TomcatServletWebServerFactory;
+import org.springframework.boot.web.servlet.context.ServletWebServerApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.HttpServerErrorException;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.servlet.DispatcherServlet;
+import org.springframework.web.servlet.config.annotation.EnableWebMvc;
+
+/** Handlers of Spring MVC whose work runs on threads that do not carry the transaction of their request. */
+class JoinedHandlersTest {
+
+    private static final Tickets TICKETS = new Tickets();
+
+    static class Seller {
+        private final Ticket ticket;
+
+        Seller(Ticket ticket) {
+            this.ticket = ticket;
+        }
+
+        @GlobalTransaction
+        String sell(String seat) {
+            ticket.hold(seat);
+            return seat;
+        }
+    }
+
+    record Agent(Seller seller) {
+        CompletableFuture<String> sell(String seat) {
+            return start(seat);
+        }
+
+        private CompletableFuture<String> start(String seat) {
+            return CompletableFuture.supplyAsync(() -> seller.sell(seat));
+        }
+    }
+
+    @RestController
+    record Counter(Seller seller, Agent agent) {
+        @GetMapping("/future")
+        CompletableFuture<String> future() {
+            return CompletableFuture.supplyAsync(() -> seller.sell("future"));
+        }
+
+        @GetMapping("/service")
+        CompletableFuture<String> service() {
+            return agent.sell("service");
+        }
+
+        @GetMapping("/pool")
+        String pool() throws Exception {
+            ExecutorService own = Executors.newSingleThreadExecutor();
+            try {
+                return own.submit(() -> seller.sell("pool")).get();
+            } finally {
+                own.shutdown();
+            }
+        }
+
+        @GetMapping("/propagating")
+        CompletableFuture<String> propagating() {
+            return CompletableFuture.supplyAsync(() -> seller.sell("joined"),
+                    TransactionContext.propagating(task -> new Thread(task).start()));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableWebMvc
+    @ImportAutoConfiguration({HoldfastAutoConfiguration.class, JoiningAutoConfiguration.class})
+    @Import({Seller.class, Agent.class, Counter.class})
+    static class Application {
+        @Bean
+        TomcatServletWebServerFactory tomcat() {
+            TomcatServletWebServerFactory tomcat = new TomcatServletWebServerFactory(0);
+            tomcat.setAddress(InetAddress.getLoopbackAddress());
+            return tomcat;
+        }
+
+        @Bean
+        DispatcherServlet dispatcherServlet() {
+            return new DispatcherServlet();
+        }
+
+        @Bean
+        DataSource db() {
+            return Databases.fresh();
+        }
+
+        @Bean
+        Ticket ticket() {
+            return TICKETS;
+        }
+
+        @Bean
+        RestClient http() {
+            return RestClient.create();
+        }
+    }
+
+    private static ServletWebServerApplicationContext open;
+
+    @BeforeAll
+    static void start() {
+        SpringApplication application = new SpringApplication(Application.class);
+        application.setWebApplicationType(WebApplicationType.SERVLET);
+        StandardEnvironment environment = new StandardEnvironment();
+        environment.getPropertySources().replace(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME,
+                new MapPropertySource("test", Map.of("holdfast.server", "embedded", "holdfast.wait", "30s")));
+        application.setEnvironment(environment);
+        open = (ServletWebServerApplicationContext) application.run();
+    }
+
+    @AfterAll
+    static void stop() {
+        open.close();
+    }
+
+    private static void request(String path) {
+        open.getBean(RestClient.class).get().uri("http://localhost:" + open.getWebServer().getPort() + "/" + path)
+                .retrieve().toBodilessEntity();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"future", "service", "pool"})
+    void aTaskOfAJoinedRequestCannotCommitOnItsOwn(String path) {
+        Holdfast holdfast = open.getBean(Holdfast.class);
+        assertThatThrownBy(holdfast.tcc().run(() -> request(path))::get).isInstanceOf(HttpServerErrorException.class);
+
+        holdfast.tcc().run(() -> request("propagating")).get();
+        assertThat(TICKETS.next(2)).containsExactly("hold joined", "sell joined");
+
+        request(path);
+        assertThat(TICKETS.next(2)).containsExactly("hold " + path, "sell " + path);
+    }
+
+    @Test
+    void tasksThatEachBeginATransactionAreIndependent() {
+        Seller seller = open.getBean(Seller.class);
+        IntStream.range(0, 40).parallel().forEach(seat -> seller.sell("s" + seat));
+        assertThat(TICKETS.next(80)).filteredOn(call -> call.startsWith("sell")).hasSize(40);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBodyThatReturnsAnUnfinishedOrFailedFutureIsCancelled(boolean hasFailed) {
+        Outcome<?> outcome = open.getBean(Holdfast.class).tcc().call(() -> {
+            open.getBean(Ticket.class).hold("a");
+            return hasFailed ? CompletableFuture.failedFuture(new ArithmeticException()) : new CompletableFuture<>();
+        });
+        assertThat(TICKETS.next(2)).containsExactly("hold a", "free a");
+        assertThat(outcome).isInstanceOf(Outcome.Cancelled.class);
+    }
+}
