@@ -17,6 +17,7 @@ import io.holdfast.engine.codec.WellFormed;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,7 +31,7 @@ import java.util.random.RandomGenerator;
  * Starts the calls that are owed and not in flight. One thread calls every method except the constructor;
  * {@link Outbox#ended} passes the results of calls to that thread.
  * <p>
- * Two rules protect participants. A branch has at most one call under way: a compensation waits until the action that
+ * Two rules protect participants. A {@link Lane} has at most one call under way: a compensation waits until the action that
  * it undoes has ended, which the call's timeout bounds. A withdrawn call is never started, so the dispatcher calls
  * nothing that the log does not owe. If a call is under way when it is withdrawn, the core ignores its answer.
  */
@@ -64,8 +65,8 @@ public final class Dispatcher {
     private final DispatchOptions options;
 
     private final Map<String, List<Task>> byGid = new HashMap<>();
-    private final Map<BranchKey, Task> inFlightByBranch = new HashMap<>();
-    private final Map<BranchKey, Task> behindByBranch = new HashMap<>();
+    private final Set<Lane> busy = new HashSet<>();
+    private final Map<Lane, List<Task>> behind = new HashMap<>();
     private final Map<String, Target> targets = new HashMap<>();
     /** Targets whose breaker is open. */
     private final Set<Target> open = new LinkedHashSet<>();
@@ -79,8 +80,6 @@ public final class Dispatcher {
     private boolean draining;
     private long callsStarted;
     private long callsFailed;
-
-    private record BranchKey(String gid, int branchIndex) {}
 
     private record Due(Task task, int timing, long atNanos) {}
 
@@ -173,7 +172,7 @@ public final class Dispatcher {
     private void withdraw(Task task) {
         task.target.waiting.remove(task);
         if (task.phase == Task.Phase.BEHIND) {
-            behindByBranch.remove(key(task), task);
+            Objects.requireNonNull(behind.get(task.lane)).remove(task);
         }
         task.phase = Task.Phase.WITHDRAWN;
         task.endpoint.released();
@@ -241,7 +240,7 @@ public final class Dispatcher {
 
     /** Whether no trace of earlier calls is left in memory. For tests. */
     boolean remembersNothing() {
-        return byGid.isEmpty() && inFlightByBranch.isEmpty() && behindByBranch.isEmpty() && targets.isEmpty()
+        return byGid.isEmpty() && busy.isEmpty() && behind.isEmpty() && targets.isEmpty()
                 && open.isEmpty() && crowded.isEmpty() && inFlight == 0;
     }
 
@@ -376,13 +375,11 @@ public final class Dispatcher {
     }
 
     private boolean start(Task task) {
-        BranchKey key = key(task);
-        if (inFlightByBranch.containsKey(key)) {
+        if (!busy.add(task.lane)) {
             task.phase = Task.Phase.BEHIND;
-            behindByBranch.put(key, task);
+            behind.computeIfAbsent(task.lane, lane -> new ArrayList<>(1)).add(task);
             return false;
         }
-        inFlightByBranch.put(key, task);
         task.phase = Task.Phase.IN_FLIGHT;
         task.fresh = false;
         task.attempts++;
@@ -412,11 +409,10 @@ public final class Dispatcher {
     public void ended(Object ticket, Result result) {
         Task task = (Task) ticket;
         inFlight--;
-        BranchKey key = key(task);
-        inFlightByBranch.remove(key);
-        Task behind = behindByBranch.remove(key);
-        if (behind != null) {
-            enqueue(behind);
+        busy.remove(task.lane);
+        List<Task> next = behind.remove(task.lane);
+        if (next != null) {
+            next.forEach(this::enqueue);
         }
         // Wakes the others before this task begins to wait: it has had its turn.
         if (tellTarget(task, result)) {
@@ -578,9 +574,5 @@ public final class Dispatcher {
                 crowded.remove(target);
             }
         }
-    }
-
-    private static BranchKey key(Task task) {
-        return new BranchKey(task.gid(), task.branchIndex);
     }
 }

@@ -14,7 +14,7 @@ final class Task {
         QUEUED,
         /** Waiting for its due time. */
         WAITING,
-        /** Waiting for another call to the same branch to end. */
+        /** Waiting for another call of its lane to end. */
         BEHIND,
         /** Under way. */
         IN_FLIGHT,
@@ -30,6 +30,7 @@ final class Task {
     final Operation operation;
     final Endpoint endpoint;
     final Target target;
+    final Lane lane;
     Phase phase = Phase.QUEUED;
     /** Failed attempts since the last answer "ongoing". */
     int failures;
@@ -53,6 +54,7 @@ final class Task {
         this.operation = obligation.operation();
         this.endpoint = endpoint;
         this.target = endpoint.target;
+        this.lane = Lane.of(transaction, branchIndex, url());
     }
 
     String gid() {

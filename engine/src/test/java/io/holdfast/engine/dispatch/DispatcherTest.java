@@ -9,9 +9,12 @@ import static io.holdfast.engine.dispatch.Bench.OK;
 import static io.holdfast.engine.dispatch.Bench.STATUS_500;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.api.State;
+import io.holdfast.core.Branch;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command;
 import io.holdfast.core.Outcome.Obligation;
+import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.dispatch.Bench.Answer;
@@ -19,6 +22,8 @@ import io.holdfast.engine.dispatch.Bench.Started;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DispatcherTest {
@@ -69,6 +74,30 @@ class DispatcherTest {
         bench.run(30_000);
         assertThat(bench.dispatcher.openTargets()).isZero();
         assertThat(bench.dispatcher.pending("g1")).allMatch(call -> call.lastError().equals("gone"));
+    }
+
+    @Test
+    void theConfirmsOfOneTransactionToOneParticipantRunInSequence() {
+        List<Branch> branches = Stream.of("branch:stock@a", "branch:stock", "branch:stock@a/b", "branch:money@a")
+                .map(url -> Bench.obligationAt(url, "g", CONFIRM, CallPolicy.NATIVE).branch()).toList();
+        Transaction order = new Transaction(
+                Bench.obligation("p:1", "g", CONFIRM, CallPolicy.NATIVE).transaction().terms(), State.CONFIRMING,
+                branches, "", 0, 0, 0, 0, 0, "", "", List.of());
+        List<Obligation> confirms = IntStream.range(0, 4).mapToObj(i -> new Obligation(order, i, CONFIRM)).toList();
+        bench.dispatcher.owe(confirms);
+        bench.settle();
+        assertThat(bench.started).as("one for stock, one for money").hasSize(2);
+
+        bench.withdraw(confirms.get(2));
+        List.copyOf(bench.started).forEach(call -> call.end(OK));
+        bench.settle();
+        assertThat(bench.started).hasSize(3);
+        bench.started.getLast().end(OK);
+        bench.settle();
+        assertThat(bench.proposed(Command.Answered.class)).extracting(Command.Answered::branchIndex)
+                .containsExactlyInAnyOrder(0, 1, 3);
+        bench.dispatcher.withdraw(confirms);
+        assertThat(bench.dispatcher.remembersNothing()).isTrue();
     }
 
     @Test
