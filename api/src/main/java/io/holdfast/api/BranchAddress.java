@@ -18,6 +18,9 @@ public record BranchAddress(String name, String fence, String origin, String rou
     public static final String SYNTAX = "branch:NAME[@FENCE][~ORIGIN][/ROUTE], each part with 1 to 64 characters of"
             + " a-z 0-9 -; the name starts with a letter and may contain dots";
 
+    /** The fence of a participant that has none. It keeps phase 2 from an instance with a fence, which would find nothing to undo. */
+    public static final String NO_FENCE = "none";
+
     private static final String SCHEME = "branch:";
     private static final int MAX_PART_LENGTH = 64;
 
@@ -64,6 +67,11 @@ public record BranchAddress(String name, String fence, String origin, String rou
         } catch (IllegalArgumentException e) {
             return null;
         }
+    }
+
+    /** Whether it is known that a fence skips repeated calls. */
+    public boolean isFenced() {
+        return !fence.isEmpty() && !fence.equals(NO_FENCE);
     }
 
     /** Name and fence: the parts that select instances. */

@@ -22,7 +22,7 @@ public record BranchMethod(String branch, Operation operation, boolean isXa) {
         RuntimeException last = null;
         for (Object probe : PROBES) {
             try {
-                Capture.Call call = Capture.of(() -> ((Consumer<Object>) reference).accept(probe));
+                Capture.Call call = Capture.of(() -> ((Consumer<Object>) reference).accept(probe), null);
                 return new BranchMethod(call.contract().name(), operationOf(call), call.contract().isXa());
             } catch (NullPointerException | ClassCastException e) {
                 last = e;

@@ -71,7 +71,8 @@ final class BranchScope extends Scope {
     }
 
     private BranchScope ofStep(int number, Part stepPart) {
-        return new BranchScope(new BranchRequest(request.gid(), request.branchId() + "." + number, request.operation(),
+        return new BranchScope(new BranchRequest(request.gid(), request.branchId() + "." + number,
+                stepPart == Part.STEP ? Operation.ACTION : Operation.COMPENSATE,
                 request.address(), request.payload(), request.timeout()), stepPart);
     }
 

@@ -50,7 +50,7 @@ abstract class CallList<P> implements Calls<P> {
     }
 
     private P add(boolean newStage, Runnable reference) {
-        Capture.Call call = Capture.of(reference);
+        Capture.Call call = Capture.of(reference, client.tenants().restorable());
         check(call);
         if (newStage || stages.isEmpty()) {
             stages.add(new ArrayList<>());

@@ -13,8 +13,9 @@ final class Capture {
      * A call that was noted.
      *
      * @param payload the argument as it was at the call
+     * @param tenant  that the application had made current; null for none
      */
-    record Call(Contract contract, Method method, Payloads.Snapshot payload) {
+    record Call(Contract contract, Method method, Payloads.Snapshot payload, @Nullable String tenant) {
 
         /** A copy of the argument; null for nothing. */
         @Nullable
@@ -32,7 +33,7 @@ final class Capture {
     }
 
     /** @throws IllegalArgumentException if {@code reference} does not call exactly one branch */
-    static Call of(Runnable reference) {
+    static Call of(Runnable reference, @Nullable String tenant) {
         Capture capture = new Capture();
         CURRENT.set(capture);
         try {
@@ -45,7 +46,7 @@ final class Capture {
             throw new IllegalArgumentException(
                     "this names no branch. Write the method of one, for example stock::reserve");
         }
-        return call;
+        return new Call(call.contract(), call.method(), call.payload(), tenant);
     }
 
     /**
@@ -59,7 +60,7 @@ final class Capture {
             return false;
         }
         capture.call = new Call(contract, method,
-                Payloads.snapshot(input, input == null ? Void.class : method.getGenericParameterTypes()[0]));
+                Payloads.snapshot(input, input == null ? Void.class : method.getGenericParameterTypes()[0]), null);
         capture.calls++;
         return true;
     }

@@ -250,7 +250,7 @@ public final class Client implements Holdfast {
     public Outcome<Void> ask(String id) {
         String gid = existing(id);
         try {
-            return Outcomes.of(link.find(gid));
+            return learned(Outcomes.of(link.find(gid)));
         } catch (RefusedException e) {
             return untold(gid, e);
         } catch (NoAnswerException e) {
@@ -262,13 +262,20 @@ public final class Client implements Holdfast {
     public Outcome<Void> cancel(String id) {
         String gid = existing(id);
         try {
-            return Outcomes.of(link.decide(gid, Choice.cancel("cancelled by its caller", ANSWER_LIMIT)));
+            return learned(Outcomes.of(link.decide(gid, Choice.cancel("cancelled by its caller", ANSWER_LIMIT))));
         } catch (RefusedException e) {
             TransactionStatus now = e.transaction();
             return now == null ? untold(gid, e) : Outcomes.of(now);
         } catch (NoAnswerException e) {
             return new Outcomes.Pending<>(gid, "the coordinator does not answer");
         }
+    }
+
+    private Outcome<Void> learned(Outcome<Void> outcome) {
+        if (!(outcome instanceof Outcome.Pending)) {
+            surroundings.afterBranches();
+        }
+        return outcome;
     }
 
     /** A refusal says nothing about the transaction, unless there is none. */

@@ -44,22 +44,25 @@ public final class CurrentScope {
     }
 
     /**
-     * Registers a callback with the transaction of this thread. Nothing happens outside a body, and in the handler of a joined request unless
+     * Registers a callback with the transaction of this thread. Returns false outside a body, and in the handler of a joined request unless
      * it has called a transactional method.
      *
      * @param name begins the error message
      * @throws IllegalStateException in a transactional method that has joined the transaction of another service
      */
-    public static void register(String name, OutcomeCallback callback) {
-        if (Scope.current() instanceof BodyScope body) {
-            OpenTransaction transaction = body.transaction();
-            if (!transaction.isGuest()) {
-                transaction.callbacks().add(callback);
-            } else if (transaction.activity().isRunningHere()) {
-                throw new IllegalStateException(name + " would never run: another service decides transaction "
-                        + transaction.gid() + ". Publish the event in the Confirm or Cancel of a branch");
-            }
+    public static boolean register(String name, OutcomeCallback callback) {
+        if (!(Scope.current() instanceof BodyScope body)) {
+            return false;
         }
+        OpenTransaction transaction = body.transaction();
+        if (!transaction.isGuest()) {
+            return transaction.callbacks().add(callback);
+        }
+        if (transaction.activity().isRunningHere()) {
+            throw new IllegalStateException(name + " would never run: another service decides transaction "
+                    + transaction.gid() + ". Publish the event in the Confirm or Cancel of a branch");
+        }
+        return false;
     }
 
     /** @param scope a value of {@link #get}; null for none */

@@ -37,7 +37,8 @@ final class FenceAccess {
         BranchAddress known = address;
         if (known == null) {
             try {
-                known = new BranchAddress(branch, fence.id());
+                String id = fence.id();
+                known = new BranchAddress(branch, id.isEmpty() && !isRouted() ? BranchAddress.NO_FENCE : id);
                 address = known;
             } catch (Exception e) {
                 throw new IllegalStateException("branch " + branch + " has no fence: " + e.getMessage(), e);
@@ -65,7 +66,7 @@ final class FenceAccess {
 
     /** Runs a delivery, with the participant's advice, in its scope and for its tenant. */
     <T extends @Nullable Object> T inScope(BranchScope scope, Callable<T> delivery) throws Exception {
-        return Scope.call(scope, () -> tenants.callAs(scope.tenant(), delivery));
+        return Scope.call(scope, () -> tenants.callAs(scope.tenant(), () -> tenants.watching(delivery)));
     }
 
     /** Passes the fence on the database of the branch. */

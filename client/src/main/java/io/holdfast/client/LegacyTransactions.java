@@ -50,7 +50,8 @@ final class LegacyTransactions {
             }
             List<NewBranch> branches = new ArrayList<>(first);
             if (!stages.isEmpty()) {
-                branches.addAll(Steps.of(stages, List.of(), this::anyInstance, id -> id));
+                branches.addAll(
+                        Steps.of(stages, List.of(), (call, id) -> new Steps.Place(id, anyInstance(call.contract()))));
             }
             // For an existing gid, this only compares the branches.
             client.link().begin(new NewTransaction(gid, isSaga, isSaga ? Duration.ZERO : client.settings().deadline(),

@@ -86,7 +86,7 @@ final class MessagePlan extends CallList<Message> implements Message {
             return message;
         }
         // A caller that catches a refusal and commits must not leave a marker for another message with this gid.
-        Savepoint before = transaction.setSavepoint();
+        Savepoint before = transaction.setSavepoint("holdfast_message");
         OutgoingMessage message;
         try {
             message = Scope.current() instanceof BranchScope branch

@@ -12,9 +12,11 @@ final class OutcomeCallbacks implements OutcomeCallback {
 
     private final Queue<OutcomeCallback> registered = new ConcurrentLinkedQueue<>();
     private final Queue<OutcomeCallback> prepared = new ConcurrentLinkedQueue<>();
+    private boolean hasEnded;
 
-    void add(OutcomeCallback callback) {
-        registered.add(callback);
+    /** Returns false after the outcome. */
+    synchronized boolean add(OutcomeCallback callback) {
+        return !hasEnded && registered.add(callback);
     }
 
     /** A callback may register others. */
@@ -28,6 +30,9 @@ final class OutcomeCallbacks implements OutcomeCallback {
 
     @Override
     public void afterOutcome(Outcome<?> outcome) {
+        synchronized (this) {
+            hasEnded = true;
+        }
         prepared.addAll(registered);
         for (OutcomeCallback callback : prepared) {
             try {

@@ -7,8 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
 
 /** The actions that the coordinator runs one stage after the other. */
 final class Steps {
@@ -37,12 +36,17 @@ final class Steps {
      */
     static List<NewBranch> of(Client client, List<List<Capture.Call>> stages, List<String> first) {
         Tenants tenants = client.tenants();
-        return of(stages, first, client::address, id -> tenants.branchId(id, tenants.ofCaller()));
+        String ofTransaction = tenants.ofCaller();
+        return of(stages, first, (call, id) -> tenants.planning(call, stages,
+                () -> new Place(tenants.branchId(id, ofTransaction), client.address(call.contract()))));
     }
 
-    /** As {@link #of(Client, List, List)}, with the given addresses and branch ids. */
+    /** The id and the address of a branch. */
+    record Place(String branchId, String address) {}
+
+    /** As {@link #of(Client, List, List)}. The function takes a call and its plain id. */
     static List<NewBranch> of(List<List<Capture.Call>> stages, List<String> first,
-            Function<Contract, String> addresses, UnaryOperator<String> ids) {
+            BiFunction<Capture.Call, String, Place> places) {
         List<NewBranch> branches = new ArrayList<>();
         Map<String, Integer> numbers = new HashMap<>();
         List<String> before = first;
@@ -50,9 +54,9 @@ final class Steps {
             List<String> here = new ArrayList<>();
             for (Capture.Call call : stage) {
                 String name = call.contract().name();
-                String branchId = ids.apply(name + "." + numbers.merge(name, 1, Integer::sum));
-                branches.add(new NewBranch(branchId, addresses.apply(call.contract()), call.payload().json(), before));
-                here.add(branchId);
+                Place place = places.apply(call, name + "." + numbers.merge(name, 1, Integer::sum));
+                branches.add(new NewBranch(place.branchId(), place.address(), call.payload().json(), before));
+                here.add(place.branchId());
             }
             before = here;
         }

@@ -21,7 +21,7 @@ public interface Surroundings {
         return transaction.get();
     }
 
-    /** Called when branches have written and will not be cancelled: what the caller has cached may be stale. */
+    /** Called when the caller learns that branches have written: what the caller has cached may be stale. */
     default void afterBranches() {
     }
 

@@ -139,7 +139,9 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
     /** Gives the branches of the plan their ids, and returns all of them. */
     private List<Planned> plan(OpenTransaction transaction) {
         planned = stages.stream().map(stage -> stage.stream()
-                .map(call -> transaction.plan(call.contract(), call.input())).toList()).toList();
+                .map(call -> client.tenants().planning(call, stages,
+                        () -> transaction.plan(call.contract(), call.input())))
+                .toList()).toList();
         List<Planned> all = new ArrayList<>();
         planned.forEach(all::addAll);
         return all;
@@ -161,7 +163,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         for (List<Planned> stage : planned) {
             new Stage(client, transaction).tryAll(stage);
         }
-        T value = body.call();
+        T value = client.tenants().watching(body);
         ReturnedValues.requireSuccess(value);
         return value;
     }

@@ -5,7 +5,10 @@ import io.holdfast.client.link.BranchRequest;
 import io.holdfast.fence.CleanThread;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the tenant of a transaction current for the application's own code. Thread-safe. */
@@ -16,6 +19,8 @@ final class Tenants {
     private volatile boolean restores;
     /** What the source reports on a thread on which nobody has set a tenant. */
     private volatile @Nullable String fallback;
+    /** Set while this thread runs code that began with a tenant, so that the default one means a switch and not a thread without any. */
+    private final ThreadLocal<Boolean> beganWithTenant = ThreadLocal.withInitial(() -> false);
 
     void use(TenantSource application) {
         try {
@@ -61,10 +66,68 @@ final class Tenants {
         return tenant == null ? ofCaller() : tenant;
     }
 
-    /** The tenant that the application has set on this thread, if it can be restored. */
+    /**
+     * The tenant that the application has set on this thread, if it can be restored.
+     *
+     * @throws IllegalStateException if it has removed the tenant, which no branch id can express
+     */
     private @Nullable String switched() {
-        String tenant = restores ? ofApplication() : null;
-        return tenant == null || tenant.equals(fallback) ? null : tenant;
+        String tenant = restorable();
+        if (!restores || !beganWithTenant.get()) {
+            return isDefault(tenant) ? null : tenant;
+        }
+        if (tenant == null) {
+            throw withoutTenant();
+        }
+        return tenant;
+    }
+
+    private static IllegalStateException withoutTenant() {
+        return new IllegalStateException(
+                "a branch is called without a tenant in a transaction that has one, so it would"
+                        + " run as that tenant. Make a tenant current, for example one that names the default database");
+    }
+
+    /** The application's tenant on this thread; null if it has none, or Holdfast could not make it current again. */
+    @Nullable
+    String restorable() {
+        return restores ? ofApplication() : null;
+    }
+
+    private boolean isDefault(@Nullable String tenant) {
+        return tenant == null || tenant.equals(fallback);
+    }
+
+    /** Runs a body or a branch, in which a change of the tenant is deliberate. */
+    <T extends @Nullable Object> T watching(Callable<T> code) throws Exception {
+        if (!restores || beganWithTenant.get() || isDefault(ofApplication())) {
+            return code.call();
+        }
+        beganWithTenant.set(true);
+        try {
+            return code.call();
+        } finally {
+            beganWithTenant.remove();
+        }
+    }
+
+    /** Plans a call for the tenant that was current when it was added, if the calls of its plan differ in that. */
+    <T> T planning(Capture.Call call, List<List<Capture.Call>> stages, Supplier<T> plan) {
+        String tenant = call.tenant();
+        if (!restores
+                || stages.stream().flatMap(List::stream).allMatch(other -> Objects.equals(other.tenant(), tenant))) {
+            return plan.get();
+        }
+        if (tenant == null && !isDefault(ofApplication())) {
+            throw withoutTenant();
+        }
+        try {
+            return watching(() -> callAs(tenant, plan::get));
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException("the TenantSource cannot make " + tenant + " current", e);
+        }
     }
 
     boolean isCurrent(String tenant) {

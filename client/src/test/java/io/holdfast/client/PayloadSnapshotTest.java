@@ -110,7 +110,7 @@ class PayloadSnapshotTest {
     @Test
     void aPlanKeepsTheValueOfTheCall() {
         List<String> lines = new ArrayList<>(List.of("pay ann"));
-        Capture.Call call = Capture.of(() -> StandIn.of(Mail.class).send(lines));
+        Capture.Call call = Capture.of(() -> StandIn.of(Mail.class).send(lines), null);
         lines.clear();
 
         assertThat(call.input()).isEqualTo(List.of("pay ann"));

@@ -41,7 +41,7 @@ final class Mark implements AutoCloseable {
             if (SqlErrors.isFromDatabase(e)) {
                 throw e;
             }
-            mark.savepoint = connection.setSavepoint();
+            mark.savepoint = connection.setSavepoint(mark.name);
         }
         DEPTH.set(mark.depth + 1);
         return mark;

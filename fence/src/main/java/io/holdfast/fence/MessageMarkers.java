@@ -58,7 +58,8 @@ public final class MessageMarkers {
      */
     public Claim claim(String gid, String digest, Connection transaction) throws SQLException {
         String content = BRANCH_ID + "." + digest;
-        Savepoint before = transaction.setSavepoint();
+        // The names that ShardingSphere generates for savepoints are not always valid SQL.
+        Savepoint before = transaction.setSavepoint("holdfast_claim");
         if (insert(gid, transaction)) {
             fence.enter(new BranchCall(gid, content, Operation.TRY), transaction);
             confirm(gid, content, transaction);

@@ -6,7 +6,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,12 +35,13 @@ public final class Routes {
     /** Without a router. */
     private final Map<Location, String> locatedIds = new ConcurrentHashMap<>();
 
-    /** Where a connection leads, as this process reaches it. */
-    private record Location(String url, String catalog, String schema) {
+    /** Where a connection leads, as this process and thread reach it. The shard is empty unless a hint selects one. */
+    private record Location(String url, String catalog, String schema, String shard) {
 
         static Location of(Connection connection) throws SQLException {
             return new Location(String.valueOf(connection.getMetaData().getURL()),
-                    String.valueOf(connection.getCatalog()), String.valueOf(connection.getSchema()));
+                    String.valueOf(connection.getCatalog()), String.valueOf(connection.getSchema()),
+                    ShardedConnections.hintedShard(connection));
         }
     }
 
@@ -114,7 +114,8 @@ public final class Routes {
 
     private String route(String id, Location location) {
         String tenant = transactions.rowTenant();
-        return route(id, location.catalog() + "/" + location.schema() + (tenant == null ? "" : "/" + tenant));
+        return route(id, location.catalog() + "/" + location.schema() + (tenant == null ? "" : "/" + tenant)
+                + (location.shard().isEmpty() ? "" : "@" + location.shard()));
     }
 
     private <T extends @Nullable Object> T onSelectedDatabase(FenceDatabase.Use<T> use) throws SQLException {
@@ -154,7 +155,7 @@ public final class Routes {
         if (known != null) {
             return route(known, location);
         }
-        Savepoint before = transaction.setSavepoint();
+        Savepoint before = transaction.setSavepoint("holdfast_route");
         try {
             String id = database.layoutOf(transaction).findId(transaction);
             if (id != null) {
@@ -226,10 +227,12 @@ public final class Routes {
         return router != null;
     }
 
-    /** Whether the application has selected a database on the calling thread. */
+    /** Whether the application has selected a database on the calling thread. A key that falls back to the default target selects none. */
     public boolean hasSelection() throws SQLException {
         return router != null
                 ? router.hasRoutingSelection()
+                        && !(router.hasUnknownRoutingKey()
+                                && Objects.equals(router.currentRoutingTarget(), defaultTarget()))
                 : !Objects.equals(current(), CleanThread.call(this::current));
     }
 
@@ -302,7 +305,7 @@ public final class Routes {
                 + " reach here. " + (router == null
                         ? "Select the same database for all methods of the participant, by an annotation on its class"
                                 + " or with TenantSource.callAs"
-                        : "Add that database to the routing data source, with its fence table"));
+                        : "Add that database to the routing data source, with its fence table and its former lookup key"));
     }
 
     private @Nullable DataSource targetOf(String route) throws SQLException {
@@ -316,19 +319,9 @@ public final class Routes {
                 return entry.getValue();
             }
         }
-        // The default target may have no key, and a key may have been renamed.
+        // The default target may have no key. Another key with the same id is no substitute: it may be a clone.
         DataSource keyless = route.endsWith(hash("")) ? defaultTarget() : null;
-        return keyless != null && id.equals(findIdOf(keyless)) ? keyless : onlyTargetWith(id);
-    }
-
-    private @Nullable DataSource onlyTargetWith(String id) throws SQLException {
-        List<DataSource> found = new ArrayList<>();
-        for (DataSource target : targets().values().stream().distinct().toList()) {
-            if (id.equals(findIdOf(target))) {
-                found.add(target);
-            }
-        }
-        return found.size() == 1 ? found.get(0) : null;
+        return keyless != null && id.equals(findIdOf(keyless)) ? keyless : null;
     }
 
     /** Tasks that run the work on each target that has a fence table and takes writes. */

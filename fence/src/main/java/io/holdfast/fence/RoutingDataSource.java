@@ -18,6 +18,9 @@ public interface RoutingDataSource {
     /** Whether the application has selected a target on the calling thread, rather than leaving it to the default. */
     boolean hasRoutingSelection();
 
+    /** Whether the lookup key of the calling thread names no target. */
+    boolean hasUnknownRoutingKey();
+
     /** Runs work whose connections come from a target, unless the work itself selects another one. */
     <T extends @Nullable Object> T withRoutingTarget(DataSource target, Callable<T> work) throws Exception;
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ShardedConnections {
 
     private static final String CONNECTION = "org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection";
+    private static final String HINTS = "org.apache.shardingsphere.infra.hint.HintManager";
     private static final @Nullable Class<?> DRIVER = driver();
     /** MariaDB and MySQL: the characteristics of a transaction cannot change while it is in progress. */
     private static final int IN_PROGRESS = 1568;
@@ -25,9 +27,29 @@ final class ShardedConnections {
     private ShardedConnections() {
     }
 
+    static boolean isSharded(Connection connection) throws SQLException {
+        return DRIVER != null && connection.isWrapperFor(DRIVER);
+    }
+
+    /** The data source to which a hint of the calling thread sends every statement; empty for none. */
+    static String hintedShard(Connection connection) throws SQLException {
+        if (!isSharded(connection)) {
+            return "";
+        }
+        try {
+            Object name = Class.forName(HINTS, true, ShardedConnections.class.getClassLoader())
+                    .getMethod("getDataSourceName").invoke(null);
+            return ((Optional<?>) name).map(String::valueOf).orElse("");
+        } catch (NoSuchMethodException versionWithoutThisHint) {
+            return "";
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("the hints of ShardingSphere cannot be read", e);
+        }
+    }
+
     /** @throws IllegalStateException if the commit of this transaction would not be atomic */
     static void requireAtomic(Connection transaction, BranchCall call) throws SQLException {
-        if (DRIVER == null || !transaction.isWrapperFor(DRIVER)) {
+        if (DRIVER == null || !isSharded(transaction)) {
             return;
         }
         Object driver = transaction.unwrap(DRIVER);

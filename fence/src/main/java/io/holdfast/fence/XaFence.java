@@ -50,10 +50,18 @@ final class XaFence implements Fence, Routed {
         }
         Known present = known;
         if (present == null) {
-            present = new Known(database.alone(XaDatabase::of), database.id());
+            present = new Known(database.alone(XaFence::xaOf), database.id());
             known = present;
         }
         return present;
+    }
+
+    private static XaDatabase xaOf(Connection connection) throws SQLException {
+        if (ShardedConnections.isSharded(connection)) {
+            throw new IllegalStateException("@Try(xa = true) prepares one database, and ShardingSphere would send its"
+                    + " commands to every shard. Give the branch a Confirm and a Cancel");
+        }
+        return XaDatabase.of(connection);
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Objects;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,11 +64,30 @@ class ShardingSphereIT {
                 assertThatThrownBy(() -> recoverWithASavepoint(fence, sharded))
                         .hasMessageContaining("rolls back instead");
             }
+            aHintIsAnotherRoute(fence, far, variant);
+            assertThatThrownBy(() -> write(Fence.xa(sharded), sharded, "xa", Operation.TRY, "near"))
+                    .hasMessageContaining("ShardingSphere");
             assertThat(rows(near, "near")).isEqualTo(20);
             assertThat(rows(far, "far")).isZero();
         } finally {
             ((AutoCloseable) sharded).close();
         }
+    }
+
+    private static void aHintIsAnotherRoute(Fence fence, String far, Variant variant) throws Exception {
+        try (Connection connection = DriverManager.getConnection(far)) {
+            for (String sql : JdbcFence.on(variant.dialect()).createTableSql()) {
+                Variant.execute(connection, sql);
+            }
+        }
+        Routes routes = Objects.requireNonNull(Routes.of(fence));
+        String usual = routes.current();
+        Class<?> hints = Class.forName("org.apache.shardingsphere.infra.hint.HintManager");
+        try (AutoCloseable hint = (AutoCloseable) hints.getMethod("getInstance").invoke(null)) {
+            hints.getMethod("setDataSourceName", String.class).invoke(hint, "far");
+            assertThat(routes.current()).isNotNull().isNotEqualTo(usual);
+        }
+        assertThat(routes.current()).isEqualTo(usual);
     }
 
     private static String database(Variant variant, String name) throws SQLException {

@@ -15,7 +15,6 @@ import org.springframework.beans.factory.config.InstantiationAwareBeanPostProces
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
@@ -139,8 +138,8 @@ public class HoldfastAutoConfiguration {
         }
 
         @Bean
-        TransactionalEvents holdfastTransactionalEvents(ApplicationContext context) {
-            return new TransactionalEvents(context);
+        static TransactionalListeners holdfastTransactionalListeners() {
+            return new TransactionalListeners();
         }
 
         /** A participant may be {@code @Transactional} too: what it wrote before an OngoingException stays. */

@@ -22,7 +22,7 @@ final class MyBatisPlusState implements Supplier<String> {
     private MyBatisPlusState() {
     }
 
-    /** Null if the application has neither plugin. */
+    /** Null if the application has no such plugin. */
     static @Nullable MyBatisPlusState of(ListableBeanFactory beans) {
         if (!ClassUtils.isPresent(INTERCEPTOR, LOADER)) {
             return null;
@@ -38,13 +38,23 @@ final class MyBatisPlusState implements Supplier<String> {
         if (is(plugin, "inner.TenantLineInnerInterceptor")) {
             Object handler = property(plugin, "tenantLineHandler");
             values.add(() -> call(type(PLUGINS + "handler.TenantLineHandler"), handler, "getTenantId"));
+            addSwitch("willIgnoreTenantLine");
+        } else if (is(plugin, "inner.DataPermissionInterceptor")) {
+            addSwitch("willIgnoreDataPermission");
         } else if (is(plugin, "inner.DynamicTableNameInnerInterceptor")) {
             Object handler = property(plugin, "tableNameHandler");
+            addSwitch("willIgnoreDynamicTableName");
             Class<?> handlerType = type(PLUGINS + "handler.TableNameHandler");
             for (String table : tables()) {
                 values.add(() -> call(handlerType, handler, "dynamicTableName", "select * from " + table, table));
             }
         }
+    }
+
+    /** A thread can switch a plugin off for all its statements. */
+    private void addSwitch(String method) {
+        Class<?> helper = type("com.baomidou.mybatisplus.core.plugins.InterceptorIgnoreHelper");
+        values.add(() -> call(helper, null, method, "holdfast.Mapper.statement"));
     }
 
     /** A handler usually renames only certain tables. The last name is for one that renames all. */

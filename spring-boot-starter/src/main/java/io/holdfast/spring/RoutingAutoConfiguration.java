@@ -20,6 +20,13 @@ public class RoutingAutoConfiguration {
         return () -> tenants.ifAvailable(source -> HoldfastAutoConfiguration.client(client).useTenants(source));
     }
 
+    @Bean
+    @ConditionalOnClass(name = ShardingHints.MANAGER)
+    SmartInitializingSingleton holdfastShardingHints(ObjectProvider<Holdfast> client, ParticipantFences fences) {
+        return () -> HoldfastAutoConfiguration.client(client).verify(new CallerState("the hint of ShardingSphere",
+                new ShardingHints(), branch -> !fences.isConfigured(branch)));
+    }
+
     /** The starters of MyBatis and MyBatis-Plus install beans of this type. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.apache.ibatis.plugin.Interceptor")

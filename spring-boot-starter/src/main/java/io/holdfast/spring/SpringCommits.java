@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import javax.sql.DataSource;
@@ -14,6 +15,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -39,6 +41,9 @@ final class SpringCommits implements Commits {
     @Override
     public String send(Sender sender) {
         TransactionProgress progress = TransactionProgress.ofCurrentThread();
+        if (!TransactionSynchronizationManager.isActualTransactionActive() && TransactionalEvents.isAfterOutcome()) {
+            return sendAlone(sender);
+        }
         // After the completion, an earlier callback that has joined the transaction has cleared this flag.
         if (!TransactionSynchronizationManager.isActualTransactionActive()
                 && !(progress == TransactionProgress.COMPLETED && isBoundByManager())) {
@@ -58,10 +63,36 @@ final class SpringCommits implements Commits {
                     ? afterCompletion(sender, connection)
                     : beforeCompletion(sender, connection, progress);
         } catch (SQLException e) {
-            throw new IllegalStateException("the database does not take the message: " + e.getMessage(), e);
+            throw notTaken(e);
         } finally {
             DataSourceUtils.releaseConnection(connection, database);
         }
+    }
+
+    private static IllegalStateException notTaken(SQLException cause) {
+        return new IllegalStateException("the database does not take the message: " + cause.getMessage(), cause);
+    }
+
+    /** After the outcome of a global transaction, as after a commit, a message depends on nothing. */
+    private String sendAlone(Sender sender) {
+        try (Connection connection = database.getConnection()) {
+            return commitAtOnce(sender, connection);
+        } catch (SQLException e) {
+            throw notTaken(e);
+        }
+    }
+
+    /** Checks the messages of a transaction again after its last callback, which may have sent one or written to another shard. */
+    static void requireAtomic(TransactionStatus transaction) {
+        if (TransactionSynchronizationManager.isSynchronizationActive() && !submissions().isEmpty()) {
+            transaction.flush();
+            submissions().forEach(Submission::requireAtomic);
+        }
+    }
+
+    private static List<Submission> submissions() {
+        return TransactionSynchronizationManager.getSynchronizations().stream().filter(Submission.class::isInstance)
+                .map(Submission.class::cast).filter(submission -> !submission.isRolledBack).toList();
     }
 
     /**
@@ -129,13 +160,17 @@ final class SpringCommits implements Commits {
                     + " message would be delivered and its entities never saved. Use @Transactional(propagation ="
                     + " REQUIRES_NEW) on the method that the listener calls");
         }
-        boolean autoCommit = connection.getAutoCommit();
-        if (!autoCommit && !hasJpaEnded && TransactionSynchronizationManager.isSynchronizationActive()
+        if (!connection.getAutoCommit() && !hasJpaEnded && TransactionSynchronizationManager.isSynchronizationActive()
                 && !TransactionProgress.isBetweenTransactions()) {
             Part message = sender.write(connection, Phase.CALLBACK);
             TransactionSynchronizationManager.registerSynchronization(new LateCommit(message, connection));
             return message.gid();
         }
+        return commitAtOnce(sender, connection);
+    }
+
+    private static String commitAtOnce(Sender sender, Connection connection) throws SQLException {
+        boolean autoCommit = connection.getAutoCommit();
         connection.setAutoCommit(false);
         try {
             Part message = sender.write(connection, Phase.CALLBACK);
@@ -182,12 +217,16 @@ final class SpringCommits implements Commits {
         @Override
         public void beforeCommit(boolean isReadOnly) {
             if (!isRolledBack) {
-                try {
-                    MessageMarkers.requireAtomic(message.gid(), connection);
-                } catch (SQLException e) {
-                    throw new IllegalStateException("the database does not take the message: " + e.getMessage(), e);
-                }
+                requireAtomic();
                 message.submit();
+            }
+        }
+
+        void requireAtomic() {
+            try {
+                MessageMarkers.requireAtomic(message.gid(), connection);
+            } catch (SQLException e) {
+                throw notTaken(e);
             }
         }
 

@@ -72,6 +72,9 @@ final class StaleEntities {
                 manager.clear();
                 return;
             }
+            if (hasChanges) {
+                UnsavedChanges.watch(session);
+            }
             for (Loaded one : loaded) {
                 if (hasChanges) {
                     merge(one.entity(), one.entry(), session);

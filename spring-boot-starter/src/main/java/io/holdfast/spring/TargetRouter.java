@@ -120,6 +120,13 @@ final class TargetRouter implements RoutingDataSource {
         return selected() != null || current != null && !current.equals(defaultKey().orElse(null));
     }
 
+    @Override
+    public boolean hasUnknownRoutingKey() {
+        Object current = key.get();
+        return current != null && selected() == null && targets.get() instanceof Map<?, ?> all
+                && !all.containsKey(current);
+    }
+
     private Optional<Object> defaultKey() {
         Optional<Object> known = defaultKey;
         if (known == null) {

@@ -11,6 +11,7 @@ import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -21,6 +22,8 @@ final class TransactionGuard implements BeanPostProcessor {
 
     private static final boolean HAS_JDBC = ClassUtils.isPresent("org.springframework.jdbc.datasource.ConnectionHolder",
             TransactionGuard.class.getClassLoader());
+    private static final boolean HAS_SHARDS = HAS_JDBC
+            && ClassUtils.isPresent(ShardingHints.MANAGER, TransactionGuard.class.getClassLoader());
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
@@ -49,6 +52,13 @@ final class TransactionGuard implements BeanPostProcessor {
             }
             if (HAS_JDBC) {
                 OtherDatabases.requireFenced(manager);
+            }
+        }
+
+        @Override
+        public void beforeCommit(TransactionExecution transaction) {
+            if (HAS_SHARDS && transaction.isNewTransaction() && transaction instanceof TransactionStatus status) {
+                SpringCommits.requireAtomic(status);
             }
         }
     }

@@ -3,60 +3,44 @@ package io.holdfast.spring;
 import io.holdfast.client.CurrentScope;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.OutcomeCallback;
-import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.DirectFieldAccessor;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
-import org.springframework.context.ApplicationListener;
-import org.springframework.context.support.AbstractApplicationContext;
-import org.springframework.core.ResolvableType;
-import org.springframework.core.annotation.AnnotationAwareOrderComparator;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.transaction.event.TransactionPhase;
-import org.springframework.transaction.event.TransactionalApplicationListenerMethodAdapter;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.event.TransactionalApplicationListener;
 
 /**
- * Binds the {@code @TransactionalEventListener}s of an event that a body publishes to its global transaction. Spring would skip them, because a
- * body has no database transaction.
+ * Binds the transactional listeners of an event that a body publishes to its global transaction. Spring would skip them, run them at once, or
+ * bind them to a read-only transaction of the body.
  */
-final class TransactionalEvents implements ApplicationListener<ApplicationEvent> {
+final class TransactionalEvents {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransactionalEvents.class);
+    private static final ThreadLocal<Boolean> IS_AFTER_OUTCOME = ThreadLocal.withInitial(() -> false);
 
-    private final ApplicationContext context;
-
-    TransactionalEvents(ApplicationContext context) {
-        this.context = context;
+    private TransactionalEvents() {
     }
 
-    @Override
-    public boolean supportsAsyncExecution() {
-        return false;
+    /** Returns false if the event is left to Spring. */
+    static <E extends ApplicationEvent> boolean defer(TransactionalApplicationListener<E> listener, E event) {
+        return CurrentScope.isInBody()
+                && CurrentScope.register("a transactional listener of " + nameOf(event),
+                        new Deferred<>(listener, event));
     }
 
-    @Override
-    public void onApplicationEvent(ApplicationEvent event) {
-        if (CurrentScope.isInBody() && !TransactionSynchronizationManager.isActualTransactionActive()
-                && context instanceof AbstractApplicationContext listeners) {
-            List.copyOf(listeners.getApplicationListeners()).stream()
-                    .filter(TransactionalApplicationListenerMethodAdapter.class::isInstance)
-                    .map(TransactionalApplicationListenerMethodAdapter.class::cast)
-                    .filter(listener -> isSkipped(listener, event)).sorted(AnnotationAwareOrderComparator.INSTANCE)
-                    .forEach(listener -> CurrentScope.register("the listener " + listener.getListenerId(),
-                            new Deferred(listener, event)));
-        }
+    private static String nameOf(ApplicationEvent event) {
+        return (event instanceof PayloadApplicationEvent<?> wrapper ? wrapper.getPayload() : event).getClass()
+                .getName();
     }
 
-    /** With {@code fallbackExecution}, Spring calls the listener at once. */
-    private static boolean isSkipped(TransactionalApplicationListenerMethodAdapter listener, ApplicationEvent event) {
-        return listener.supportsEventType(ResolvableType.forInstance(event))
-                && Boolean.FALSE.equals(new DirectFieldAccessor(listener).getPropertyValue("defaultExecution"));
+    /** Whether this thread runs a listener of a global transaction that has ended. */
+    static boolean isAfterOutcome() {
+        return IS_AFTER_OUTCOME.get();
     }
 
-    private record Deferred(TransactionalApplicationListenerMethodAdapter listener,
-            ApplicationEvent event) implements OutcomeCallback {
+    private record Deferred<E extends ApplicationEvent>(TransactionalApplicationListener<E> listener,
+            E event) implements OutcomeCallback {
 
         @Override
         public void beforeDecision() {
@@ -71,10 +55,16 @@ final class TransactionalEvents implements ApplicationListener<ApplicationEvent>
             if (phase == TransactionPhase.AFTER_COMPLETION
                     || phase == TransactionPhase.AFTER_COMMIT && outcome instanceof Outcome.Confirmed
                     || phase == TransactionPhase.AFTER_ROLLBACK && outcome instanceof Outcome.Cancelled) {
-                listener.processEvent(event);
+                boolean wasAfterOutcome = IS_AFTER_OUTCOME.get();
+                IS_AFTER_OUTCOME.set(true);
+                try {
+                    listener.processEvent(event);
+                } finally {
+                    IS_AFTER_OUTCOME.set(wasAfterOutcome);
+                }
             } else if (phase != TransactionPhase.BEFORE_COMMIT && outcome instanceof Outcome.Pending) {
-                LOG.error("The listener {} does not run, because the outcome of transaction {} is unknown",
-                        listener.getListenerId(), outcome.gid());
+                LOG.error("A listener of {} does not run, because the outcome of transaction {} is unknown",
+                        nameOf(event), outcome.gid());
             }
         }
     }

@@ -3,6 +3,8 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.baomidou.mybatisplus.core.plugins.IgnoreStrategy;
+import com.baomidou.mybatisplus.core.plugins.InterceptorIgnoreHelper;
 import com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.inner.DynamicTableNameInnerInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.inner.InnerInterceptor;
@@ -58,5 +60,18 @@ class MyBatisPlusTest {
     void aValueThatTheTenantSourceRestoresIsAccepted(String plugin) {
         application(plugin).withBean(RoutingTest.RestoringTenants.class)
                 .run(context -> assertThat(orderAsTenant(context)).isInstanceOf(Outcome.Confirmed.class));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tenant", "table"})
+    void aPluginThatTheCallerHasSwitchedOffIsRefused(String plugin) {
+        application(plugin).withBean(RoutingTest.RestoringTenants.class).run(context -> {
+            InterceptorIgnoreHelper.handle(IgnoreStrategy.builder().tenantLine(true).dynamicTableName(true).build());
+            try {
+                assertThatThrownBy(orderAsTenant(context)::get).hasMessageContaining("MyBatis-Plus");
+            } finally {
+                InterceptorIgnoreHelper.clearIgnoreStrategy();
+            }
+        });
     }
 }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -79,6 +80,16 @@ class OpenInViewTest {
             shelf.free = 100;
             context.getBean(Stock.class).reserve("caviar");
         }))).startsWith("5 0 ");
+    }
+
+    @Test
+    void aRequestThatPollsForTheOutcomeReloadsItsEntitiesToo() {
+        assertThat(afterRequest((context, shelf) -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            String gid = CompletableFuture.supplyAsync(() -> holdfast.tcc().waitUpTo(Duration.ofSeconds(30))
+                    .and(context.getBean(Stock.class)::reserve, "tea").run().gid()).join();
+            holdfast.ask(gid).get();
+        })).isEqualTo("4 0 1");
     }
 
     /** The row after a request that loads it, runs the handler, and counts a visit in a transaction. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Compensate;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
@@ -13,11 +14,15 @@ import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
+import io.holdfast.client.Saga;
+import io.holdfast.client.Tcc;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Participant;
 import io.holdfast.fence.Fence;
+import io.holdfast.fence.Routes;
 import io.holdfast.test.TestCoordinator;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -251,6 +256,96 @@ class RoutingTest {
             cancelAndConfirm(context, "acme");
             assertOnlyAcmeHasOrdered();
         });
+    }
+
+    /** An instance from before the tenant acme was added. */
+    private DataSource routerWithoutAcme() {
+        Router router = new Router();
+        router.setTargetDataSources(Map.of("usual", usual));
+        router.setDefaultTargetDataSource(usual);
+        router.afterPropertiesSet();
+        return router;
+    }
+
+    @Test
+    void anInstanceThatDoesNotKnowATenantYetRunsNothingOnItsDefaultDatabaseOrOnAClone() throws Exception {
+        String id = Fence.local(usual).id();
+        Fence.local(acme).id();
+        new JdbcTemplate(acme).update("update holdfast_fence set state = ?", id);
+        application(router(true)).run(newer -> {
+            KEY.set("acme");
+            String route = Objects.requireNonNull(Routes.of(Fence.local(newer.getBean(DataSource.class)))).current();
+            KEY.remove();
+            application(routerWithoutAcme()).withBean(RestoringTenants.class).run(older -> {
+                Participant payments = Objects.requireNonNull(older.getBean(Client.class).participant("payment"));
+                for (String address : List.of("branch:payment~" + route, "branch:payment/" + route)) {
+                    assertThat(payments.call(new BranchRequest("acme:1", "payment.1", Operation.ACTION, address,
+                            "\"tea\"".getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(30))).toString())
+                            .contains("Failed", "does not reach");
+                }
+                assertThat(entries(usual)).isEmpty();
+            });
+        });
+    }
+
+    /** Names the default database on a thread without a tenant. */
+    static class TenantsWithDefault extends RestoringTenants {
+        @Override
+        public String tenant() {
+            return Objects.requireNonNullElse(KEY.get(), "usual");
+        }
+    }
+
+    @Test
+    void aBodyCallsABranchAsTheDefaultTenant() {
+        application(router(true)).withBean(TenantsWithDefault.class).run(context -> {
+            Stock stock = context.getBean(Stock.class);
+            KEY.set("acme");
+            context.getBean(Holdfast.class).tcc().run(() -> {
+                stock.reserve("tea");
+                KEY.set("usual");
+                stock.reserve("fee");
+            }).get();
+            settle(context);
+            assertThat(List.of(entries(acme), entries(usual))).containsOnly(List.of("reserve", "sell"));
+        });
+    }
+
+    @Test
+    void aBodyThatRemovesItsTenantCannotCallABranch() {
+        application(router(true)).withBean(RestoringTenants.class).run(context -> {
+            KEY.set("acme");
+            assertThatThrownBy(context.getBean(Holdfast.class).tcc().run(() -> {
+                KEY.remove();
+                context.getBean(Stock.class).reserve("fee");
+            })::get).hasMessageContaining("without a tenant");
+            assertThat(entries(acme)).isEmpty();
+        });
+    }
+
+    @Test
+    void eachCallOfAPlanRunsAsTheTenantUnderWhichItWasAdded() {
+        application(router(true)).withBean(TenantsWithDefault.class).run(context -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            Payment payment = context.getBean(Payment.class);
+            Stock stock = context.getBean(Stock.class);
+            KEY.set("usual");
+            Saga saga = holdfast.saga().then(payment::pay, "fee");
+            Tcc tcc = holdfast.tcc().then(stock::reserve, "fee");
+            KEY.set("acme");
+            tcc.then(stock::reserve, "tea").run().get();
+            saga.then(payment::pay, "tea").start();
+            settle(context);
+            assertThat(entries(acme)).containsExactlyInAnyOrder("reserve", "sell", "pay");
+            assertThat(entries(usual)).containsExactlyInAnyOrder("reserve", "sell", "pay");
+        });
+    }
+
+    @Test
+    void aParticipantWithoutAFenceHasAnAddressOfItsOwn() {
+        application(usual).withPropertyValues("holdfast.branches.payment.fence=none").run(context -> assertThat(
+                Objects.requireNonNull(context.getBean(Client.class).participant("payment")).fence())
+                .isEqualTo(BranchAddress.NO_FENCE));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Incoming;
+import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Outgoing;
 import io.holdfast.spring.MessagesTest.Mail;
@@ -17,13 +18,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.event.TransactionalEventListener;
-import org.springframework.transaction.event.TransactionalEventListenerFactory;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -56,8 +62,8 @@ class TransactionalEventsTest {
         }
 
         @TransactionalEventListener(fallbackExecution = true)
-        void atOnce(Ordered event) {
-            calls.add("at once");
+        void withFallback(Ordered event) {
+            calls.add("fallback");
         }
 
         @TransactionalEventListener
@@ -66,6 +72,10 @@ class TransactionalEventsTest {
         }
     }
 
+    @Configuration(proxyBeanMethods = false)
+    @EnableTransactionManagement
+    static class Transactions {}
+
     private final DataSource database = Databases.fresh();
     private final Listeners listeners = new Listeners();
     private final Post post = new Post();
@@ -73,40 +83,70 @@ class TransactionalEventsTest {
     private ApplicationContextRunner application() {
         return Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=embedded")
                 .withBean(DataSource.class, () -> database).withBean(Warehouse.class).withBean(Post.class, () -> post)
-                .withBean(TransactionalEventListenerFactory.class).withBean(Listeners.class, () -> listeners);
+                .withBean(Transactions.class).withBean(Listeners.class, () -> listeners)
+                .withBean(PlatformTransactionManager.class, () -> new DataSourceTransactionManager(database))
+                .withBean("programmatic", TransactionalApplicationListener.class,
+                        () -> TransactionalApplicationListener.<Object>forPayload(event -> {
+                            if (event instanceof Ordered) {
+                                listeners.calls.add("programmatic");
+                            }
+                        }));
     }
 
     private static Outcome<Void> order(ApplicationContext context, String seat, String item) {
         return context.getBean(Holdfast.class).tcc().waitUpTo(Duration.ofSeconds(30)).run(() -> {
-            context.publishEvent(new Ordered(seat));
+            TransactionTemplate reading = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            reading.setReadOnly(true);
+            if (seat.equals("read-only")) {
+                reading.executeWithoutResult(status -> context.publishEvent(new Ordered(seat)));
+            } else {
+                context.publishEvent(new Ordered(seat));
+            }
             context.getBean(Stock.class).reserve(item);
         });
     }
 
-    @Test
-    void theListenersOfABodyFollowItsOutcome() {
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "read-only"})
+    void theListenersOfABodyFollowItsOutcome(String seat) {
         application().run(context -> {
-            order(context, "a", "tea").get();
-            assertThat(listeners.calls).containsExactly("at once", "before", "committed");
+            order(context, seat, "tea").get();
+            assertThat(listeners.calls).startsWith("before").containsExactlyInAnyOrder("before", "committed",
+                    "fallback", "programmatic");
 
             listeners.calls.clear();
-            assertThat(order(context, "a", "caviar")).isInstanceOf(Outcome.Cancelled.class);
-            assertThat(listeners.calls).containsExactly("at once", "rolled back");
+            assertThat(order(context, seat, "caviar")).isInstanceOf(Outcome.Cancelled.class);
+            assertThat(listeners.calls).containsExactly("rolled back");
 
             listeners.calls.clear();
             assertThatThrownBy(order(context, "taken", "tea")::get).hasMessage("taken");
-            assertThat(listeners.calls).containsExactly("at once", "rolled back");
+            assertThat(listeners.calls).containsExactly("rolled back");
+
+            listeners.calls.clear();
+            context.publishEvent(new Ordered("without a transaction"));
+            assertThat(listeners.calls).containsExactly("fallback");
+        });
+    }
+
+    @Test
+    void aListenerOfABodySendsAMessage() {
+        application().run(context -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            Messages messages = context.getBean(Messages.class);
+            holdfast.tcc().run(() -> context.publishEvent(
+                    new Saved(() -> messages.then(holdfast.branch(Mail.class)::send, "ordered").send()))).get();
+            assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("ordered");
         });
     }
 
     @Test
     void aMethodThatHasJoinedAnotherServiceCannotHaveListeners() {
-        application().run(context -> context.getBean(Holdfast.class).tcc().run(() -> {
+        application().run(context -> assertThat(context.getBean(Holdfast.class).tcc().run(() -> {
             String header = Objects.requireNonNull(Outgoing.begin()).header();
             Incoming.of(context.getBean(Client.class), header)
                     .handle(() -> assertThatThrownBy(order(context, "a", "tea")::get)
                             .hasMessageContaining("would never run"));
-        }));
+        })).isInstanceOf(Outcome.Cancelled.class));
     }
 
     @Test

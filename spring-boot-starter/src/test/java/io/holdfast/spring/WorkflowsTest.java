@@ -45,6 +45,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Workflows of an application with Spring: the code of docs/workflows.md. */
 class WorkflowsTest {
 
+    private static final ConcurrentLinkedQueue<String> UNDOS = new ConcurrentLinkedQueue<>();
+
     record Trip(String buyer, int price) {}
 
     @Branch("trips")
@@ -143,6 +145,11 @@ class WorkflowsTest {
                     if (Instant.now().isBefore(until)) {
                         throw new OngoingException(Duration.between(Instant.now(), until).plusMillis(1));
                     }
+                }
+                case "an undo" -> {
+                    step("act", () -> UNDOS.add(String.valueOf(Client.operation())),
+                            () -> UNDOS.add(String.valueOf(Client.operation())));
+                    throw new RejectedException("undo it");
                 }
                 case "a secret" -> step("secret", Secret.class, () -> new Secret("x", 1));
                 case "a nested transaction" -> holdfast.saga().then(mail::send, "hello").start();
@@ -251,6 +258,17 @@ class WorkflowsTest {
             assertThat(test.airline().calls).containsExactly("book", "book");
             assertThat(test.airline().tickets).hasSize(1);
             assertThat(test.sent()).hasSize(1);
+        });
+    }
+
+    /** The Redis fence refunds a confirmed amount only in a compensation. */
+    @Test
+    void anUndoCountsAsACompensation() {
+        run("steps", test -> {
+            assertThat(test.holdfast().saga().then(test.detours()::take, "an undo").run())
+                    .isInstanceOf(Outcome.Cancelled.class);
+            await(() -> UNDOS.size() == 2);
+            assertThat(UNDOS).containsExactly("ACTION", "COMPENSATE");
         });
     }
 

@@ -176,7 +176,10 @@ final class ConnectedServices {
                 return false;
             }
             one.fail(Trouble.NOT_CONNECTED, "no connected service does " + one.address.target()
-                    + ": start one, or look for its name in holdfast.server");
+                    + (all.hasLiveInstance()
+                            ? ": start one with the fence and database on which the branch began. Connected: "
+                                    + all.describe()
+                            : ": start one, or look for its name in holdfast.server"));
             return true;
         }
         if (fence != null) {
@@ -197,7 +200,7 @@ final class ConnectedServices {
         ServiceInstance except = one.sentTo;
         Operation operation = one.call.operation();
         // A fence makes it safe to repeat a Try whose response was lost with its stream.
-        boolean isRepeatable = one.isTry() && !one.address.fence().isEmpty();
+        boolean isRepeatable = one.isTry() && one.address.isFenced();
         for (ServiceInstance free = offers.freest(operation, except); free != null; free = offers.freest(operation,
                 except)) {
             one.sentTo = free;

@@ -43,7 +43,7 @@ final class TryCalls {
     }
 
     private CompletableFuture<TryReply> relay(TryRequest request, BranchAddress address) {
-        if (request.getIsRetry() && address.fence().isEmpty()) {
+        if (request.getIsRetry() && !address.isFenced()) {
             return CompletableFuture.completedFuture(
                     unknown("the response was lost, and a Try without a fence cannot be retried"));
         }

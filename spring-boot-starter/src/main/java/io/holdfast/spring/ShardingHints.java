@@ -1,0 +1,34 @@
+package io.holdfast.spring;
+
+import java.lang.reflect.Field;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** The sharding values that the calling thread has given to the {@code HintManager} of ShardingSphere, which cannot list them. Thread-safe. */
+final class ShardingHints implements Supplier<String> {
+
+    static final String MANAGER = "org.apache.shardingsphere.infra.hint.HintManager";
+
+    private final ThreadLocal<?> holder;
+
+    ShardingHints() {
+        Field field = Objects.requireNonNull(ReflectionUtils.findField(
+                ClassUtils.resolveClassName(MANAGER, ShardingHints.class.getClassLoader()), null, ThreadLocal.class));
+        ReflectionUtils.makeAccessible(field);
+        holder = (ThreadLocal<?>) Objects.requireNonNull(ReflectionUtils.getField(field, null));
+    }
+
+    @Override
+    public String get() {
+        Object hints = holder.get();
+        if (hints == null) {
+            return "{}{}";
+        }
+        DirectFieldAccessor fields = new DirectFieldAccessor(hints);
+        return String.valueOf(fields.getPropertyValue("databaseShardingValues"))
+                + fields.getPropertyValue("tableShardingValues");
+    }
+}
