@@ -16,7 +16,8 @@ final class ShardingHints implements Supplier<String> {
 
     ShardingHints() {
         Field field = Objects.requireNonNull(ReflectionUtils.findField(
-                ClassUtils.resolveClassName(MANAGER, ShardingHints.class.getClassLoader()), null, ThreadLocal.class));
+                ClassUtils.resolveClassName(MANAGER, ShardingHints.class.getClassLoader()), "HINT_MANAGER_HOLDER"),
+                "this version of ShardingSphere does not show its hints");
         ReflectionUtils.makeAccessible(field);
         holder = (ThreadLocal<?>) Objects.requireNonNull(ReflectionUtils.getField(field, null));
     }
