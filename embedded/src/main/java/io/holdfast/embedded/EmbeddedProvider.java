@@ -40,7 +40,8 @@ public final class EmbeddedProvider implements LinkProvider {
     public Link open(Map<String, String> settings) {
         int slots = slots(settings.getOrDefault("holdfast.slots", String.valueOf(DEFAULT_SLOTS)));
         ExecutorService threads = Executors.newCachedThreadPool(
-                Thread.ofPlatform().daemon().name("holdfast-branch-", 1).factory());
+                Thread.ofPlatform().daemon().inheritInheritableThreadLocals(false).name("holdfast-branch-", 1)
+                        .factory());
         BranchCalls calls = new BranchCalls(threads, slots);
         // Calls that were owed when the application ended wait for their participants.
         calls.pause();

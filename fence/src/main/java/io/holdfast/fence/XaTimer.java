@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs the background checks of XA: at most one at a time for each running Try and each retained connection. Idle threads end. */
 final class XaTimer {
     private static final Executor THREADS = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "holdfast-xa");
+        Thread thread = new Thread(null, task, "holdfast-xa", 0, false);
         thread.setDaemon(true);
         return thread;
     });

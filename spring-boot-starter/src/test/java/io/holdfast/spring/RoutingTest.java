@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.aspectj.lang.ProceedingJoinPoint;
 import org.aspectj.lang.annotation.Around;
@@ -286,6 +287,23 @@ class RoutingTest {
                 assertThat(entries(usual)).isEmpty();
             });
         });
+    }
+
+    @Test
+    void theCoordinatorsCallsInheritNoThreadLocalOfTheApplication() {
+        InheritableThreadLocal<String> inherited = new InheritableThreadLocal<>();
+        inherited.set("acme");
+        CompletableFuture<String> seen = new CompletableFuture<>();
+        Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=embedded")
+                .withBean(DataSource.class, () -> usual).withBean(Payments.class, () -> new Payments(usual) {
+                    @Override
+                    public void pay(String item) {
+                        seen.complete(String.valueOf(inherited.get()));
+                    }
+                }).run(context -> context.getBean(Holdfast.class).saga()
+                        .then(context.getBean(Payment.class)::pay, "tea").run().get());
+        inherited.remove();
+        assertThat(seen).isCompletedWithValue("null");
     }
 
     /** Names the default database on a thread without a tenant. */

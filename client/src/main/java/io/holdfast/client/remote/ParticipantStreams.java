@@ -41,7 +41,8 @@ final class ParticipantStreams {
     }
 
     private static Thread thread(Runnable task, boolean isDaemon) {
-        Thread thread = new Thread(task, "holdfast-branch-" + THREADS.incrementAndGet());
+        // An inherited tenant or data source key would apply to every later call on this thread.
+        Thread thread = new Thread(null, task, "holdfast-branch-" + THREADS.incrementAndGet(), 0, false);
         thread.setDaemon(isDaemon);
         return thread;
     }
