@@ -18,6 +18,7 @@ final class FixedDataSources {
     private static final Set<String> WRAPPERS = Set.of("org.springframework.jdbc.datasource.DelegatingDataSource",
             "org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy",
             "org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy");
+    private static final Set<String> URL_GETTERS = Set.of("getJdbcUrl", "getUrl");
 
     private FixedDataSources() {
     }
@@ -30,9 +31,23 @@ final class FixedDataSources {
                         .getMethod("getTargetDataSource");
                 return target.invoke(db) instanceof DataSource wrapped && isFixed(wrapped);
             }
-            return POOLS.stream().anyMatch(provider::startsWith);
+            return POOLS.stream().anyMatch(provider::startsWith) && !isSharded(db);
         } catch (ReflectiveOperationException e) {
             return false;
         }
+    }
+
+    /** A hint of the calling thread can send a pooled connection of ShardingSphere's driver to any shard. */
+    private static boolean isSharded(DataSource pool) throws ReflectiveOperationException {
+        if (!ShardedConnections.arePossible()) {
+            return false;
+        }
+        for (Method method : pool.getClass().getMethods()) {
+            if (URL_GETTERS.contains(method.getName()) && method.getParameterCount() == 0
+                    && method.invoke(pool) instanceof String url && url.startsWith("jdbc:shardingsphere:")) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -39,8 +39,11 @@ public final class Routes {
     private record Location(String url, String catalog, String schema, String shard) {
 
         static Location of(Connection connection) throws SQLException {
-            return new Location(String.valueOf(connection.getMetaData().getURL()),
-                    String.valueOf(connection.getCatalog()), String.valueOf(connection.getSchema()),
+            // ShardingSphere reports the URL of a random shard.
+            String url = ShardedConnections.isSharded(connection)
+                    ? ""
+                    : String.valueOf(connection.getMetaData().getURL());
+            return new Location(url, String.valueOf(connection.getCatalog()), String.valueOf(connection.getSchema()),
                     ShardedConnections.hintedShard(connection));
         }
     }

@@ -27,6 +27,10 @@ final class ShardedConnections {
     private ShardedConnections() {
     }
 
+    static boolean arePossible() {
+        return DRIVER != null;
+    }
+
     static boolean isSharded(Connection connection) throws SQLException {
         return DRIVER != null && connection.isWrapperFor(DRIVER);
     }

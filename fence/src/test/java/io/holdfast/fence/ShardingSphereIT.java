@@ -3,6 +3,7 @@ package io.holdfast.fence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Operation;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.Objects;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -72,6 +74,14 @@ class ShardingSphereIT {
         } finally {
             ((AutoCloseable) sharded).close();
         }
+    }
+
+    @Test
+    void aPoolOverTheDriverMayRoute() throws Exception {
+        Class<?> hikari = Class.forName("com.zaxxer.hikari.HikariDataSource");
+        DataSource pool = (DataSource) hikari.getConstructor().newInstance();
+        hikari.getMethod("setJdbcUrl", String.class).invoke(pool, "jdbc:shardingsphere:classpath:sharding.yaml");
+        assertThat(Routes.of(Fence.local(pool))).isNotNull();
     }
 
     private static void aHintIsAnotherRoute(Fence fence, String far, Variant variant) throws Exception {
