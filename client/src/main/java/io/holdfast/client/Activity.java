@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class Activity {
 
     /** How long the end waits for running work. A task completes its future shortly before it returns. */
-    private static final Duration GRACE = Duration.ofSeconds(2);
+    static final Duration GRACE = Duration.ofSeconds(2);
 
     private final Map<Thread, Work> running = new HashMap<>();
     private volatile boolean hasEnded;

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class BranchScope extends Scope {
 
     private static final int KEY_BYTES = 16;
+    private static final long POLL_NANOS = 1_000_000;
 
     private final BranchRequest request;
     private final Part part;
@@ -27,6 +29,8 @@ final class BranchScope extends Scope {
     private final Set<String> sent = ConcurrentHashMap.newKeySet(0);
     private final AtomicInteger begun = new AtomicInteger();
     private final Queue<BooleanSupplier> sagas = new ConcurrentLinkedQueue<>();
+    /** The only thread that may write; null if any may. */
+    private volatile @Nullable Thread writer;
 
     /** The code that runs in a scope. */
     private enum Part {
@@ -89,6 +93,25 @@ final class BranchScope extends Scope {
             case METHOD, STEP -> operation().wireName();
         };
         return new DerivedGid(gidPrefix(), role, isForward(), begun.incrementAndGet());
+    }
+
+    void requireAtomicity() {
+        writer = Thread.currentThread();
+    }
+
+    /** Whether this thread is a task of a branch whose writes have to be in its own database transaction. */
+    boolean isBesideTransaction() {
+        Thread only = writer;
+        return only != null && !only.equals(Thread.currentThread());
+    }
+
+    /** Waits briefly for the method to return; returns whether it has. */
+    boolean awaitEnd() {
+        long untilNanos = System.nanoTime() + Activity.GRACE.toNanos();
+        while (!isOver() && System.nanoTime() - untilNanos < 0) {
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return isOver();
     }
 
     /** Whether this is a Try, an action or a step. */

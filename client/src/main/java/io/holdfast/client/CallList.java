@@ -84,13 +84,18 @@ abstract class CallList<P> implements Calls<P> {
             return client.ofTenant(client.link().newGid());
         }
         DerivedGid derived = branch.nextGid();
+        LegacyTransactions.distinguish(labels, fingerprint());
         if (derived.isForward()) {
-            LegacyTransactions.distinguish(labels);
             return derived.unqualified();
         }
         return new LegacyTransactions(client).exists(derived.unqualified(), this instanceof Saga, stages)
                 ? derived.unqualified()
                 : derived.qualified();
+    }
+
+    /** Identifies what the coordinator does not compare when a derived gid is used again. */
+    String fingerprint() {
+        return "calls";
     }
 
     /** @throws IllegalStateException if this plan has run before */

@@ -49,6 +49,10 @@ final class Capture {
         return new Call(call.contract(), call.method(), call.payload(), tenant);
     }
 
+    static boolean isRunning() {
+        return CURRENT.get() != null;
+    }
+
     /**
      * Notes a call if one is being looked for on this thread; returns whether it did.
      *

@@ -30,12 +30,11 @@ public final class CurrentScope {
         return Scope.current() != null;
     }
 
-    /**
-     * Whether a database write on this thread would be a part of a body, and stay when its transaction is cancelled. In a task this waits
-     * briefly, because a caller that does not wait for the task ends soon.
-     */
-    public static boolean wouldWriteInBody() {
-        return Scope.current() instanceof BodyScope body && !body.awaitIndependence();
+    /** The branch on this thread must write only in the database transaction that this thread has open. */
+    public static void requireAtomicity() {
+        if (Scope.current() instanceof BranchScope branch) {
+            branch.requireAtomicity();
+        }
     }
 
     /** Whether this thread runs a body, or a task of one. */

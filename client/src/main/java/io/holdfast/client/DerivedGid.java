@@ -10,6 +10,9 @@ package io.holdfast.client;
  */
 record DerivedGid(String prefix, String role, boolean isForward, int position) {
 
+    static final String ADVICE = "A transaction without a gid is identified by its position in the operation. Name each one with"
+            + " gid(...), or begin the same ones in the same order in every attempt";
+
     /** The form for forward operations. Earlier versions used it for all operations. */
     String unqualified() {
         return prefix + position;

@@ -66,7 +66,7 @@ final class FenceAccess {
 
     /** Runs a delivery, with the participant's advice, in its scope and for its tenant. */
     <T extends @Nullable Object> T inScope(BranchScope scope, Callable<T> delivery) throws Exception {
-        return Scope.call(scope, () -> tenants.callAs(scope.tenant(), () -> tenants.watching(delivery)));
+        return Scope.call(scope, () -> tenants.deliver(scope.tenant(), delivery));
     }
 
     /** Passes the fence on the database of the branch. */

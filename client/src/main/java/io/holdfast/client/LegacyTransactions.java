@@ -26,10 +26,20 @@ final class LegacyTransactions {
         this.client = client;
     }
 
-    /** Labels a new transaction whose gid has the legacy form. */
-    static void distinguish(Map<String, String> labels) {
+    /** Labels a new transaction with a derived gid, which may have the legacy form. */
+    static void distinguish(Map<String, String> labels, String input) {
         if (labels.size() <= MAX_OTHER_LABELS) {
-            labels.put(LABEL, "forward");
+            labels.put(LABEL, input);
+        }
+    }
+
+    /** Whether an existing transaction with a derived gid is known to have had another input. */
+    boolean hasOtherInput(String gid, String input) {
+        try {
+            String recorded = client.link().label(gid, LABEL);
+            return recorded != null && !recorded.equals(input);
+        } catch (NoAnswerException e) {
+            throw OutgoingMessage.unavailable(e);
         }
     }
 

@@ -55,6 +55,7 @@ final class OpenTransaction {
     private volatile boolean hasBegun;
     private volatile boolean isDecidedElsewhere;
     private volatile boolean isDiscarded;
+    private volatile boolean hasMissedBranch;
 
     /** What this process does in the transaction. */
     private enum Role {
@@ -93,9 +94,16 @@ final class OpenTransaction {
         return new OpenTransaction(client, gid, terms, Role.OWNER, "", null);
     }
 
-    /** Goes on with a transaction that holds already. */
-    static OpenTransaction held(Client client, String gid, Terms terms) {
-        return new OpenTransaction(client, gid, terms, Role.HOLDER, "held.", null);
+    /**
+     * Goes on with a transaction that holds already.
+     *
+     * @param decides the deciding request happens once, so a repetition has the same branch ids. Any other one adds new branches
+     */
+    static OpenTransaction held(Client client, String gid, Terms terms, boolean decides) {
+        String prefix = decides
+                ? "held."
+                : "held-" + Long.toHexString(UUID.randomUUID().getLeastSignificantBits()) + ".";
+        return new OpenTransaction(client, gid, terms, Role.HOLDER, prefix, null);
     }
 
     /** Takes part in the transaction of another service. */
@@ -224,6 +232,7 @@ final class OpenTransaction {
             TransactionStatus now = e.transaction();
             if (now != null && role == Role.HOLDER && !now.state().isUndecided()) {
                 isDecidedElsewhere = true;
+                hasMissedBranch |= now.decision() == Decision.CONFIRM && !includes(branches);
                 return false;
             }
             if (e.code() == ErrorCode.NOT_FOUND) {
@@ -233,6 +242,29 @@ final class OpenTransaction {
             throw new CancelledException(gid, why, e);
         } catch (NoAnswerException e) {
             throw new CancelledException(gid, "a branch could not be registered: " + e.getMessage(), e);
+        }
+    }
+
+    /** Whether the existing transaction has these branches. A repeated begin only compares them. */
+    private boolean includes(List<NewBranch> branches) {
+        try {
+            client.link().begin(new NewTransaction(gid, false, terms.deadline(), Map.of(), branches, terms.limit()));
+            return true;
+        } catch (RefusedException | NoAnswerException e) {
+            return false;
+        }
+    }
+
+    /** Whether {@link Tcc#hold} has completed. */
+    boolean isHeld() {
+        return includes(List.of(HELD));
+    }
+
+    /** @throws IllegalStateException if this request is no repetition of the one that has confirmed the transaction */
+    void requireNoMissedBranch() {
+        if (hasMissedBranch) {
+            throw new IllegalStateException("transaction " + gid + " was confirmed by another request, and the calls of"
+                    + " this one are not known to be part of it. Begin a new transaction for them");
         }
     }
 

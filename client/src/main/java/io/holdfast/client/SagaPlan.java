@@ -80,7 +80,9 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
                 return begin(id, bound, steps.stream().map(Steps::fromAnyOrigin).toList());
             }
         } catch (RefusedException e) {
-            throw OpenTransaction.refusedBegin(e);
+            throw gid == null && e.code() == ErrorCode.BRANCH_CONFLICT
+                    ? new IllegalStateException(e.getMessage() + ". " + DerivedGid.ADVICE, e)
+                    : OpenTransaction.refusedBegin(e);
         } catch (NoAnswerException e) {
             if (e.mayHaveBeenDone()) {
                 throw new UnknownOutcomeException(id, "the coordinator has not answered to the begin", e);

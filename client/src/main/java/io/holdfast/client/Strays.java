@@ -163,8 +163,27 @@ final class Strays {
                     return body.getValue();
                 }
             }
+            if (isWaiting && isSuspendedIn(body.getKey(), coroutine)) {
+                return body.getValue();
+            }
         }
         return null;
+    }
+
+    /** A coroutine may start before the thread of its caller has parked. */
+    private static boolean isSuspendedIn(Thread body, String coroutine) {
+        for (int sample = 0; sample < SAMPLES && body.getState() == Thread.State.RUNNABLE
+                && isDispatching(body); sample++) {
+            LockSupport.parkNanos(SAMPLE_NANOS);
+        }
+        return SuspendedCalls.include(body, coroutine);
+    }
+
+    /** As opposed to a thread that runs a query or request of its coroutine. */
+    private static boolean isDispatching(Thread body) {
+        return Arrays.stream(body.getStackTrace()).map(StackTraceElement::getClassName)
+                .filter(type -> !type.startsWith("java.") && !type.startsWith("jdk.")).findFirst()
+                .filter(type -> type.startsWith("kotlin")).isPresent();
     }
 
     private static @Nullable OpenTransaction expecting(Source source) {

@@ -3,6 +3,7 @@ package io.holdfast.client;
 import io.holdfast.api.Mode;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.Operation;
+import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.TryCall.Planned;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class TccPlan extends CallPlan<Tcc> implements Tcc {
 
     private final @Nullable String held;
+    /** The body, or the arguments of its method; null without a body. */
+    private @Nullable Object input;
+    /** Taken before the body runs, and only if the gid is derived. */
+    private @Nullable String fingerprint;
 
     /** @param held the gid of a transaction to go on with; null for a new one */
     TccPlan(Client client, @Nullable String held) {
@@ -24,6 +29,17 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
     @Override
     Tcc self() {
         return this;
+    }
+
+    /** The first call counts. */
+    void identifyBy(Object value) {
+        input = input == null ? value : input;
+    }
+
+    @Override
+    String fingerprint() {
+        fingerprint = input == null ? super.fingerprint() : Fingerprint.of(input);
+        return fingerprint;
     }
 
     @Override
@@ -45,6 +61,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
 
     @Override
     public Outcome<Void> run(Runnable body) {
+        identifyBy(body);
         return execute(() -> {
             body.run();
             return Outcomes.nothing();
@@ -53,6 +70,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
 
     @Override
     public <T extends @Nullable Object> Outcome<T> call(Callable<T> body) {
+        identifyBy(body);
         return execute(body, true);
     }
 
@@ -64,7 +82,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         }
         refuseStray();
         requireNothingOpen();
-        OpenTransaction transaction = open(scope);
+        OpenTransaction transaction = open(scope, true);
         Outcome<T> outcome = client.awaited(transaction.gid(), Mode.TCC, () -> execute(transaction, body, hasValue));
         transaction.callbacks().afterOutcome(outcome);
         return outcome;
@@ -84,7 +102,9 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         } catch (Throwable e) {
             thrown = e;
         }
+        transaction.requireNoMissedBranch();
         if (!isFirst) {
+            requireSameInput(transaction.gid());
             return existing(transaction.gid(), hasValue);
         }
         if (thrown instanceof NoTransactionException none && none.gid().equals(transaction.gid())) {
@@ -94,6 +114,14 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         }
         Outcome<T> outcome = transaction.end(value, thrown, wait == null ? client.settings().waiting() : wait);
         return transaction.isDecidedElsewhere() ? existing(transaction.gid(), hasValue) : outcome;
+    }
+
+    private void requireSameInput(String id) {
+        if (fingerprint != null && new LegacyTransactions(client).hasOtherInput(id, fingerprint)) {
+            throw new IllegalStateException(
+                    "an earlier attempt of this operation has begun transaction " + id + " at this"
+                            + " position with other arguments. " + DerivedGid.ADVICE);
+        }
     }
 
     private <T extends @Nullable Object> T asBody(OpenTransaction transaction, Callable<T> body) throws Exception {
@@ -126,11 +154,12 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         client.surroundings().requireNoDatabaseTransaction("a global transaction begins");
     }
 
-    private OpenTransaction open(@Nullable Scope scope) {
+    /** @param decides whether this plan takes the decision */
+    private OpenTransaction open(@Nullable Scope scope, boolean decides) {
         OpenTransaction.Terms terms = new OpenTransaction.Terms(gid != null || scope instanceof BranchScope,
                 deadline == null ? client.settings().deadline() : deadline, labels, answerLimit());
         return held != null
-                ? OpenTransaction.held(client, held, terms)
+                ? OpenTransaction.held(client, held, terms, decides)
                 : OpenTransaction.begin(client, gidFor(scope), terms);
     }
 
@@ -207,17 +236,32 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
             throw new IllegalStateException("hold() begins a transaction of its own. Call it outside others");
         }
         requireNothingOpen();
-        OpenTransaction transaction = open(scope);
+        OpenTransaction transaction = open(scope, false);
         try {
             if (prepare(transaction, true)) {
                 asBody(transaction, Outcomes::nothing);
                 transaction.leaveUndecided();
                 client.surroundings().afterBranches();
+                return transaction.gid();
             }
-            return transaction.gid();
         } catch (Throwable e) {
             transaction.end(Outcomes.nothing(), e, Duration.ZERO).get();
             throw new IllegalStateException("a cancelled transaction throws", e);
+        }
+        requireHeldBefore(transaction);
+        return transaction.gid();
+    }
+
+    /** Throws unless an earlier attempt has made all reservations. */
+    private void requireHeldBefore(OpenTransaction transaction) {
+        transaction.requireNoMissedBranch();
+        Outcome<Void> first = client.outcome(transaction.gid(), Duration.ZERO);
+        if (!(first instanceof Outcome.Pending)) {
+            first.get();
+        } else if (!transaction.isHeld()) {
+            throw new UnknownOutcomeException(transaction.gid(),
+                    "an earlier attempt has not completed its reservations. It is cancelled at its deadline unless it does",
+                    null);
         }
     }
 }

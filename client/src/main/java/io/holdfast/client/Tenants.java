@@ -6,13 +6,21 @@ import io.holdfast.fence.CleanThread;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the tenant of a transaction current for the application's own code. Thread-safe. */
 final class Tenants {
+
+    /** Those of the client whose branch runs on this thread. */
+    private static final ThreadLocal<@Nullable Tenants> OF_BRANCH = new ThreadLocal<>();
+
+    /** Makes a tenant current again. */
+    interface Restorer {
+        @Nullable
+        Object call(Callable<@Nullable Object> code) throws Exception;
+    }
 
     private volatile @Nullable TenantSource source;
     /** Whether the source implements {@link TenantSource#callAs}. */
@@ -98,6 +106,24 @@ final class Tenants {
         return tenant == null || tenant.equals(fallback);
     }
 
+    /** Runs later code as the tenant that is current now, in the branch of this thread. */
+    static Restorer current() {
+        Tenants tenants = OF_BRANCH.get();
+        String tenant = tenants == null ? null : tenants.switched();
+        return code -> tenants == null ? code.call() : tenants.callAs(tenant, code);
+    }
+
+    /** Runs a delivery as its tenant; null for none. */
+    <T extends @Nullable Object> T deliver(@Nullable String tenant, Callable<T> delivery) throws Exception {
+        Tenants outer = OF_BRANCH.get();
+        OF_BRANCH.set(this);
+        try {
+            return callAs(tenant, () -> watching(delivery));
+        } finally {
+            OF_BRANCH.set(outer);
+        }
+    }
+
     /** Runs a body or a branch, in which a change of the tenant is deliberate. */
     <T extends @Nullable Object> T watching(Callable<T> code) throws Exception {
         if (!restores || beganWithTenant.get() || isDefault(ofApplication())) {
@@ -111,11 +137,10 @@ final class Tenants {
         }
     }
 
-    /** Plans a call for the tenant that was current when it was added, if the calls of its plan differ in that. */
+    /** Plans a call for the tenant that was current when it was added. A plan that was built without any belongs to the tenant that runs it. */
     <T> T planning(Capture.Call call, List<List<Capture.Call>> stages, Supplier<T> plan) {
         String tenant = call.tenant();
-        if (!restores
-                || stages.stream().flatMap(List::stream).allMatch(other -> Objects.equals(other.tenant(), tenant))) {
+        if (!restores || stages.stream().flatMap(List::stream).map(Capture.Call::tenant).allMatch(this::isDefault)) {
             return plan.get();
         }
         if (tenant == null && !isDefault(ofApplication())) {

@@ -79,10 +79,11 @@ final class WorkflowStep<T extends @Nullable Object> {
 
     private RecordedSteps.Undo undoneBy(Consumer<? super T> undo) {
         BranchScope ofUndo = workflow.undo(number);
+        Tenants.Restorer tenant = Tenants.current();
         return new RecordedSteps.Undo() {
             @Override
             public void enclose(Callable<?> transactions) throws Exception {
-                Scope.call(ofUndo, transactions);
+                tenant.call(() -> Scope.call(ofUndo, transactions::call));
             }
 
             @Override

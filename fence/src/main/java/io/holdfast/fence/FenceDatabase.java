@@ -95,8 +95,15 @@ final class FenceDatabase<R extends OwnTable> {
     }
 
     private boolean exists(Session session, OwnTable table) throws SQLException {
-        return find(session,
-                connection -> execute(connection, "select 1 from " + table.table() + " where 1 = 0")) != null;
+        try {
+            return find(session,
+                    connection -> execute(connection, "select 1 from " + table.table() + " where 1 = 0")) != null;
+        } catch (RuntimeException e) {
+            if (ShardedConnections.isUnknownTable(e)) {
+                throw MissingFenceTableException.behindShardingSphere(table.table(), table.createSql(), e);
+            }
+            throw e;
+        }
     }
 
     private static boolean execute(Connection connection, String sql) throws SQLException {

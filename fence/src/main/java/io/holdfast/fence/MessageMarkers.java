@@ -85,10 +85,7 @@ public final class MessageMarkers {
     private boolean insert(String gid, Connection transaction) throws SQLException {
         try {
             return fence.enter(new BranchCall(gid, BRANCH_ID, Operation.TRY), transaction);
-        } catch (IllegalStateException cancelled) {
-            if (!(fence instanceof TransactionalFence)) {
-                throw cancelled;
-            }
+        } catch (CancelledBeforeException cancelled) {
             return false;
         } catch (SQLException e) {
             if (SqlErrors.isDuplicate(e)) {
@@ -103,7 +100,7 @@ public final class MessageMarkers {
             return fence.enter(new BranchCall(gid, branchId, Operation.CONFIRM), transaction)
                     ? FenceResult.RAN
                     : FenceResult.ALREADY_DONE;
-        } catch (IllegalStateException missingOrCancelled) {
+        } catch (CancelledBeforeException missingOrCancelled) {
             return FenceResult.NOT_TRIED;
         }
     }

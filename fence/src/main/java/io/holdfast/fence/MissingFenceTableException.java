@@ -12,11 +12,22 @@ public final class MissingFenceTableException extends IllegalStateException {
     private final String createSql;
 
     MissingFenceTableException(String table, List<String> statements, @Nullable Throwable cause) {
-        super("the table " + table + " is missing. Create it with the statements below, or allow the fence to create it"
-                + " (holdfast.fence.create=always, or FenceSettings.withCreate for a Fence of your own):\n\n"
-                + script(statements), cause);
+        this(table, "is missing. Create it with the statements below, or allow the fence to create it"
+                + " (holdfast.fence.create=always, or FenceSettings.withCreate for a Fence of your own)", statements,
+                cause);
+    }
+
+    private MissingFenceTableException(String table, String advice, List<String> statements,
+            @Nullable Throwable cause) {
+        super("the table " + table + " " + advice + ":\n\n" + script(statements), cause);
         this.table = table;
         createSql = script(statements);
+    }
+
+    /** It is never created there: it may exist on a shard already, and a second one would hide its rows. */
+    static MissingFenceTableException behindShardingSphere(String table, List<String> statements, Throwable cause) {
+        return new MissingFenceTableException(table, "is unknown to ShardingSphere. List it in the rule !SINGLE, and"
+                + " create it directly on one shard", statements, cause);
     }
 
     private static String script(List<String> statements) {

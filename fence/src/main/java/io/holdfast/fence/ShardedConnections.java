@@ -31,6 +31,11 @@ final class ShardedConnections {
         return DRIVER != null;
     }
 
+    static boolean isUnknownTable(RuntimeException failure) {
+        String type = failure.getClass().getName();
+        return type.startsWith("org.apache.shardingsphere.") && type.endsWith(".TableNotFoundException");
+    }
+
     static boolean isSharded(Connection connection) throws SQLException {
         return DRIVER != null && connection.isWrapperFor(DRIVER);
     }

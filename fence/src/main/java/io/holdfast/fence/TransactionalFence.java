@@ -64,7 +64,7 @@ final class TransactionalFence extends InDatabase<BranchRows> implements Fence, 
         BranchState found = rows.enter(transaction, call, false, nowMillis);
         Transition transition = Transition.of(call.operation(), found);
         if (!transition.result().isSuccess()) {
-            throw new IllegalStateException(call.gid() + " was cancelled before");
+            throw new CancelledBeforeException(call);
         }
         if (found != null && transition.result() == FenceResult.RAN) {
             rows.markRunning(transaction, call, nowMillis);

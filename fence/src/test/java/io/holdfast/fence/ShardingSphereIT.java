@@ -3,7 +3,6 @@ package io.holdfast.fence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Operation;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;

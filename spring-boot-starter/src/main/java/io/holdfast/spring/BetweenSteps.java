@@ -28,8 +28,7 @@ final class BetweenSteps implements TransactionSynchronization {
 
     private BetweenSteps(DataSource database) {
         this.database = database;
-        connection = new ReadingConnection(database::getConnection, () -> new IllegalStateException(
-                "a statement writes between the steps of a workflow, so each run would repeat it. Move it into a step"));
+        connection = new ReadingConnection(database::getConnection, BetweenSteps::refusal);
         holder = new ConnectionHolder(connection.handle()) {
             @Override
             public void released() {
@@ -40,6 +39,11 @@ final class BetweenSteps implements TransactionSynchronization {
             }
         };
         holder.setSynchronizedWithTransaction(true);
+    }
+
+    static IllegalStateException refusal() {
+        return new IllegalStateException(
+                "a statement writes between the steps of a workflow, so each run would repeat it. Move it into a step");
     }
 
     /** Returns the action that allows writes again. */

@@ -1,16 +1,14 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
+import io.holdfast.client.StrayWrite;
 import io.holdfast.processor.IntendedWrites;
 import org.springframework.util.ClassUtils;
 
-/** Refuses a statement that the body of a global transaction executes without a database transaction. It would remain after a cancel. */
+/** Refuses a {@link StrayWrite} that is a single statement, without a writing database transaction around it. */
 final class BodyWrites {
 
     /** The code of the compiler's warning about the same mistake. */
     static final String CODE = "T13";
-    static final String ADVICE = "that would stay when the rest is cancelled. Make it a branch, or run it in"
-            + " TransactionContext.independently if it is meant to stay";
 
     private static final StackWalker WALKER = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
     private static final boolean HAS_PROCESSOR = ClassUtils.isPresent("io.holdfast.processor.IntendedWrites",
@@ -21,10 +19,11 @@ final class BodyWrites {
 
     /** @throws IllegalStateException before a statement that is refused */
     static void check(String sql) {
-        if (CurrentScope.isInBody() && SqlText.mayChangeData(sql) && !isIntended() && CurrentScope.wouldWriteInBody()) {
-            throw new IllegalStateException(
-                    "[holdfast " + CODE + "] a statement writes in a global transaction, outside"
-                            + " a branch: " + ADVICE);
+        StrayWrite stray = StrayWrite.isPossible() && SqlText.mayChangeData(sql) && !isIntended()
+                ? StrayWrite.ofCurrentThread()
+                : null;
+        if (stray != null) {
+            throw new IllegalStateException("[holdfast " + CODE + "] a statement writes " + stray.explanation());
         }
     }
 

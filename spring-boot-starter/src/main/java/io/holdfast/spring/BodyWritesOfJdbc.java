@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
+import io.holdfast.client.StrayWrite;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -114,7 +114,7 @@ final class BodyWritesOfJdbc implements BeanPostProcessor {
         @Override
         public Connection getConnection() throws SQLException {
             Connection connection = super.getConnection();
-            return CurrentScope.isInBody() ? checking(Connection.class, connection) : connection;
+            return StrayWrite.isPossible() ? checking(Connection.class, connection) : connection;
         }
     }
 

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
+import io.holdfast.client.StrayWrite;
 import java.sql.Statement;
 import org.apache.ibatis.executor.statement.StatementHandler;
 import org.apache.ibatis.plugin.Interceptor;
@@ -29,7 +29,7 @@ final class BodyWritesOfMyBatis implements BeanPostProcessor {
 
         @Override
         public Object plugin(Object target) {
-            return CurrentScope.isInBody() ? Interceptor.super.plugin(target) : target;
+            return StrayWrite.isPossible() ? Interceptor.super.plugin(target) : target;
         }
 
         @Override

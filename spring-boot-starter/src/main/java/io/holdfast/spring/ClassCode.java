@@ -100,7 +100,11 @@ final class ClassCode {
             for (String created : body.created()) {
                 Class<?> inner = created.contains("$") && seen.add(created) ? load(created) : null;
                 if (inner != null && (inner.isAnonymousClass() || inner.isLocalClass())) {
-                    open.addAll(methods(inner).values());
+                    // A function reference of Kotlin casts its receiver, which is whatever its creator has.
+                    boolean isReference = inner.getSuperclass().getName().matches("kotlin\\..*FunctionReference.*");
+                    methods(inner).values().forEach(method -> open.add(isReference
+                            ? new Body(method.calls(), method.fields(), method.created(), body.obtained())
+                            : method));
                 }
             }
         }

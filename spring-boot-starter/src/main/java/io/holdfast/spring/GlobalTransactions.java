@@ -4,11 +4,13 @@ import io.holdfast.api.CancelledException;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Client;
+import io.holdfast.client.Fingerprint;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.ReturnedValues;
 import io.holdfast.client.Tcc;
 import java.lang.reflect.Method;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -99,6 +101,8 @@ final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPostProce
                 return previous.value();
             }
             Tcc plan = client.getObject().tcc();
+            Fingerprint.assign(plan,
+                    Arrays.asList(invocation.getMethod().getName(), Arrays.asList(invocation.getArguments())));
             String deadline = deadline(invocation);
             if (!deadline.isEmpty()) {
                 plan.deadline(Client.span("deadline", deadline));

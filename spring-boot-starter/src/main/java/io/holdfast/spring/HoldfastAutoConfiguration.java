@@ -161,6 +161,12 @@ public class HoldfastAutoConfiguration {
         }
 
         @Bean
+        @ConditionalOnClass(name = {"org.springframework.orm.jpa.EntityManagerHolder", "org.hibernate.Session"})
+        static BeanPostProcessor holdfastBodyWritesOfHibernate() {
+            return new BodyWritesOfHibernate();
+        }
+
+        @Bean
         @ConditionalOnClass(name = "org.apache.ibatis.plugin.Interceptor")
         static BeanPostProcessor holdfastBodyWritesOfMyBatis() {
             return new BodyWritesOfMyBatis();

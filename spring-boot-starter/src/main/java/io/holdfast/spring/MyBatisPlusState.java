@@ -1,9 +1,13 @@
 package io.holdfast.spring;
 
+import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.ibatis.session.SqlSessionFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -28,7 +32,11 @@ final class MyBatisPlusState implements Supplier<String> {
             return null;
         }
         MyBatisPlusState state = new MyBatisPlusState();
-        for (Object interceptor : beans.getBeansOfType(type(INTERCEPTOR)).values()) {
+        Set<Object> interceptors = new LinkedHashSet<>(beans.getBeansOfType(type(INTERCEPTOR)).values());
+        beans.getBeansOfType(SqlSessionFactory.class).values().stream().map(SqlSessionFactory::getConfiguration)
+                .filter(Objects::nonNull).flatMap(configuration -> configuration.getInterceptors().stream())
+                .filter(type(INTERCEPTOR)::isInstance).forEach(interceptors::add);
+        for (Object interceptor : interceptors) {
             ((List<?>) property(interceptor, "interceptors")).forEach(state::add);
         }
         return state.values.isEmpty() ? null : state;
@@ -39,6 +47,12 @@ final class MyBatisPlusState implements Supplier<String> {
             Object handler = property(plugin, "tenantLineHandler");
             values.add(() -> call(type(PLUGINS + "handler.TenantLineHandler"), handler, "getTenantId"));
             addSwitch("willIgnoreTenantLine");
+            Method ignores = Objects.requireNonNull(
+                    ReflectionUtils.findMethod(type(PLUGINS + "handler.TenantLineHandler"), "ignoreTable",
+                            String.class));
+            for (String table : tables()) {
+                values.add(() -> ReflectionUtils.invokeMethod(ignores, handler, table));
+            }
         } else if (is(plugin, "inner.DataPermissionInterceptor")) {
             addSwitch("willIgnoreDataPermission");
         } else if (is(plugin, "inner.DynamicTableNameInnerInterceptor")) {
@@ -57,7 +71,7 @@ final class MyBatisPlusState implements Supplier<String> {
         values.add(() -> call(helper, null, method, "holdfast.Mapper.statement"));
     }
 
-    /** A handler usually renames only certain tables. The last name is for one that renames all. */
+    /** A handler usually treats only certain tables. The last name is for one that treats all. */
     private static List<String> tables() {
         List<String> names = new ArrayList<>();
         Object all = call(type("com.baomidou.mybatisplus.core.metadata.TableInfoHelper"), null, "getTableInfos");

@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.CurrentScope;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.fence.Fence;
 import java.sql.SQLException;
@@ -56,6 +57,9 @@ final class OtherDatabases implements TransactionSynchronization, AutoCloseable 
                 holder.setSynchronizedWithTransaction(true);
                 closed.holders.put(other, holder);
             }
+        }
+        if (requiresAtomicity) {
+            CurrentScope.requireAtomicity();
         }
         TransactionSynchronizationManager.bindResource(OtherDatabases.class, closed);
         closed.resume();

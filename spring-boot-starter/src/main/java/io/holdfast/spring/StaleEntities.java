@@ -7,11 +7,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.hibernate.CacheMode;
+import org.hibernate.Session;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.engine.spi.Status;
+import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.BasicType;
+import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,14 +77,14 @@ final class StaleEntities {
                 manager.clear();
                 return;
             }
-            if (hasChanges) {
-                UnsavedChanges.watch(session);
-            }
+            UnsavedChanges changes = hasChanges ? UnsavedChanges.watch(session) : null;
             for (Loaded one : loaded) {
-                if (hasChanges) {
-                    merge(one.entity(), one.entry(), session);
-                } else {
+                if (changes == null || !one.entry().getPersister().hasCascades()
+                        && !isChanged(one.entity(), one.entry(), session)) {
                     refresh(one.entity(), manager);
+                } else if (!merge(one.entity(), one.entry(), session)) {
+                    changes.refuseFlushIf(one.entry().getEntityName(),
+                            () -> manager.contains(one.entity()) && isChanged(one.entity(), one.entry(), session));
                 }
             }
         } catch (RuntimeException e) {
@@ -110,24 +115,48 @@ final class StaleEntities {
         }
     }
 
-    /** A refresh would discard unsaved changes, also by cascade. A versioned entity is left to its optimistic lock. */
-    private static void merge(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
-        Object[] stored = entry.getPersister().isVersioned()
-                ? null
-                : entry.getPersister().getDatabaseSnapshot(entry.getId(), session);
+    /**
+     * Takes over the stored attributes that the request has not changed; a refresh would discard unsaved changes, also by cascade. Returns false
+     * if an update of the entity would still overwrite a stored value. A versioned entity is left to its optimistic lock.
+     */
+    private static boolean merge(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
+        EntityPersister persister = entry.getPersister();
+        Object[] stored = persister.isVersioned() ? null : storedValues(entry, (Session) session);
         if (stored == null) {
-            return;
+            return true;
         }
         @Nullable
         Object[] loaded = entry.getLoadedState();
-        Object[] values = entry.getPersister().getValues(entity);
-        Type[] types = entry.getPersister().getPropertyTypes();
+        Object[] values = persister.getValues(entity);
+        Type[] types = persister.getPropertyTypes();
+        boolean isComplete = true;
         for (int i = 0; i < types.length; i++) {
-            if (types[i] instanceof BasicType && types[i].isEqual(values[i], loaded[i])
-                    && !types[i].isEqual(stored[i], loaded[i])) {
-                entry.getPersister().setValue(entity, i, stored[i]);
+            if (types[i].isCollectionType() || !types[i].isDirty(loaded[i], stored[i], session)) {
+                continue;
+            }
+            if (isPlain(types[i]) && !types[i].isDirty(loaded[i], values[i], session)) {
+                persister.setValue(entity, i, stored[i]);
                 loaded[i] = types[i].deepCopy(stored[i], session.getFactory());
+            } else {
+                isComplete = false;
             }
         }
+        return isComplete;
+    }
+
+    /** From a copy in another session, because Hibernate's own snapshot omits embedded values. Null if the row is deleted. */
+    private static Object @Nullable [] storedValues(EntityEntry entry, Session session) {
+        try (Session other = session.sessionWithOptions().connection().openSession()) {
+            other.setCacheMode(CacheMode.IGNORE);
+            Object copy = ((EntityManager) other).find(entry.getPersister().getMappedClass(), entry.getId());
+            return copy == null ? null : entry.getPersister().getValues(copy);
+        }
+    }
+
+    /** Without associations. */
+    private static boolean isPlain(Type type) {
+        return type instanceof BasicType
+                || type instanceof CompositeType embedded
+                        && Stream.of(embedded.getSubtypes()).allMatch(StaleEntities::isPlain);
     }
 }

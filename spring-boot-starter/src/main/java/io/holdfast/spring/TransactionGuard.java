@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
+import io.holdfast.client.StrayWrite;
 import io.holdfast.fence.RecordedSteps;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +40,9 @@ final class TransactionGuard implements BeanPostProcessor {
             if (transaction.isReadOnly()) {
                 return;
             }
-            if (CurrentScope.wouldWriteInBody()) {
-                throw new IllegalStateException(transaction.getTransactionName()
-                        + " writes in a global transaction, outside a branch: " + BodyWrites.ADVICE
+            StrayWrite stray = StrayWrite.ofCurrentThread();
+            if (stray != null) {
+                throw new IllegalStateException(transaction.getTransactionName() + " writes " + stray.explanation()
                         + ". If it only reads, write @Transactional(readOnly = true)");
             }
             if (RecordedSteps.isBetweenSteps()) {

@@ -7,6 +7,8 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.processor.HoldfastProcessor;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -15,6 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import javax.tools.ToolProvider;
 import org.apache.ibatis.annotations.Select;
@@ -32,6 +36,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -135,6 +142,54 @@ class BodyWritesTest {
                     assertThatThrownBy(outcome::get).hasMessageContaining("sold out");
                     assertThat(free()).isEqualTo(101);
                 });
+    }
+
+    @Test
+    void aNativeQueryOfHibernateIsRefusedToo() {
+        application().withBean(LocalContainerEntityManagerFactoryBean.class, () -> {
+            LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
+            jpa.setDataSource(database);
+            jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+            jpa.setManagedTypes(PersistenceManagedTypes.of());
+            jpa.setJpaPropertyMap(Map.of("jakarta.persistence.validation.mode", "none"));
+            return jpa;
+        }).run(context -> {
+            try (EntityManager entities = context.getBean(EntityManagerFactory.class).createEntityManager()) {
+                inBody(context, () -> assertThat(entities.createNativeQuery("select free from stock").getSingleResult())
+                        .isEqualTo(5)).get();
+                assertThatThrownBy(inBody(context, () -> entities.createNativeQuery(WRITE).getResultList())::get)
+                        .hasStackTraceContaining("[holdfast T13]");
+            }
+        });
+    }
+
+    @Test
+    void aTaskForWhichATryWaitsCannotWrite() {
+        JdbcTemplate db = new JdbcTemplate(database);
+        Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=embedded")
+                .withBean(DataSource.class, () -> database).withBean(JdbcTemplate.class, () -> db)
+                .withBean(PlatformTransactionManager.class, () -> new DataSourceTransactionManager(database))
+                .withBean(Warehouse.class, () -> new Warehouse(database) {
+                    @Override
+                    public void reserve(String item) {
+                        CompletableFuture.runAsync(TransactionContext.propagating((Runnable) () -> db.update(WRITE)))
+                                .join();
+                    }
+                }).run(context -> {
+                    assertThatThrownBy(inBody(context, () -> context.getBean(Stock.class).reserve("tea"))::get)
+                            .hasStackTraceContaining("on another thread than its branch");
+                    assertThat(free()).isEqualTo(5);
+                });
+    }
+
+    @Test
+    void aReferenceThatNamesNoBranchWritesNothing() {
+        application().run(context -> {
+            Consumer<String> notABranch = context.getBean(JdbcTemplate.class)::update;
+            assertThatThrownBy(() -> context.getBean(Holdfast.class).tcc().and(notABranch, WRITE))
+                    .hasMessageContaining("names no branch");
+            assertThat(free()).isEqualTo(5);
+        });
     }
 
     @Test

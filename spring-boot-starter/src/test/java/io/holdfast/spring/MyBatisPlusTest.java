@@ -6,14 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.baomidou.mybatisplus.core.plugins.IgnoreStrategy;
 import com.baomidou.mybatisplus.core.plugins.InterceptorIgnoreHelper;
 import com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor;
+import com.baomidou.mybatisplus.extension.plugins.handler.TenantLineHandler;
 import com.baomidou.mybatisplus.extension.plugins.inner.DynamicTableNameInnerInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.inner.InnerInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.inner.TenantLineInnerInterceptor;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import javax.sql.DataSource;
+import net.sf.jsqlparser.expression.Expression;
 import net.sf.jsqlparser.expression.StringValue;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.apache.ibatis.session.defaults.DefaultSqlSessionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -73,5 +79,28 @@ class MyBatisPlusTest {
                 InterceptorIgnoreHelper.clearIgnoreStrategy();
             }
         });
+    }
+
+    @Test
+    void aHandlerThatIgnoresTablesForTheCallerIsRefusedEvenIfItsPluginIsNoBean() {
+        MybatisPlusInterceptor interceptor = new MybatisPlusInterceptor();
+        interceptor.addInnerInterceptor(new TenantLineInnerInterceptor(new TenantLineHandler() {
+            @Override
+            public Expression getTenantId() {
+                return new StringValue("all");
+            }
+
+            @Override
+            public boolean ignoreTable(String table) {
+                return RoutingTest.KEY.get() != null;
+            }
+        }));
+        Configuration configuration = new Configuration();
+        configuration.addInterceptor(interceptor);
+        Applications.with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=test").withBean(DataSource.class, Databases::fresh)
+                .withBean(SqlSessionFactory.class, () -> new DefaultSqlSessionFactory(configuration))
+                .withBean(Warehouse.class)
+                .run(context -> assertThatThrownBy(orderAsTenant(context)::get).hasMessageContaining("MyBatis-Plus"));
     }
 }

@@ -1,9 +1,12 @@
 package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.client.Holdfast;
+import jakarta.persistence.Embeddable;
+import jakarta.persistence.Embedded;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -44,9 +47,15 @@ class OpenInViewTest {
     static class Shelf {
         @Id
         int id;
+        @Embedded
+        Amounts amounts = new Amounts();
+        int visits;
+    }
+
+    @Embeddable
+    static class Amounts {
         int free;
         int held;
-        int visits;
     }
 
     @AfterEach
@@ -77,7 +86,7 @@ class OpenInViewTest {
     @Test
     void aLaterTransactionDoesNotSaveWhatACancelledBodyHasChanged() {
         assertThat(afterRequest((context, shelf) -> context.getBean(Holdfast.class).tcc().run(() -> {
-            shelf.free = 100;
+            shelf.amounts.free = 100;
             context.getBean(Stock.class).reserve("caviar");
         }))).startsWith("5 0 ");
     }
@@ -92,6 +101,14 @@ class OpenInViewTest {
         })).isEqualTo("4 0 1");
     }
 
+    @Test
+    void aChangeThatWouldOverwriteABranchIsRefused() {
+        assertThatThrownBy(() -> afterRequest((context, shelf) -> {
+            shelf.amounts.free += 10;
+            order(context);
+        })).hasStackTraceContaining("would overwrite what a branch has written");
+    }
+
     /** The row after a request that loads it, runs the handler, and counts a visit in a transaction. */
     private String afterRequest(BiConsumer<ApplicationContext, Shelf> handler) {
         JdbcTemplate db = new JdbcTemplate(pool);
@@ -101,7 +118,7 @@ class OpenInViewTest {
             LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
             jpa.setDataSource(pool);
             jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-            jpa.setManagedTypes(PersistenceManagedTypes.of(Shelf.class.getName()));
+            jpa.setManagedTypes(PersistenceManagedTypes.of(Shelf.class.getName(), Amounts.class.getName()));
             jpa.setJpaPropertyMap(Map.of("jakarta.persistence.validation.mode", "none"));
             jpa.afterPropertiesSet();
             try (EntityManagerFactory factory = Objects.requireNonNull(jpa.getObject());

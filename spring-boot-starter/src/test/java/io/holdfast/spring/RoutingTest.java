@@ -17,6 +17,7 @@ import io.holdfast.client.Outcome;
 import io.holdfast.client.Saga;
 import io.holdfast.client.Tcc;
 import io.holdfast.client.TenantSource;
+import io.holdfast.client.Workflow;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Participant;
 import io.holdfast.fence.Fence;
@@ -26,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -357,6 +359,42 @@ class RoutingTest {
             assertThat(entries(acme)).containsExactlyInAnyOrder("reserve", "sell", "pay");
             assertThat(entries(usual)).containsExactlyInAnyOrder("reserve", "sell", "pay");
         });
+    }
+
+    @Test
+    void aPlanWithOneCallKeepsItsTenantToo() {
+        application(router(true)).withBean(RestoringTenants.class).run(context -> {
+            KEY.set("acme");
+            Saga saga = context.getBean(Holdfast.class).saga().then(context.getBean(Payment.class)::pay, "tea");
+            KEY.remove();
+            saga.start();
+            settle(context);
+            assertThat(entries(acme)).containsExactly("pay");
+            assertThat(entries(usual)).isEmpty();
+        });
+    }
+
+    @Test
+    void anUndoRunsAsTheTenantOfItsStep() {
+        List<String> undoneAs = new ArrayList<>();
+        Applications.with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=test", "holdfast.branches.payment.fence=steps")
+                .withBean(DataSource.class, () -> usual).withBean(RestoringTenants.class)
+                .withBean(Payments.class, () -> new Payments(usual) {
+                    @Override
+                    public void pay(String item) {
+                        KEY.set("globex");
+                        Workflow.step("credit", () -> {
+                        }, () -> undoneAs.add(String.valueOf(KEY.get())));
+                        KEY.set("acme");
+                        throw new RejectedException("sold out");
+                    }
+                }).run(context -> {
+                    KEY.set("acme");
+                    context.getBean(Holdfast.class).saga().then(context.getBean(Payment.class)::pay, "tea").start();
+                    settle(context);
+                    assertThat(undoneAs).containsExactly("globex");
+                });
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.State;
 import io.holdfast.api.Try;
+import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
@@ -20,6 +21,7 @@ import io.holdfast.client.link.Choice;
 import io.holdfast.client.link.Link;
 import io.holdfast.client.link.NewTransaction;
 import io.holdfast.client.link.NoAnswerException;
+import io.holdfast.fence.Fence;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -113,11 +115,67 @@ class CallerTest {
     @Test
     void aBranchThatIsCalledAfterTheDecisionHoldsNothing(Holdfast holdfast, TestCoordinator coordinator) {
         String gid = holdfast.tcc().and(stock::reserve, "tea").hold();
-        holdfast.held(gid).run().get();
+        holdfast.held(gid).run(() -> stock.reserve("sugar")).get();
 
-        assertThat(holdfast.held(gid).run(() -> stock.reserve("milk"))).isInstanceOf(Outcome.Confirmed.class);
+        assertThat(holdfast.held(gid).run(() -> stock.reserve("sugar"))).isInstanceOf(Outcome.Confirmed.class);
+        assertThatThrownBy(() -> holdfast.held(gid).run(() -> stock.reserve("milk")))
+                .hasMessageContaining("confirmed by another request");
+        assertThatThrownBy(() -> holdfast.held(gid).and(stock::reserve, "milk").hold())
+                .hasMessageContaining("confirmed by another request");
         coordinator.settle();
-        assertThat(warehouse.amounts()).isEqualTo("4 free, 0 held, 1 sold");
+        assertThat(warehouse.amounts()).isEqualTo("3 free, 0 held, 2 sold");
+    }
+
+    @Test
+    void eachRequestAddsItsOwnReservationToAHeldTransaction(Holdfast holdfast, TestCoordinator coordinator) {
+        String gid = holdfast.tcc().hold();
+        List.of("tea", "tea", "milk").forEach(item -> holdfast.held(gid).and(stock::reserve, item).hold());
+        holdfast.held(gid).run(() -> stock.reserve("tea")).get();
+        coordinator.settle();
+        assertThat(warehouse.amounts()).isEqualTo("1 free, 0 held, 4 sold");
+    }
+
+    @Test
+    void aRepeatedHoldReportsTheStateOfTheFirstAttempt(Holdfast holdfast) {
+        String gid = holdfast.tcc().gid("seat").and(stock::reserve, "tea").hold();
+        assertThat(holdfast.tcc().gid("seat").and(stock::reserve, "tea").hold()).isEqualTo(gid);
+
+        holdfast.cancel(gid);
+        assertThatThrownBy(() -> holdfast.tcc().gid("seat").and(stock::reserve, "tea").hold())
+                .isInstanceOf(CancelledException.class);
+    }
+
+    @Test
+    void aRetriedOperationDoesNotTakeTheOutcomeOfOtherArguments(Holdfast holdfast, TestCoordinator coordinator) {
+        List<String> unpaid = new ArrayList<>(List.of("first", "second"));
+        List<String> failures = new ArrayList<>();
+        Seat seat = holdfast.offer(Seat.class, new Seat() {
+            @Override
+            public void take(int number) {
+                // Only its Confirm matters.
+            }
+
+            @Override
+            public void sell(int number) {
+                String item = unpaid.remove(0);
+                try {
+                    holdfast.tcc().run(() -> stock.reserve(item)).get();
+                } catch (IllegalStateException e) {
+                    failures.add(String.valueOf(e.getMessage()));
+                }
+                if (!unpaid.isEmpty()) {
+                    throw new OngoingException(Duration.ofMillis(1));
+                }
+            }
+
+            @Override
+            public void free(int number) {
+                // Nothing is held.
+            }
+        }, Fence.none());
+        holdfast.tcc().and(seat::take, Integer.valueOf(1)).run();
+        coordinator.settle();
+        assertThat(failures).singleElement().asString().contains("other arguments", "gid(...)");
     }
 
     @Test
@@ -141,9 +199,9 @@ class CallerTest {
         assertThatThrownBy(() -> broken.tcc().gid("seat").and(stock::reserve, "tea").hold())
                 .isInstanceOf(CancelledException.class);
 
-        // The caller tries again, and gets the gid of the first attempt.
-        String gid = broken.tcc().gid("seat").and(stock::reserve, "tea").hold();
-        assertThat(holdfast.held(gid).run()).isInstanceOf(Outcome.Cancelled.class);
+        assertThatThrownBy(() -> broken.tcc().gid("seat").and(stock::reserve, "tea").hold())
+                .isInstanceOf(UnknownOutcomeException.class);
+        assertThat(holdfast.held("seat").run()).isInstanceOf(Outcome.Cancelled.class);
         coordinator.settle();
         assertThat(warehouse.amounts()).isEqualTo("5 free, 0 held, 0 sold");
     }

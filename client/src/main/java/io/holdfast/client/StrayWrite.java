@@ -1,0 +1,47 @@
+package io.holdfast.client;
+
+import org.jspecify.annotations.Nullable;
+
+/** A database write that would remain although its transaction is cancelled. For Holdfast's own modules. */
+public enum StrayWrite {
+    /** Of a body, outside a branch. */
+    IN_BODY("in a global transaction, outside a branch: that would stay when the rest is cancelled. Make it a branch,"
+            + " or run it in TransactionContext.independently if it is meant to stay"),
+    /** Of a task for which a branch waits. */
+    BESIDE_BRANCH("on another thread than its branch, outside the transaction of the fence: that would stay when the"
+            + " operation fails. Write on the thread of the branch, or name the fence in holdfast.branches.NAME.fence"
+            + " if it may stay"),
+    /** Of a method reference that a plan calls to find out which branch it names. */
+    IN_REFERENCE("in a method reference that names no branch. Take the reference from the injected contract or from"
+            + " holdfast.branch(...), not from this");
+
+    private final String explanation;
+
+    StrayWrite(String explanation) {
+        this.explanation = explanation;
+    }
+
+    /** Whether {@link #ofCurrentThread} may find one. Cheap. */
+    public static boolean isPossible() {
+        Scope scope = Scope.current();
+        return scope instanceof BodyScope || scope instanceof BranchScope branch && branch.isBesideTransaction()
+                || Capture.isRunning();
+    }
+
+    /** What a write on this thread would be; null if it is allowed. A task waits briefly, because a caller that does not wait for it ends soon. */
+    public static @Nullable StrayWrite ofCurrentThread() {
+        Scope scope = Scope.current();
+        if (Capture.isRunning()) {
+            return IN_REFERENCE;
+        }
+        if (scope instanceof BranchScope branch) {
+            return branch.isBesideTransaction() && !branch.awaitEnd() ? BESIDE_BRANCH : null;
+        }
+        return scope instanceof BodyScope body && !body.awaitIndependence() ? IN_BODY : null;
+    }
+
+    /** Continues a sentence such as "a statement writes". */
+    public String explanation() {
+        return explanation;
+    }
+}

@@ -1,0 +1,47 @@
+package io.holdfast.spring;
+
+import io.holdfast.fence.RecordedSteps;
+import java.util.Map;
+import org.hibernate.cfg.AvailableSettings;
+import org.hibernate.resource.jdbc.spi.StatementInspector;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
+import org.springframework.util.ClassUtils;
+
+/** Applies {@link BodyWrites} to Hibernate, whose native queries can write without a transaction, as {@code update ... returning} does. */
+final class BodyWritesOfHibernate implements BeanPostProcessor {
+
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (bean instanceof AbstractEntityManagerFactoryBean factory) {
+            Map<String, Object> properties = factory.getJpaPropertyMap();
+            StatementInspector own = inspector(properties.get(AvailableSettings.STATEMENT_INSPECTOR),
+                    factory.getBeanClassLoader());
+            properties.put(AvailableSettings.STATEMENT_INSPECTOR, (StatementInspector) sql -> {
+                check(sql);
+                return own == null ? sql : own.inspect(sql);
+            });
+        }
+        return bean;
+    }
+
+    private static void check(String sql) {
+        BodyWrites.check(sql);
+        if (RecordedSteps.isBetweenSteps() && SqlText.mayChangeData(sql)) {
+            throw BetweenSteps.refusal();
+        }
+    }
+
+    /** Hibernate accepts an instance, a class or its name. */
+    private static @Nullable StatementInspector inspector(@Nullable Object setting, @Nullable ClassLoader loader) {
+        if (setting == null || setting instanceof StatementInspector) {
+            return (StatementInspector) setting;
+        }
+        Class<?> type = setting instanceof Class<?> given
+                ? given
+                : ClassUtils.resolveClassName(setting.toString().strip(), loader);
+        return BeanUtils.instantiateClass(type, StatementInspector.class);
+    }
+}
