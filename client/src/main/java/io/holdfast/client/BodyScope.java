@@ -30,6 +30,7 @@ final class BodyScope extends Scope {
 
     /** A task that runs in this transaction on any thread. */
     <T extends @Nullable Object> Callable<T> task(Callable<T> task) {
+        Strays.noteCarryingMethod();
         return () -> {
             BodyScope scope = new BodyScope(transaction, attempt, Thread.currentThread());
             try {
@@ -41,6 +42,7 @@ final class BodyScope extends Scope {
     }
 
     Runnable task(Runnable task) {
+        Strays.noteCarryingMethod();
         return () -> {
             BodyScope scope = new BodyScope(transaction, attempt, Thread.currentThread());
             try {

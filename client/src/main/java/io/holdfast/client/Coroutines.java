@@ -116,9 +116,9 @@ final class Coroutines {
     }
 
     /** Kotlin names the class of a suspending lambda after the class and the function that contain it. */
-    static boolean isWrittenIn(String coroutine, StackTraceElement frame) {
-        String method = frame.getMethodName();
+    static boolean isWrittenIn(String coroutine, MethodName frame) {
+        String method = frame.method();
         String function = method.equals("invokeSuspend") ? "" : method.replaceFirst("[$-].*", "") + "$";
-        return coroutine.startsWith(frame.getClassName() + "$" + function);
+        return coroutine.startsWith(frame.type() + "$" + function);
     }
 }

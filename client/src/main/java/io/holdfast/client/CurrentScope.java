@@ -10,7 +10,13 @@ public final class CurrentScope {
 
     /** Null for nothing. */
     public static @Nullable Object get() {
-        return Scope.bound();
+        Scope scope = Scope.bound();
+        return scope instanceof OutsideScope ? null : scope;
+    }
+
+    /** As {@link #replace}, for code that carries its scope: null then means that it is outside any transaction. */
+    public static @Nullable Object enter(@Nullable Object scope) {
+        return replace(OutsideScope.ifNull((Scope) scope));
     }
 
     /**
@@ -20,7 +26,7 @@ public final class CurrentScope {
      */
     @SuppressWarnings("ReferenceEquality") // transactions are compared by identity
     public static @Nullable Object resume(@Nullable Object prepared) {
-        Scope now = Scope.bound();
+        Object now = get();
         return prepared == null || now instanceof BodyScope body && body.attempt() != null
                 && body.transaction() == ((Scope) prepared).transaction() ? now : prepared;
     }

@@ -71,7 +71,7 @@ public final class Fingerprint {
         return Stream.of(type.getDeclaredMethods()).anyMatch(method -> method.getName().equals("equals"));
     }
 
-    private static List<?> fields(Object value) {
+    static List<@Nullable Object> fields(Object value) {
         List<@Nullable Object> values = new ArrayList<>();
         for (Field field : Stream.of(value.getClass().getDeclaredFields()).sorted(Comparator.comparing(Field::getName))
                 .toList()) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +56,10 @@ final class OpenTransaction {
     private volatile boolean hasBegun;
     private volatile boolean isDecidedElsewhere;
     private volatile boolean isDiscarded;
-    private volatile boolean hasMissedBranch;
+    private volatile boolean isConfirmedElsewhere;
+    private volatile List<NewBranch> refusedBranches = List.of();
+    /** Of a holder; null in the other roles. */
+    private volatile @Nullable HeldRequest heldRequest;
 
     /** What this process does in the transaction. */
     private enum Role {
@@ -94,16 +98,11 @@ final class OpenTransaction {
         return new OpenTransaction(client, gid, terms, Role.OWNER, "", null);
     }
 
-    /**
-     * Goes on with a transaction that holds already.
-     *
-     * @param decides the deciding request happens once, so a repetition has the same branch ids. Any other one adds new branches
-     */
-    static OpenTransaction held(Client client, String gid, Terms terms, boolean decides) {
-        String prefix = decides
-                ? "held."
-                : "held-" + Long.toHexString(UUID.randomUUID().getLeastSignificantBits()) + ".";
-        return new OpenTransaction(client, gid, terms, Role.HOLDER, prefix, null);
+    /** Goes on with a transaction that holds already. */
+    static OpenTransaction held(Client client, String gid, Terms terms, HeldRequest request) {
+        OpenTransaction transaction = new OpenTransaction(client, gid, terms, Role.HOLDER, request.prefix(), null);
+        transaction.heldRequest = request;
+        return transaction;
     }
 
     /** Takes part in the transaction of another service. */
@@ -188,7 +187,11 @@ final class OpenTransaction {
                 }
             }
         }
-        return branches.isEmpty() || registerMore(branches);
+        HeldRequest request = heldRequest;
+        List<NewBranch> all = request == null
+                ? branches
+                : Stream.concat(request.start().stream(), branches.stream()).toList();
+        return all.isEmpty() || registerMore(all);
     }
 
     private boolean begin(List<NewBranch> branches) {
@@ -232,7 +235,8 @@ final class OpenTransaction {
             TransactionStatus now = e.transaction();
             if (now != null && role == Role.HOLDER && !now.state().isUndecided()) {
                 isDecidedElsewhere = true;
-                hasMissedBranch |= now.decision() == Decision.CONFIRM && !includes(branches);
+                isConfirmedElsewhere = now.decision() == Decision.CONFIRM;
+                refusedBranches = branches;
                 return false;
             }
             if (e.code() == ErrorCode.NOT_FOUND) {
@@ -261,10 +265,12 @@ final class OpenTransaction {
     }
 
     /** @throws IllegalStateException if this request is no repetition of the one that has confirmed the transaction */
-    void requireNoMissedBranch() {
-        if (hasMissedBranch) {
+    void requireNoMissedBranch(@Nullable Throwable cause) {
+        HeldRequest request = heldRequest;
+        if (isConfirmedElsewhere && request != null && !includes(
+                Stream.concat(Stream.of(request.marker()), refusedBranches.stream()).distinct().toList())) {
             throw new IllegalStateException("transaction " + gid + " was confirmed by another request, and the calls of"
-                    + " this one are not known to be part of it. Begin a new transaction for them");
+                    + " this one are not known to be part of it", cause);
         }
     }
 
@@ -361,14 +367,19 @@ final class OpenTransaction {
     /** Lets another process decide: every Try has succeeded. Keeps what they have returned. */
     void leaveUndecided() {
         activity.end();
-        record(List.of(HELD), tryResults.entrySet().stream()
-                .map(result -> new Registration.Tried(result.getKey(), result.getValue())).toList());
+        record(List.of(HELD), Stream.concat(completion().stream(), tryResults.entrySet().stream()
+                .map(result -> new Registration.Tried(result.getKey(), result.getValue()))).toList());
+    }
+
+    private List<Registration.Tried> completion() {
+        HeldRequest request = heldRequest;
+        return request == null ? List.of() : request.completion();
     }
 
     /** If {@link Tcc#hold} has not ended, this registers a branch that is never tried. So the confirm becomes a cancel. */
     private void requireHeld() {
         try {
-            client.link().register(gid, new Registration(List.of(HELD), true, List.of(), terms.limit()));
+            client.link().register(gid, new Registration(List.of(HELD), true, completion(), terms.limit()));
         } catch (RefusedException e) {
             TransactionStatus now = e.transaction();
             if (now == null || now.state().isUndecided()) {
@@ -402,7 +413,7 @@ final class OpenTransaction {
             return expiredCall();
         }
         return entered(() -> {
-            if (!hasBegun) {
+            if (!hasBegun || role == Role.HOLDER) {
                 // The other service can only join what exists.
                 registerInBody(List.of());
             }
@@ -529,25 +540,32 @@ final class OpenTransaction {
                 : new Outcomes.Confirmed<>(gid, value, status.state().isFinished());
     }
 
-    /** Without an answer it is cancelled too: at its deadline, because no other process confirms it. */
+    /** Without an answer it is cancelled too: at its deadline, because no other process confirms it. That does not hold for a held one. */
     <T extends @Nullable Object> Outcome<T> cancel(Throwable cause) {
         // An interrupted thread gets no answer, and what is held would stay held until the deadline.
         boolean wasInterrupted = Thread.interrupted();
+        boolean isUnanswered = false;
         try {
             client.link().decide(gid, Choice.cancel(Reasons.toSend(cause), terms.limit()));
         } catch (RefusedException e) {
             TransactionStatus now = e.transaction();
             if (now != null && now.state().decision() == Decision.CONFIRM) {
                 isDecidedElsewhere = true;
+                isConfirmedElsewhere = true;
             }
+            isUnanswered = now == null;
             cause.addSuppressed(e);
         } catch (NoAnswerException e) {
+            isUnanswered = true;
             cause.addSuppressed(e);
         } finally {
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }
         }
-        return new Outcomes.Cancelled<>(gid, Reasons.of(cause), cause);
+        return isUnanswered && role == Role.HOLDER
+                ? new Outcomes.Pending<>(gid,
+                        "the coordinator has not answered to the cancel after: " + Reasons.of(cause))
+                : new Outcomes.Cancelled<>(gid, Reasons.of(cause), cause);
     }
 }

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A database write that would remain although its transaction is cancelled. For Holdfast's own modules. */
 public enum StrayWrite {
-    /** Of a body, outside a branch. */
+    /** Of a body or of a task that it waits for, outside a branch. */
     IN_BODY("in a global transaction, outside a branch: that would stay when the rest is cancelled. Make it a branch,"
             + " or run it in TransactionContext.independently if it is meant to stay"),
     /** Of a task for which a branch waits. */
@@ -25,7 +25,7 @@ public enum StrayWrite {
     public static boolean isPossible() {
         Scope scope = Scope.current();
         return scope instanceof BodyScope || scope instanceof BranchScope branch && branch.isBesideTransaction()
-                || Capture.isRunning();
+                || Capture.isRunning() || Strays.isPossible();
     }
 
     /** What a write on this thread would be; null if it is allowed. A task waits briefly, because a caller that does not wait for it ends soon. */
@@ -33,6 +33,9 @@ public enum StrayWrite {
         Scope scope = Scope.current();
         if (Capture.isRunning()) {
             return IN_REFERENCE;
+        }
+        if (scope == null) {
+            return Strays.isPossible() && Strays.origin() != null ? IN_BODY : null;
         }
         if (scope instanceof BranchScope branch) {
             return branch.isBesideTransaction() && !branch.awaitEnd() ? BESIDE_BRANCH : null;

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,11 @@ final class Strays {
     /** These wait for a response, not for a task. */
     private static final List<String> CLIENTS = List.of("io.holdfast.client.", "io.holdfast.embedded.",
             "org.springframework.http.", "jdk.internal.net.");
+    /** These stand between a method and the task that it submits. */
+    private static final List<String> EXECUTORS = List.of("java.", "io.holdfast.client.",
+            "io.holdfast.spring.JoinedTasks",
+            "io.holdfast.spring.JoinedThreadPool", "io.holdfast.spring.JoinedExecutorService",
+            "org.springframework.scheduling.", "org.springframework.core.task.", "org.springframework.security.");
     /** A task may start before its caller has begun to wait. */
     private static final int SAMPLES = 10;
     private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -35,6 +41,7 @@ final class Strays {
     private static final Map<Thread, OpenTransaction> BODIES = new ConcurrentHashMap<>();
     private static final Map<Object, Expected> FUTURES = new ConcurrentHashMap<>();
     private static final Map<Source, Long> UNRELATED = new ConcurrentHashMap<>();
+    private static final Set<MethodName> CARRYING = ConcurrentHashMap.newKeySet();
     /** Set on threads that no executor of the JDK has started, such as those of a web server. */
     private static final ThreadLocal<Boolean> RUNS_NO_TASKS = ThreadLocal.withInitial(() -> false);
 
@@ -47,6 +54,10 @@ final class Strays {
      * @param method null for a method reference, which does not tell
      */
     private record Source(String type, @Nullable String method) {
+
+        boolean isIn(MethodName other) {
+            return isIn(other.type(), other.method());
+        }
 
         boolean isIn(String otherType, String otherMethod) {
             return type.equals(otherType) && (method == null || method.equals(enclosing(otherMethod)));
@@ -88,7 +99,10 @@ final class Strays {
         if (source == null) {
             return originOfCoroutine();
         }
-        OpenTransaction expecting = expecting(source);
+        if (CARRYING.stream().anyMatch(source::isIn)) {
+            return null;
+        }
+        OpenTransaction expecting = expecting(source::isIn);
         Long checkedNanos = UNRELATED.get(source);
         return expecting != null || checkedNanos != null && System.nanoTime() - checkedNanos < UNRELATED_NANOS
                 ? expecting
@@ -106,7 +120,7 @@ final class Strays {
                 }
                 hasCandidate |= start >= 0;
             }
-            OpenTransaction expecting = expecting(source);
+            OpenTransaction expecting = expecting(source::isIn);
             if (expecting != null) {
                 return expecting;
             }
@@ -146,7 +160,21 @@ final class Strays {
     }
 
     private static boolean mayBeStray() {
-        return !(BODIES.isEmpty() && FUTURES.isEmpty()) && !BODIES.containsKey(Thread.currentThread());
+        return !(BODIES.isEmpty() && FUTURES.isEmpty()) && Scope.bound() == null
+                && !BODIES.containsKey(Thread.currentThread());
+    }
+
+    /** Whether {@link #origin} may find one. Cheap. */
+    static boolean isPossible() {
+        return mayBeStray()
+                && (!RUNS_NO_TASKS.get() || Thread.currentThread().getClass().getName().startsWith("kotlinx."));
+    }
+
+    /** The calling method gives a task to an executor that carries the transaction. So its tasks without one come from calls without one. */
+    static void noteCarryingMethod() {
+        WALKER.walk(frames -> frames.filter(frame -> EXECUTORS.stream().noneMatch(frame.getClassName()::startsWith))
+                .findFirst())
+                .ifPresent(frame -> CARRYING.add(new MethodName(frame.getClassName(), frame.getMethodName())));
     }
 
     /** As {@link #origin}, for a coroutine that is written in a function in which a body now waits with runBlocking. */
@@ -159,7 +187,8 @@ final class Strays {
             boolean isWaiting = false;
             for (StackTraceElement frame : framesOfBody(body.getKey())) {
                 isWaiting |= frame.getMethodName().startsWith("runBlocking");
-                if (isWaiting && Coroutines.isWrittenIn(coroutine, frame)) {
+                if (isWaiting && Coroutines.isWrittenIn(coroutine,
+                        new MethodName(frame.getClassName(), frame.getMethodName()))) {
                     return body.getValue();
                 }
             }
@@ -167,7 +196,7 @@ final class Strays {
                 return body.getValue();
             }
         }
-        return null;
+        return expecting(method -> Coroutines.isWrittenIn(coroutine, method));
     }
 
     /** A coroutine may start before the thread of its caller has parked. */
@@ -186,10 +215,10 @@ final class Strays {
                 .filter(type -> type.startsWith("kotlin")).isPresent();
     }
 
-    private static @Nullable OpenTransaction expecting(Source source) {
+    private static @Nullable OpenTransaction expecting(Predicate<MethodName> hasWrittenTask) {
         FUTURES.values().removeIf(expected -> expected.transaction().activity().hasEnded());
         return FUTURES.values().stream()
-                .filter(expected -> expected.methods().stream().anyMatch(one -> source.isIn(one.type(), one.method())))
+                .filter(expected -> expected.methods().stream().anyMatch(hasWrittenTask))
                 .map(Expected::transaction).findAny().orElse(null);
     }
 

@@ -5,8 +5,10 @@ import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.TryCall.Planned;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -95,15 +97,15 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         Throwable thrown = null;
         boolean isFirst = true;
         try {
-            isFirst = prepare(transaction, transaction.isNamed());
+            isFirst = prepare(transaction, transaction.isNamed() && held == null);
             if (isFirst) {
                 value = asBody(transaction, body);
             }
         } catch (Throwable e) {
             thrown = e;
         }
-        transaction.requireNoMissedBranch();
         if (!isFirst) {
+            transaction.requireNoMissedBranch(null);
             requireSameInput(transaction.gid());
             return existing(transaction.gid(), hasValue);
         }
@@ -113,6 +115,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
             throw none;
         }
         Outcome<T> outcome = transaction.end(value, thrown, wait == null ? client.settings().waiting() : wait);
+        transaction.requireNoMissedBranch(thrown);
         return transaction.isDecidedElsewhere() ? existing(transaction.gid(), hasValue) : outcome;
     }
 
@@ -159,8 +162,27 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         OpenTransaction.Terms terms = new OpenTransaction.Terms(gid != null || scope instanceof BranchScope,
                 deadline == null ? client.settings().deadline() : deadline, labels, answerLimit());
         return held != null
-                ? OpenTransaction.held(client, held, terms, decides)
+                ? OpenTransaction.held(client, held, terms,
+                        decides
+                                ? HeldRequest.deciding(Fingerprint
+                                        .of(Arrays.asList(input, payloads(), input == null ? "" : callSite())))
+                                : HeldRequest.adding())
                 : OpenTransaction.begin(client, gidFor(scope), terms);
+    }
+
+    /** Tells bodies apart that have captured the same values. */
+    private static String callSite() {
+        return StackWalker.getInstance().walk(frames -> frames
+                .dropWhile(frame -> frame.getClassName().equals(TccPlan.class.getName())).findFirst()
+                .map(frame -> frame.getClassName() + "." + frame.getMethodName() + ":" + frame.getLineNumber())
+                .orElse(""));
+    }
+
+    private List<String> payloads() {
+        return stages.stream().flatMap(List::stream)
+                .map(call -> call.contract().name()
+                        + new String(Payloads.canonical(call.payload().json()), StandardCharsets.UTF_8))
+                .toList();
     }
 
     private List<List<Planned>> planned = List.of();
@@ -254,7 +276,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
 
     /** Throws unless an earlier attempt has made all reservations. */
     private void requireHeldBefore(OpenTransaction transaction) {
-        transaction.requireNoMissedBranch();
+        transaction.requireNoMissedBranch(null);
         Outcome<Void> first = client.outcome(transaction.gid(), Duration.ZERO);
         if (!(first instanceof Outcome.Pending)) {
             first.get();

@@ -84,7 +84,7 @@ public interface TransactionContext {
             throw new IllegalStateException("branch " + branch.branch() + " cannot leave its transaction. Use"
                     + " REQUIRES_NEW, and name the fence in holdfast.branches.NAME.fence");
         }
-        Scope.runIn(null, code);
+        Scope.runIn(OutsideScope.INSTANCE, code);
     }
 
     /** Runs tasks in the transaction that is current when they are given. A task is detached from it when it has ended. */
@@ -95,12 +95,12 @@ public interface TransactionContext {
     /** A task that runs in the transaction that is current now. */
     static <T extends @Nullable Object> Callable<T> propagating(Callable<T> task) {
         Scope scope = Scope.current();
-        return scope instanceof BodyScope body ? body.task(task) : () -> Scope.callIn(scope, task);
+        return scope instanceof BodyScope body ? body.task(task) : () -> Scope.callIn(OutsideScope.ifNull(scope), task);
     }
 
     /** A task that runs in the transaction that is current now. */
     static Runnable propagating(Runnable task) {
         Scope scope = Coroutines.scopeOf(task);
-        return scope instanceof BodyScope body ? body.task(task) : () -> Scope.runIn(scope, task);
+        return scope instanceof BodyScope body ? body.task(task) : () -> Scope.runIn(OutsideScope.ifNull(scope), task);
     }
 }

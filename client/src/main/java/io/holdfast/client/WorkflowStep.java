@@ -6,6 +6,7 @@ import io.holdfast.api.RejectedException;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.fence.RecordedSteps;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,13 @@ final class WorkflowStep<T extends @Nullable Object> {
 
     /** Returns the result as JSON. A result that a later run could not restore is refused in this one. */
     private String run() throws Exception {
+        List<@Nullable Object> variables = CapturedVariables.of(work);
         T result = callWork();
+        if (!variables.equals(CapturedVariables.of(work))) {
+            throw new IllegalStateException(
+                    "step \"" + name + "\" assigns a variable of its workflow, which a later run"
+                            + " would not. Return the value from the step");
+        }
         try {
             return new String(Payloads.snapshot(result, type).json(), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {

@@ -72,7 +72,9 @@ final class ShardedConnections {
             }
         }
         if (written.size() > 1) {
-            throw new IllegalStateException("the transaction of branch " + call.branchId() + " uses the databases "
+            throw new IllegalStateException((call.branchId().equals(MessageMarkers.BRANCH_ID)
+                    ? "the transaction that sends a message"
+                    : "the transaction of branch " + call.branchId()) + " uses the databases "
                     + written + ", which ShardingSphere commits one after the other: a failure in between would lose or"
                     + " repeat the operation. Keep the branch and the fence table in one database, use ShardingSphere's"
                     + " XA transactions, or use the fence intent with idempotent methods");

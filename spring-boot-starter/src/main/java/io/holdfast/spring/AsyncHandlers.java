@@ -16,7 +16,7 @@ import org.springframework.web.context.request.async.DeferredResult;
 import org.springframework.web.method.HandlerMethod;
 
 /**
- * Tells a joined request where the tasks of a handler that returns a future are written. Such a task must not begin a transaction of its own on
+ * Tells a joined request where the tasks of a handler that suspends or returns a future are written. Such a task must not begin a transaction of its own on
  * a thread that does not carry the one of the request. Thread-safe.
  */
 final class AsyncHandlers {
@@ -32,7 +32,8 @@ final class AsyncHandlers {
 
     void beforeHandler(HandlerMethod handler, Incoming incoming) {
         Class<?> result = handler.getMethod().getReturnType();
-        if (FUTURES.stream().anyMatch(type -> type.isAssignableFrom(result)) || ReturnedValues.isLazy(result)) {
+        if (FUTURES.stream().anyMatch(type -> type.isAssignableFrom(result)) || ReturnedValues.isLazy(result)
+                || ReturnedValues.isSuspending(handler.getMethod())) {
             incoming.continuesAfter(known.computeIfAbsent(handler, this::reachable));
         }
     }

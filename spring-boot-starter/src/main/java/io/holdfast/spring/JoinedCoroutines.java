@@ -44,10 +44,8 @@ final class JoinedCoroutines extends AbstractBeanFactoryAwareAdvisingPostProcess
     }
 
     private static @Nullable Object handle(MethodInvocation invocation) throws Exception {
+        // Without a transaction the element tells this request from a joined one whose coroutine has lost its own.
         Object scope = CurrentScope.get();
-        if (scope == null) {
-            return JoinedRetries.proceed(invocation);
-        }
         if (ReturnedValues.isSuspending(invocation.getMethod())) {
             return proceed(invocation, () -> scope);
         }

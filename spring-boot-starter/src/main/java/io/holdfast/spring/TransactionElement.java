@@ -30,7 +30,7 @@ public final class TransactionElement extends AbstractCoroutineContextElement
 
     @Override
     public @Nullable Object updateThreadContext(CoroutineContext context) {
-        return CurrentScope.replace(scope.get());
+        return CurrentScope.enter(scope.get());
     }
 
     @Override

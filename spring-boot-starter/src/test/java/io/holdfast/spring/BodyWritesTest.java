@@ -183,6 +183,20 @@ class BodyWritesTest {
     }
 
     @Test
+    void aTaskOnTheCommonPoolForWhichABodyWaitsCannotWrite() {
+        application().run(context -> {
+            JdbcTemplate db = context.getBean(JdbcTemplate.class);
+            assertThatThrownBy(inBody(context, () -> writeOnTheCommonPool(db))::get)
+                    .hasStackTraceContaining("[holdfast T13]");
+            assertThat(free()).isEqualTo(5);
+        });
+    }
+
+    private static void writeOnTheCommonPool(JdbcTemplate db) {
+        CompletableFuture.runAsync(() -> db.update(WRITE)).join();
+    }
+
+    @Test
     void aReferenceThatNamesNoBranchWritesNothing() {
         application().run(context -> {
             Consumer<String> notABranch = context.getBean(JdbcTemplate.class)::update;

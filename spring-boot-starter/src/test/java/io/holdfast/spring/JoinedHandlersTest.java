@@ -164,6 +164,29 @@ class JoinedHandlersTest {
     }
 
     @Test
+    void aMethodWithACarryingExecutorRunsInsideAndOutsideATransactionAtOnce() {
+        ExecutorService pool = new JoinedExecutorService(Executors.newCachedThreadPool());
+        try {
+            open.getBean(Holdfast.class).tcc().run(() -> sellOn(pool, "inside", () -> {
+                CompletableFuture<String> outside = new CompletableFuture<>();
+                new Thread(() -> outside.completeAsync(() -> sellOn(pool, "outside", () -> {
+                }), Runnable::run)).start();
+                outside.join();
+            })).get();
+            assertThat(TICKETS.next(4)).contains("sell inside", "sell outside");
+        } finally {
+            pool.shutdown();
+        }
+    }
+
+    private static String sellOn(ExecutorService pool, String seat, Runnable first) {
+        return CompletableFuture.supplyAsync(() -> {
+            first.run();
+            return open.getBean(Seller.class).sell(seat);
+        }, pool).join();
+    }
+
+    @Test
     void tasksThatEachBeginATransactionAreIndependent() {
         Seller seller = open.getBean(Seller.class);
         IntStream.range(0, 40).parallel().forEach(seat -> seller.sell("s" + seat));

@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import kotlin.jvm.internal.Ref;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -46,6 +47,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 class WorkflowsTest {
 
     private static final ConcurrentLinkedQueue<String> UNDOS = new ConcurrentLinkedQueue<>();
+    private static final ConcurrentLinkedQueue<String> REFUSALS = new ConcurrentLinkedQueue<>();
 
     record Trip(String buyer, int price) {}
 
@@ -150,6 +152,14 @@ class WorkflowsTest {
                     step("act", () -> UNDOS.add(String.valueOf(Client.operation())),
                             () -> UNDOS.add(String.valueOf(Client.operation())));
                     throw new RejectedException("undo it");
+                }
+                case "a variable" -> {
+                    Ref.LongRef amount = new Ref.LongRef();
+                    try {
+                        step("assign", () -> amount.element++);
+                    } catch (IllegalStateException e) {
+                        REFUSALS.add(String.valueOf(e.getMessage()));
+                    }
                 }
                 case "a secret" -> step("secret", Secret.class, () -> new Secret("x", 1));
                 case "a nested transaction" -> holdfast.saga().then(mail::send, "hello").start();
@@ -269,6 +279,15 @@ class WorkflowsTest {
                     .isInstanceOf(Outcome.Cancelled.class);
             await(() -> UNDOS.size() == 2);
             assertThat(UNDOS).containsExactly("ACTION", "COMPENSATE");
+        });
+    }
+
+    @Test
+    void aStepCannotAssignAKotlinVariable() {
+        run("steps", test -> {
+            test.holdfast().saga().then(test.detours()::take, "a variable").start();
+            await(() -> !REFUSALS.isEmpty());
+            assertThat(REFUSALS.peek()).contains("assigns a variable");
         });
     }
 

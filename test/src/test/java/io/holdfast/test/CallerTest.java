@@ -115,15 +115,33 @@ class CallerTest {
     @Test
     void aBranchThatIsCalledAfterTheDecisionHoldsNothing(Holdfast holdfast, TestCoordinator coordinator) {
         String gid = holdfast.tcc().and(stock::reserve, "tea").hold();
-        holdfast.held(gid).run(() -> stock.reserve("sugar")).get();
+        checkOut(holdfast, gid, "sugar").get();
 
-        assertThat(holdfast.held(gid).run(() -> stock.reserve("sugar"))).isInstanceOf(Outcome.Confirmed.class);
-        assertThatThrownBy(() -> holdfast.held(gid).run(() -> stock.reserve("milk")))
+        assertThat(checkOut(holdfast, gid, "sugar")).isInstanceOf(Outcome.Confirmed.class);
+        assertThatThrownBy(() -> checkOut(holdfast, gid, "sugar", "milk"))
                 .hasMessageContaining("confirmed by another request");
         assertThatThrownBy(() -> holdfast.held(gid).and(stock::reserve, "milk").hold())
                 .hasMessageContaining("confirmed by another request");
         coordinator.settle();
         assertThat(warehouse.amounts()).isEqualTo("3 free, 0 held, 2 sold");
+    }
+
+    private Outcome<Void> checkOut(Holdfast holdfast, String gid, String... items) {
+        List<String> cart = List.of(items);
+        return holdfast.held(gid).run(() -> cart.forEach(stock::reserve));
+    }
+
+    @Test
+    void anotherRequestCannotConfirmAPartOfACheckout(Holdfast holdfast, TestCoordinator coordinator) {
+        String gid = holdfast.tcc().and(stock::reserve, "tea").hold();
+        Outcome<Void> slow = holdfast.held(gid).run(() -> {
+            stock.reserve("gift");
+            TransactionContext.independently(() -> holdfast.held(gid).run());
+            stock.reserve("box");
+        });
+        assertThat(slow).isInstanceOf(Outcome.Cancelled.class);
+        coordinator.settle();
+        assertThat(warehouse.amounts()).isEqualTo("5 free, 0 held, 0 sold");
     }
 
     @Test
@@ -215,7 +233,7 @@ class CallerTest {
         beforeReserve = () -> {
             throw new IllegalStateException("the process dies");
         };
-        assertThat(broken.held(gid).and(stock::reserve, "milk").run()).isInstanceOf(Outcome.Cancelled.class);
+        assertThat(broken.held(gid).and(stock::reserve, "milk").run()).isInstanceOf(Outcome.Pending.class);
 
         assertThat(holdfast.held(gid).run()).isInstanceOf(Outcome.Cancelled.class);
         coordinator.settle();
