@@ -12,13 +12,13 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Writes and reads payloads, the same way in every service and whatever the application has configured: payloads outlive builds. Unknown
- * fields are ignored; missing ones are null, 0 or false. Thread-safe.
+ * fields are ignored; missing ones are null, 0 or false, unless Kotlin declares a default. Thread-safe.
  */
 final class Payloads {
 
     private static final byte[] NOTHING = {};
 
-    private static final JsonMapper JSON = JsonMapper.builder()
+    private static final JsonMapper JSON = JsonMapper.builder().addModule(KotlinDefaults.module())
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             .disable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)

@@ -73,6 +73,16 @@ final class StandIn implements InvocationHandler {
         if (Scope.bound() instanceof BodyScope over) {
             throw over.transaction().ended();
         }
+        OpenTransaction waiting = Strays.origin();
+        if (waiting != null) {
+            // The task may swallow this exception, as a supervised coroutine does.
+            NoTransactionException lost = new NoTransactionException("", "branch " + contract.name()
+                    + " was called on a"
+                    + " thread that does not carry the transaction. Use an executor bean, TransactionContext.propagating"
+                    + " or TransactionElement", null);
+            waiting.abort(lost);
+            throw lost;
+        }
         String where = scope instanceof BranchScope branch
                 ? "in the " + name(branch.operation()) + " of branch " + branch.branch()
                 : "outside a transaction";

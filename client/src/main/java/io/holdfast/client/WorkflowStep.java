@@ -40,16 +40,26 @@ final class WorkflowStep<T extends @Nullable Object> {
     /** Returns the result as JSON. A result that a later run could not restore is refused in this one. */
     private String run() throws Exception {
         List<@Nullable Object> variables = CapturedVariables.of(work);
-        T result = callWork();
-        if (!variables.equals(CapturedVariables.of(work))) {
-            throw new IllegalStateException(
-                    "step \"" + name + "\" assigns a variable of its workflow, which a later run"
-                            + " would not. Return the value from the step");
+        T result;
+        try {
+            result = callWork();
+        } catch (RejectedException recorded) {
+            requireUnchanged(variables);
+            throw recorded;
         }
+        requireUnchanged(variables);
         try {
             return new String(Payloads.snapshot(result, type).json(), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
             throw unreadable(e);
+        }
+    }
+
+    private void requireUnchanged(List<@Nullable Object> variables) {
+        if (!variables.equals(CapturedVariables.of(work))) {
+            throw new IllegalStateException(
+                    "step \"" + name + "\" assigns a variable of its workflow, which a later run"
+                            + " would not. Return the value from the step");
         }
     }
 

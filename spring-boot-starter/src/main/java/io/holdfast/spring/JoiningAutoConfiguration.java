@@ -6,6 +6,7 @@ import io.holdfast.client.Holdfast;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -63,6 +64,12 @@ public class JoiningAutoConfiguration {
         static JoinedCoroutines holdfastJoinedCoroutines() {
             return new JoinedCoroutines();
         }
+    }
+
+    @Bean
+    @ConditionalOnClass(name = "kotlinx.coroutines.Dispatchers")
+    SmartInitializingSingleton holdfastDispatcherCheck(ConfigurableListableBeanFactory beans) {
+        return new DispatcherCheck(beans);
     }
 
     /** Where the application has Spring Retry. */

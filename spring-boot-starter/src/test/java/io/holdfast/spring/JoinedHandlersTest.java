@@ -187,6 +187,18 @@ class JoinedHandlersTest {
     }
 
     @Test
+    void aBranchCallThatATaskHasLostCancelsTheBodyThatWaitsForIt() {
+        Outcome<Void> outcome = open.getBean(Holdfast.class).tcc().run(() -> holdQuietly(open.getBean(Ticket.class)));
+        assertThat(TICKETS.next(2)).containsExactly("hold first", "free first");
+        assertThatThrownBy(outcome::get).hasMessageContaining("does not carry the transaction");
+    }
+
+    private static void holdQuietly(Ticket ticket) {
+        ticket.hold("first");
+        CompletableFuture.runAsync(() -> ticket.hold("second")).handle((result, swallowed) -> "done").join();
+    }
+
+    @Test
     void tasksThatEachBeginATransactionAreIndependent() {
         Seller seller = open.getBean(Seller.class);
         IntStream.range(0, 40).parallel().forEach(seat -> seller.sell("s" + seat));
