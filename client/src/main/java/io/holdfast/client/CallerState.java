@@ -48,7 +48,7 @@ public final class CallerState {
                         + " depends on a thread-local of the caller, which the coordinator's"
                         + " calls to branch " + branch + " do not have, so they would write other rows. Declare a"
                         + " TenantSource bean that implements callAs. If the participant sets it from its payload, set"
-                        + " holdfast.branches." + branch + ".fence to its current fence");
+                        + " holdfast.branches." + branch + ".thread-locals=ignore");
             }
         } catch (SQLException e) {
             throw new IllegalStateException(name + " cannot be read", e);

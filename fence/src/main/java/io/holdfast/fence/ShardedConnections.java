@@ -72,13 +72,17 @@ final class ShardedConnections {
             }
         }
         if (written.size() > 1) {
-            throw new IllegalStateException((call.branchId().equals(MessageMarkers.BRANCH_ID)
-                    ? "the transaction that sends a message"
-                    : "the transaction of branch " + call.branchId()) + " uses the databases "
-                    + written + ", which ShardingSphere commits one after the other: a failure in between would lose or"
-                    + " repeat the operation. Keep the branch and the fence table in one database, use ShardingSphere's"
-                    + " XA transactions, or use the fence intent with idempotent methods");
+            throw new IllegalStateException(subject(call) + " uses the databases " + written
+                    + ", which ShardingSphere commits one after the other: a failure in between would lose or repeat"
+                    + " it. Keep its data and the fence table in one database, use ShardingSphere's XA transactions,"
+                    + " or give a branch the fence intent and idempotent methods");
         }
+    }
+
+    private static String subject(BranchCall call) {
+        return call.branchId().equals(MessageMarkers.BRANCH_ID)
+                ? "the transaction that sends a message"
+                : "the transaction of branch " + call.branchId();
     }
 
     /** By the names of their data sources; none in a distributed transaction. ShardingSphere has no public accessor for them. */
@@ -86,13 +90,13 @@ final class ShardedConnections {
     private static Collection<Map.Entry<String, Connection>> localConnections(Object driver, BranchCall branch) {
         try {
             Object connections = call(driver, "getDatabaseConnectionManager");
-            if (!(Boolean) call(call(connections, "getConnectionTransaction"), "isLocalTransaction")) {
-                return List.of();
-            }
             if (isRollbackOnly(connections)) {
-                throw new IllegalStateException("a statement of branch " + branch.branchId() + " failed, after which"
+                throw new IllegalStateException("a statement in " + subject(branch) + " failed, after which"
                         + " ShardingSphere rolls back instead of committing, even after a savepoint. Let the exception"
                         + " propagate, or avoid it with \"on conflict\"");
+            }
+            if (!(Boolean) call(call(connections, "getConnectionTransaction"), "isLocalTransaction")) {
+                return List.of();
             }
             Field cached = connections.getClass().getDeclaredField("cachedConnections");
             cached.setAccessible(true);

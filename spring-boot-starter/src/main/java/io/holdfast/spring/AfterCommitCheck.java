@@ -17,7 +17,7 @@ final class AfterCommitCheck implements TransactionSynchronization {
     private static final List<String> DATA_ACCESS = List.of("org.mybatis.", "com.baomidou.",
             "org.springframework.jdbc.",
             "org.springframework.orm.", "org.springframework.transaction.support.");
-    private static final Set<Class<?>> OWN = Set.of(SpringCommits.class, SpringTransactions.class);
+    private static final Set<Class<?>> OWN = Set.of(SpringCommits.class, SpringTransactions.class, MyBatisCaches.class);
 
     private AfterCommitCheck() {
     }

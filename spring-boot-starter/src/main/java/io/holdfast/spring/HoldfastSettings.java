@@ -17,6 +17,9 @@ final class HoldfastSettings {
 
     static final String HTTP_PATH = "holdfast.http.path";
     static final String HTTP_TOKEN = "holdfast.http.token";
+    private static final String BRANCHES = "holdfast.branches.";
+    private static final String THREAD_LOCALS = ".thread-locals";
+    private static final String IGNORE = "ignore";
     private static final Pattern PATH = Pattern.compile("(/[A-Za-z0-9._~-]+)+");
 
     /** What the client does not know, because only applications with Spring have it. */
@@ -43,11 +46,25 @@ final class HoldfastSettings {
         if (path.isEmpty() && !known.get(HTTP_TOKEN).isEmpty()) {
             throw new IllegalArgumentException(HTTP_TOKEN + " does nothing without " + HTTP_PATH);
         }
+        settings.forEach((name, value) -> {
+            if (name.endsWith(THREAD_LOCALS) && !Set.of("verify", IGNORE).contains(value.strip())) {
+                throw new IllegalArgumentException(name + "=" + value + " is not allowed; allowed: verify, ignore");
+            }
+        });
         return known;
     }
 
     static boolean isKnown(String name) {
-        return ONLY_HERE.contains(name) || Client.isSetting(name);
+        return isOnlyHere(name) || Client.isSetting(name);
+    }
+
+    private static boolean isOnlyHere(String name) {
+        return ONLY_HERE.contains(name) || name.startsWith(BRANCHES) && name.endsWith(THREAD_LOCALS);
+    }
+
+    /** Whether calls of a branch are refused while the caller has state that the coordinator's calls would lack. */
+    boolean verifiesThreadLocals(String branch) {
+        return !get(BRANCHES + branch + THREAD_LOCALS).equals(IGNORE);
     }
 
     /** Kubernetes sets HOLDFAST_PORT and others in every container beside a service with the name holdfast. */
@@ -70,7 +87,7 @@ final class HoldfastSettings {
     /** Those that {@link Client#connect} takes, and unknown ones, which it refuses. */
     Map<String, String> forClient() {
         Map<String, String> settings = new TreeMap<>(all);
-        settings.keySet().removeAll(ONLY_HERE);
+        settings.keySet().removeIf(HoldfastSettings::isOnlyHere);
         return settings;
     }
 }

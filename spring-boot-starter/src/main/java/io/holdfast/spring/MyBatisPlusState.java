@@ -6,7 +6,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.PropertyAccessorFactory;
@@ -23,7 +25,15 @@ final class MyBatisPlusState implements Supplier<String> {
 
     private final List<Supplier<@Nullable Object>> values = new ArrayList<>();
 
-    private MyBatisPlusState() {
+    private final Set<String> tables = new TreeSet<>();
+
+    private MyBatisPlusState(List<Configuration> configurations) {
+        Object entities = call(type("com.baomidou.mybatisplus.core.metadata.TableInfoHelper"), null, "getTableInfos");
+        ((List<?>) Objects.requireNonNull(entities))
+                .forEach(table -> tables.add((String) property(table, "tableName")));
+        configurations.forEach(configuration -> tables.addAll(MappedTables.of(configuration)));
+        // A handler usually treats only certain tables. This name is for one that treats all.
+        tables.add("holdfast");
     }
 
     /** Null if the application has no such plugin. */
@@ -31,10 +41,11 @@ final class MyBatisPlusState implements Supplier<String> {
         if (!ClassUtils.isPresent(INTERCEPTOR, LOADER)) {
             return null;
         }
-        MyBatisPlusState state = new MyBatisPlusState();
+        List<Configuration> configurations = beans.getBeansOfType(SqlSessionFactory.class).values().stream()
+                .map(SqlSessionFactory::getConfiguration).filter(Objects::nonNull).toList();
+        MyBatisPlusState state = new MyBatisPlusState(configurations);
         Set<Object> interceptors = new LinkedHashSet<>(beans.getBeansOfType(type(INTERCEPTOR)).values());
-        beans.getBeansOfType(SqlSessionFactory.class).values().stream().map(SqlSessionFactory::getConfiguration)
-                .filter(Objects::nonNull).flatMap(configuration -> configuration.getInterceptors().stream())
+        configurations.stream().flatMap(configuration -> configuration.getInterceptors().stream())
                 .filter(type(INTERCEPTOR)::isInstance).forEach(interceptors::add);
         for (Object interceptor : interceptors) {
             ((List<?>) property(interceptor, "interceptors")).forEach(state::add);
@@ -50,7 +61,7 @@ final class MyBatisPlusState implements Supplier<String> {
             Method ignores = Objects.requireNonNull(
                     ReflectionUtils.findMethod(type(PLUGINS + "handler.TenantLineHandler"), "ignoreTable",
                             String.class));
-            for (String table : tables()) {
+            for (String table : tables) {
                 values.add(() -> ReflectionUtils.invokeMethod(ignores, handler, table));
             }
         } else if (is(plugin, "inner.DataPermissionInterceptor")) {
@@ -59,7 +70,7 @@ final class MyBatisPlusState implements Supplier<String> {
             Object handler = property(plugin, "tableNameHandler");
             addSwitch("willIgnoreDynamicTableName");
             Class<?> handlerType = type(PLUGINS + "handler.TableNameHandler");
-            for (String table : tables()) {
+            for (String table : tables) {
                 values.add(() -> call(handlerType, handler, "dynamicTableName", "select * from " + table, table));
             }
         }
@@ -69,15 +80,6 @@ final class MyBatisPlusState implements Supplier<String> {
     private void addSwitch(String method) {
         Class<?> helper = type("com.baomidou.mybatisplus.core.plugins.InterceptorIgnoreHelper");
         values.add(() -> call(helper, null, method, "holdfast.Mapper.statement"));
-    }
-
-    /** A handler usually treats only certain tables. The last name is for one that treats all. */
-    private static List<String> tables() {
-        List<String> names = new ArrayList<>();
-        Object all = call(type("com.baomidou.mybatisplus.core.metadata.TableInfoHelper"), null, "getTableInfos");
-        ((List<?>) Objects.requireNonNull(all)).forEach(table -> names.add((String) property(table, "tableName")));
-        names.add("holdfast");
-        return names.stream().distinct().toList();
     }
 
     @Override

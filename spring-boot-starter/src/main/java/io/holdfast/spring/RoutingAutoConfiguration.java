@@ -22,9 +22,9 @@ public class RoutingAutoConfiguration {
 
     @Bean
     @ConditionalOnClass(name = ShardingHints.MANAGER)
-    SmartInitializingSingleton holdfastShardingHints(ObjectProvider<Holdfast> client, ParticipantFences fences) {
+    SmartInitializingSingleton holdfastShardingHints(ObjectProvider<Holdfast> client, HoldfastSettings settings) {
         return () -> HoldfastAutoConfiguration.client(client).verify(new CallerState("the hint of ShardingSphere",
-                new ShardingHints(), branch -> !fences.isConfigured(branch)));
+                new ShardingHints(), settings::verifiesThreadLocals));
     }
 
     /** The starters of MyBatis and MyBatis-Plus install beans of this type. */
@@ -38,13 +38,13 @@ public class RoutingAutoConfiguration {
         }
 
         @Bean
-        SmartInitializingSingleton holdfastMyBatisPlusState(ObjectProvider<Holdfast> client, ParticipantFences fences,
+        SmartInitializingSingleton holdfastMyBatisPlusState(ObjectProvider<Holdfast> client, HoldfastSettings settings,
                 ListableBeanFactory beans) {
             return () -> {
                 MyBatisPlusState state = MyBatisPlusState.of(beans);
                 if (state != null) {
                     HoldfastAutoConfiguration.client(client).verify(new CallerState(
-                            "the tenant or table name of MyBatis-Plus", state, branch -> !fences.isConfigured(branch)));
+                            "the tenant or table name of MyBatis-Plus", state, settings::verifiesThreadLocals));
                 }
             };
         }

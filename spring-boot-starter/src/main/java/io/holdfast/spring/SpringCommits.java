@@ -142,6 +142,7 @@ final class SpringCommits implements Commits {
         Part message = sender.write(connection, canDefer ? Phase.BODY : Phase.CALLBACK);
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             TransactionSynchronizationManager.registerSynchronization(new Submission(message, connection));
+            MyBatisCaches.register();
         } else {
             message.ended();
         }

@@ -103,4 +103,12 @@ class MyBatisPlusTest {
                 .withBean(Warehouse.class)
                 .run(context -> assertThatThrownBy(orderAsTenant(context)::get).hasMessageContaining("MyBatis-Plus"));
     }
+
+    @Test
+    void onlyItsOwnSettingSwitchesTheCheckOff() {
+        application("tenant").withPropertyValues("holdfast.branches.stock.fence=local")
+                .run(context -> assertThat(orderAsTenant(context)).isInstanceOf(Outcome.Cancelled.class));
+        application("tenant").withPropertyValues("holdfast.branches.stock.thread-locals=ignore")
+                .run(context -> assertThat(orderAsTenant(context)).isInstanceOf(Outcome.Confirmed.class));
+    }
 }

@@ -1,0 +1,64 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.client.Holdfast;
+import java.util.Objects;
+import javax.sql.DataSource;
+import org.apache.ibatis.annotations.CacheNamespace;
+import org.apache.ibatis.annotations.Select;
+import org.apache.ibatis.annotations.Update;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.junit.jupiter.api.Test;
+import org.mybatis.spring.SqlSessionFactoryBean;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+class MyBatisCachesTest {
+
+    @CacheNamespace
+    interface StockMapper {
+        @Update("update stock set free = free - 1")
+        void take();
+
+        @Select("<script>select free from stock <if test='true'>where held = 0</if></script>")
+        int free();
+    }
+
+    @Test
+    void aCommitThatFailsLeavesNothingInTheCache() throws Exception {
+        DataSource database = Databases.fresh();
+        SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
+        factory.setDataSource(database);
+        SqlSessionFactory sessions = Objects.requireNonNull(factory.getObject());
+        sessions.getConfiguration().addMapper(StockMapper.class);
+        StockMapper mapper = new SqlSessionTemplate(sessions).getMapper(StockMapper.class);
+        assertThat(MappedTables.of(sessions.getConfiguration())).containsExactly("stock");
+
+        Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=embedded")
+                .withBean(DataSource.class, () -> database)
+                .withBean(PlatformTransactionManager.class, () -> new DataSourceTransactionManager(database))
+                .withBean(Warehouse.class, () -> new Warehouse(database) {
+                    @Override
+                    public void reserve(String item) {
+                        mapper.take();
+                        assertThat(mapper.free()).isEqualTo(4);
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void beforeCommit(boolean isReadOnly) {
+                                throw new IllegalStateException("refused");
+                            }
+                        });
+                    }
+                }).run(context -> {
+                    assertThatThrownBy(context.getBean(Holdfast.class).tcc()
+                            .and(context.getBean(Stock.class)::reserve, "tea").run()::get)
+                            .hasMessageContaining("refused");
+                    assertThat(mapper.free()).isEqualTo(5);
+                });
+    }
+}
