@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
@@ -10,18 +11,22 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the input of a body: the arguments of its method, or what its lambda has captured. Only values count. An object with an
- * {@code id} counts by that alone, and a service not at all, because their state may change between two attempts. For Holdfast's own modules.
+ * Identifies the input of a body: the arguments of its method, or what its lambda has captured. Only values count. An entity counts by its id
+ * alone, and a service not at all, because their state may change between two attempts. For Holdfast's own modules.
  */
 public final class Fingerprint {
 
-    private static final int MAX_DEPTH = 4;
+    private static final int MAX_DEPTH = 8;
+    private static final Set<String> ENTITY_ANNOTATIONS = Set.of("Entity", "Table", "TableName", "Document");
+    private static final Set<String> DATA_PACKAGES = Set.of("java.lang", "java.math", "java.time", "java.util");
 
     private Fingerprint() {
     }
@@ -60,11 +65,38 @@ public final class Fingerprint {
             return map.entrySet().stream().map(entry -> Arrays.asList(entry.getKey(), entry.getValue())).toList();
         }
         Class<?> type = value.getClass();
-        try {
-            return Arrays.asList(type.getMethod("getId").invoke(value));
-        } catch (ReflectiveOperationException withoutId) {
-            return type.isHidden() || type.isAnonymousClass() || hasEquals(type) ? fields(value) : List.of();
+        if (type.isArray()) {
+            return IntStream.range(0, Array.getLength(value)).mapToObj(i -> Array.get(value, i)).toList();
         }
+        if (value instanceof Optional<?> optional) {
+            return optional.stream().toList();
+        }
+        if (type.isHidden() || type.isAnonymousClass()) {
+            // The object in which a lambda is written is a service, whatever its fields are.
+            return fields(value).stream().filter(captured -> !type.getNestHost().isInstance(captured)).toList();
+        }
+        return !isEntity(type) && (hasEquals(type) || hasOnlyData(type)) ? fields(value) : idOf(value);
+    }
+
+    private static List<?> idOf(Object value) {
+        try {
+            return Arrays.asList(value.getClass().getMethod("getId").invoke(value));
+        } catch (ReflectiveOperationException withoutId) {
+            return List.of();
+        }
+    }
+
+    private static boolean isEntity(Class<?> type) {
+        return Stream.of(type.getAnnotations())
+                .anyMatch(annotation -> ENTITY_ANNOTATIONS.contains(annotation.annotationType().getSimpleName()));
+    }
+
+    /** Whether it has no collaborators. */
+    private static boolean hasOnlyData(Class<?> type) {
+        return Stream.of(type.getDeclaredFields()).filter(field -> !Modifier.isStatic(field.getModifiers()))
+                .map(Field::getType).allMatch(field -> field.isPrimitive() || field.isArray() || field.isEnum()
+                        || field.isRecord() || DATA_PACKAGES.contains(field.getPackageName())
+                        || !field.isInterface() && hasEquals(field));
     }
 
     private static boolean hasEquals(Class<?> type) {
