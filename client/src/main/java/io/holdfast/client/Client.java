@@ -16,6 +16,7 @@ import io.holdfast.client.link.TransactionStatus;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.OpenTransactions;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -354,7 +356,13 @@ public final class Client implements Holdfast {
     }
 
     FenceAccess access(String branch, Fence fence) {
-        return new FenceAccess(branch, fence, link, tenants);
+        return new FenceAccess(branch, fence, link, tenants, "");
+    }
+
+    /** For a branch that every service offers, so that its address always has to name one. */
+    FenceAccess accessOfThisService(String branch, Fence fence) {
+        return new FenceAccess(branch, fence, link, tenants,
+                UUID.nameUUIDFromBytes(settings().name().getBytes(StandardCharsets.UTF_8)).toString());
     }
 
     /** Refuses calls to the participants of this process while this state could not be restored for them. */

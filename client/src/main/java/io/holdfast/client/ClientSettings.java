@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param waiting  how long a TCC waits for its Confirms
  * @param token    signs the requests that join a transaction; null for none
  * @param urls     where branches in other languages are, by name
+ * @param name     of the service
  */
 record ClientSettings(String server, Duration deadline, Duration waiting, @Nullable String token,
-        Map<String, String> urls) {
+        Map<String, String> urls, String name) {
 
     static final String DEFAULT_SERVER = "http://127.0.0.1:36789";
     private static final String PREFIX = "holdfast.";
@@ -39,7 +40,8 @@ record ClientSettings(String server, Duration deadline, Duration waiting, @Nulla
         return new ClientSettings(settings.getOrDefault("holdfast.server", DEFAULT_SERVER).strip(),
                 Spans.parse("holdfast.deadline", settings.getOrDefault("holdfast.deadline", "30s")),
                 Spans.parse("holdfast.wait", settings.getOrDefault("holdfast.wait", "1s")),
-                token.isEmpty() ? null : token, urls(settings));
+                token.isEmpty() ? null : token, urls(settings),
+                settings.getOrDefault("holdfast.name", "application").strip());
     }
 
     private static Map<String, String> urls(Map<String, String> settings) {

@@ -53,7 +53,7 @@ final class CommitCheck implements Participant, Messages {
         this.client = client;
         this.fence = fence;
         this.framework = framework;
-        this.access = client.access(BRANCH, fence);
+        this.access = client.accessOfThisService(BRANCH, fence);
         this.markers = new MessageMarkers(fence);
         if (framework.equals(Commits.NONE)) {
             prepareTable();

@@ -22,10 +22,13 @@ final class FenceAccess {
     private final Fence fence;
     private final Link link;
     private final Tenants tenants;
+    /** Stands for the id of a routing data source that has no default database; may be empty. */
+    private final String withoutDefault;
     private volatile @Nullable BranchAddress address;
     private volatile @Nullable Optional<BranchRouting> routing;
 
-    FenceAccess(String branch, Fence fence, Link link, Tenants tenants) {
+    FenceAccess(String branch, Fence fence, Link link, Tenants tenants, String withoutDefault) {
+        this.withoutDefault = withoutDefault;
         this.branch = branch;
         this.fence = fence;
         this.link = link;
@@ -38,7 +41,8 @@ final class FenceAccess {
         if (known == null) {
             try {
                 String id = fence.id();
-                known = new BranchAddress(branch, id.isEmpty() && !isRouted() ? BranchAddress.NO_FENCE : id);
+                known = new BranchAddress(branch,
+                        !id.isEmpty() ? id : isRouted() ? withoutDefault : BranchAddress.NO_FENCE);
                 address = known;
             } catch (Exception e) {
                 throw new IllegalStateException("branch " + branch + " has no fence: " + e.getMessage(), e);

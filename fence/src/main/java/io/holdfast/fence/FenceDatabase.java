@@ -3,6 +3,7 @@ package io.holdfast.fence;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransientException;
 import java.sql.Statement;
 import java.util.HexFormat;
 import java.util.Map;
@@ -173,10 +174,12 @@ final class FenceDatabase<R extends OwnTable> {
         if (found != null) {
             return found;
         }
+        String own = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
         try {
-            session.run(connection -> {
-                table.insertId(connection, HexFormat.of().toHexDigits(new SecureRandom().nextLong()));
-                return true;
+            // Not read back: a query may go to a replica that does not have it yet.
+            return session.run(connection -> {
+                table.insertId(connection, own);
+                return own;
             });
         } catch (SQLException e) {
             if (!SqlErrors.isDuplicate(e)) {
@@ -185,7 +188,8 @@ final class FenceDatabase<R extends OwnTable> {
         }
         found = session.<@Nullable String>run(table::findId);
         if (found == null) {
-            throw new IllegalStateException("the id that was just written to " + table.table() + " is missing");
+            throw new SQLTransientException(
+                    "the id in " + table.table() + " cannot be read yet. A replica may be behind");
         }
         return found;
     }

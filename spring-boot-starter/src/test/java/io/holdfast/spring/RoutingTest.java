@@ -424,10 +424,12 @@ class RoutingTest {
         });
     }
 
-    @Test
-    void theCommitOfAMessageIsCheckedOnItsOwnDatabase() {
-        application(router(true)).run(context -> {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theCommitOfAMessageIsCheckedOnItsOwnDatabase(boolean hasDefault) {
+        application(router(hasDefault)).run(context -> {
             Messages messages = context.getBean(Messages.class);
+            assertThat(((Participant) messages).fence()).as("what tells this service's check from others").isNotEmpty();
             Payment payment = context.getBean(Payment.class);
             KEY.set("acme");
             new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
