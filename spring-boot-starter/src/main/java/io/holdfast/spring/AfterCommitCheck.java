@@ -1,23 +1,13 @@
 package io.holdfast.spring;
 
-import java.lang.reflect.Method;
-import java.util.List;
-import java.util.Set;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ReflectionUtils;
 
 /** Fails an XA Try that has callbacks for the end of its transaction: Spring would run them at the prepare, before the decision. */
 final class AfterCommitCheck implements TransactionSynchronization {
-
-    /** Their callbacks only release resources. */
-    private static final List<String> DATA_ACCESS = List.of("org.mybatis.", "com.baomidou.",
-            "org.springframework.jdbc.",
-            "org.springframework.orm.", "org.springframework.transaction.support.");
-    private static final Set<Class<?>> OWN = Set.of(SpringCommits.class, SpringTransactions.class, MyBatisCaches.class);
 
     private AfterCommitCheck() {
     }
@@ -37,16 +27,11 @@ final class AfterCommitCheck implements TransactionSynchronization {
                         && listener.getTransactionPhase() != TransactionPhase.BEFORE_COMMIT) {
                     throw rejection("the " + listener.getTransactionPhase() + " listener " + listener.getListenerId());
                 }
-            } else if (!OWN.contains(type.getNestHost()) && DATA_ACCESS.stream().noneMatch(type.getName()::startsWith)
-                    && (overrides(type, "afterCommit") || overrides(type, "afterCompletion", int.class))) {
+            } else if (ApplicationCallbacks.overrides(callback, "afterCommit")
+                    || ApplicationCallbacks.overrides(callback, "afterCompletion", int.class)) {
                 throw rejection("the synchronization " + type.getName());
             }
         }
-    }
-
-    private static boolean overrides(Class<?> type, String name, Class<?>... parameters) {
-        Method method = ReflectionUtils.findMethod(type, name, parameters);
-        return method != null && method.getDeclaringClass() != TransactionSynchronization.class;
     }
 
     private static IllegalStateException rejection(String callback) {

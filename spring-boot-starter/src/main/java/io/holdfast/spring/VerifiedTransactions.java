@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -35,6 +36,9 @@ final class VerifiedTransactions implements Transactions {
     private static final boolean HAS_HIBERNATE = HAS_JPA
             && isPresent("org.hibernate.engine.spi.SessionFactoryImplementor");
 
+    /** Of the transaction that this thread runs: a failed verification that Spring would only log. */
+    private static final ThreadLocal<@Nullable AtomicReference<@Nullable Exception>> LATE_FAILURE = new ThreadLocal<>();
+
     static {
         ReflectionUtils.makeAccessible(CONNECTION);
     }
@@ -59,6 +63,25 @@ final class VerifiedTransactions implements Transactions {
     public <T> T run(Duration timeout, Body<T> body) throws Exception {
         // It would take over the connection, and ignore the commit.
         requireNoDynamicTransaction();
+        AtomicReference<@Nullable Exception> outer = LATE_FAILURE.get();
+        AtomicReference<@Nullable Exception> lateFailure = new AtomicReference<>();
+        LATE_FAILURE.set(lateFailure);
+        T result;
+        try {
+            result = guarded(timeout, body);
+        } catch (Exception e) {
+            throw Objects.requireNonNullElse(lateFailure.get(), e);
+        } finally {
+            LATE_FAILURE.set(outer);
+        }
+        Exception failure = lateFailure.get();
+        if (failure != null) {
+            throw failure;
+        }
+        return result;
+    }
+
+    private <T> T guarded(Duration timeout, Body<T> body) throws Exception {
         return transactions.run(timeout, connection -> {
             HibernateTenants hibernate = database instanceof PreparingDataSource ? null : tenants();
             Runnable requireTenant = hibernate == null ? null : hibernate.pin();
@@ -101,6 +124,14 @@ final class VerifiedTransactions implements Transactions {
                 if (HAS_JPA) {
                     flushEntities();
                 }
+                AtomicReference<@Nullable Exception> lateFailure = LATE_FAILURE.get();
+                if (lateFailure != null && TransactionSynchronizationManager.getSynchronizations().stream()
+                        .anyMatch(callback -> ApplicationCallbacks.overrides(callback, "beforeCompletion"))
+                        && TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder) {
+                    TransactionSynchronizationManager
+                            .registerSynchronization(new LateVerification(last, holder.getConnection(), lateFailure));
+                    return;
+                }
                 try {
                     last.run();
                 } catch (SQLException e) {
@@ -108,6 +139,25 @@ final class VerifiedTransactions implements Transactions {
                 }
             }
         });
+    }
+
+    /** Follows the application's {@code beforeCompletion} callbacks. No exception stops the commit then, but a closed connection does. */
+    private record LateVerification(LastStatement last, Connection connection,
+            AtomicReference<@Nullable Exception> failure) implements TransactionSynchronization {
+
+        @Override
+        public void beforeCompletion() {
+            try {
+                last.run();
+            } catch (SQLException | RuntimeException e) {
+                failure.set(e);
+                try (connection) {
+                    connection.rollback();
+                } catch (SQLException later) {
+                    e.addSuppressed(later);
+                }
+            }
+        }
     }
 
     @Override

@@ -1,0 +1,30 @@
+package io.holdfast.spring;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Set;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.util.ReflectionUtils;
+
+/** Tells the transaction synchronizations of the application from those that only manage resources. Thread-safe. */
+final class ApplicationCallbacks {
+
+    private static final List<String> DATA_ACCESS = List.of("org.mybatis.", "com.baomidou.",
+            "org.springframework.jdbc.",
+            "org.springframework.orm.", "org.springframework.transaction.support.");
+    private static final Set<Class<?>> OWN = Set.of(SpringCommits.class, SpringTransactions.class, MyBatisCaches.class,
+            OtherDatabases.class, VerifiedTransactions.class);
+
+    private ApplicationCallbacks() {
+    }
+
+    /** Whether it belongs to the application and overrides a method. */
+    static boolean overrides(TransactionSynchronization callback, String name, Class<?>... parameters) {
+        Class<?> type = callback.getClass();
+        if (OWN.contains(type.getNestHost()) || DATA_ACCESS.stream().anyMatch(type.getName()::startsWith)) {
+            return false;
+        }
+        Method method = ReflectionUtils.findMethod(type, name, parameters);
+        return method != null && method.getDeclaringClass() != TransactionSynchronization.class;
+    }
+}
