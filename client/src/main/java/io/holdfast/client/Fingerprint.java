@@ -3,12 +3,14 @@ package io.holdfast.client;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
-import java.time.temporal.TemporalAccessor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Currency;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Fingerprint {
 
-    private static final int MAX_DEPTH = 8;
+    private static final int MAX_DEPTH = 10;
     private static final Set<String> ENTITY_ANNOTATIONS = Set.of("Entity", "Table", "TableName", "Document");
     private static final Set<String> DATA_PACKAGES = Set.of("java.lang", "java.math", "java.time", "java.util");
 
@@ -42,75 +44,101 @@ public final class Fingerprint {
         return UUID.nameUUIDFromBytes(describe(input, 0).getBytes(StandardCharsets.UTF_8)).toString();
     }
 
+    /** Empty for a service. */
     private static String describe(@Nullable Object value, int depth) {
-        if (value == null || value instanceof String || value instanceof Boolean || value instanceof Character
-                || value instanceof Enum || value instanceof UUID || value instanceof TemporalAccessor
-                || value instanceof Number && !value.getClass().getName().contains(".atomic.")) {
-            return String.valueOf(value);
+        if (value == null) {
+            return "null";
         }
+        Class<?> type = value.getClass();
         if (depth == MAX_DEPTH) {
             return "";
         }
-        Stream<String> parts = parts(value).stream().map(part -> describe(part, depth + 1))
-                .filter(part -> !part.isEmpty());
-        List<String> described = (value instanceof Set || value instanceof Map ? parts.sorted() : parts).toList();
-        return described.isEmpty() ? "" : described.toString();
-    }
-
-    private static List<?> parts(Object value) {
-        if (value instanceof List<?> || value instanceof Set<?>) {
-            return new ArrayList<>((Collection<?>) value);
+        if (value instanceof List<?> list) {
+            return describeAll(list, depth).toList().toString();
+        }
+        if (value instanceof Set<?> set) {
+            return describeAll(set, depth).sorted().toList().toString();
         }
         if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream().map(entry -> Arrays.asList(entry.getKey(), entry.getValue())).toList();
+            return describeAll(
+                    map.entrySet().stream().map(entry -> Arrays.asList(entry.getKey(), entry.getValue())).toList(),
+                    depth).sorted().toList().toString();
         }
-        Class<?> type = value.getClass();
         if (type.isArray()) {
-            return IntStream.range(0, Array.getLength(value)).mapToObj(i -> Array.get(value, i)).toList();
+            return describe(IntStream.range(0, Array.getLength(value)).mapToObj(i -> Array.get(value, i)).toList(),
+                    depth);
         }
         if (value instanceof Optional<?> optional) {
-            return optional.stream().toList();
+            return describe(optional.orElse(null), depth + 1);
+        }
+        if (value instanceof Enum<?> constant) {
+            return constant.name();
+        }
+        if (value instanceof Date date) {
+            return String.valueOf(date.getTime());
         }
         if (type.isHidden() || type.isAnonymousClass()) {
-            // The object in which a lambda is written is a service, whatever its fields are.
-            return fields(value).stream().filter(captured -> !type.getNestHost().isInstance(captured)).toList();
+            // The object in which a lambda is written is a service, unless it says otherwise.
+            return describe(fields(value).stream().filter(captured -> captured == null
+                    || !type.getNestHost().isInstance(captured) || hasEquals(captured.getClass())).toList(), depth);
         }
-        return !isEntity(type) && (hasEquals(type) || hasOnlyData(type)) ? fields(value) : idOf(value);
+        if (type.getName().startsWith("java.")) {
+            return hasEquals(type) || value instanceof Currency || value instanceof CharSequence
+                    || value instanceof Class
+                            ? value.toString()
+                            : "";
+        }
+        if (isEntity(type) || !hasEquals(type) && !hasOnlyData(type)) {
+            return idOf(value, depth);
+        }
+        return type.getSimpleName() + describe(fields(value), depth);
     }
 
-    private static List<?> idOf(Object value) {
+    private static Stream<String> describeAll(Collection<?> values, int depth) {
+        return values.stream().map(one -> describe(one, depth + 1)).filter(part -> !part.isEmpty());
+    }
+
+    private static String idOf(Object value, int depth) {
         try {
-            return Arrays.asList(value.getClass().getMethod("getId").invoke(value));
+            return describe(value.getClass().getMethod("getId").invoke(value), depth + 1);
         } catch (ReflectiveOperationException withoutId) {
-            return List.of();
+            return "";
         }
+    }
+
+    private static Stream<Class<?>> hierarchy(Class<?> type) {
+        return Stream.<Class<?>>iterate(type, level -> level != null && level != Object.class, Class::getSuperclass);
     }
 
     private static boolean isEntity(Class<?> type) {
-        return Stream.of(type.getAnnotations())
+        return hierarchy(type).flatMap(level -> Stream.of(level.getAnnotations()))
                 .anyMatch(annotation -> ENTITY_ANNOTATIONS.contains(annotation.annotationType().getSimpleName()));
+    }
+
+    /** Proxies declare it too, and stand for services. */
+    private static boolean hasEquals(Class<?> type) {
+        return !Proxy.isProxyClass(type) && !type.getName().contains("$$") && hierarchy(type)
+                .flatMap(level -> Stream.of(level.getDeclaredMethods()))
+                .anyMatch(method -> method.getName().equals("equals"));
     }
 
     /** Whether it has no collaborators. */
     private static boolean hasOnlyData(Class<?> type) {
-        return Stream.of(type.getDeclaredFields()).filter(field -> !Modifier.isStatic(field.getModifiers()))
-                .map(Field::getType).allMatch(field -> field.isPrimitive() || field.isArray() || field.isEnum()
-                        || field.isRecord() || DATA_PACKAGES.contains(field.getPackageName())
-                        || !field.isInterface() && hasEquals(field));
+        return !Proxy.isProxyClass(type) && !type.getName().contains("$$") && instanceFields(type).map(Field::getType)
+                .allMatch(field -> field.isPrimitive() || field.isArray() || field.isEnum() || field.isSealed()
+                        || DATA_PACKAGES.contains(field.getPackageName()) || !field.isInterface() && hasEquals(field));
     }
 
-    private static boolean hasEquals(Class<?> type) {
-        return Stream.of(type.getDeclaredMethods()).anyMatch(method -> method.getName().equals("equals"));
+    private static Stream<Field> instanceFields(Class<?> type) {
+        return hierarchy(type).flatMap(level -> Stream.of(level.getDeclaredFields()))
+                .filter(field -> !Modifier.isStatic(field.getModifiers())).sorted(Comparator.comparing(Field::getName));
     }
 
     static List<@Nullable Object> fields(Object value) {
         List<@Nullable Object> values = new ArrayList<>();
-        for (Field field : Stream.of(value.getClass().getDeclaredFields()).sorted(Comparator.comparing(Field::getName))
-                .toList()) {
+        for (Field field : instanceFields(value.getClass()).filter(Field::trySetAccessible).toList()) {
             try {
-                if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible()) {
-                    values.add(field.get(value));
-                }
+                values.add(field.get(value));
             } catch (IllegalAccessException e) {
                 throw new IllegalStateException(e);
             }

@@ -2,6 +2,8 @@ package io.holdfast.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.Currency;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
@@ -10,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class FingerprintTest {
 
-    static final class Invoice {
+    static class Invoice {
         final int amount;
 
         Invoice(int amount) {
@@ -24,6 +26,22 @@ class FingerprintTest {
         }
     }
 
+    static final class Reminder extends Invoice {
+        Reminder(int amount) {
+            super(amount);
+        }
+    }
+
+    record Euro() {}
+
+    record Dollar() {}
+
+    record Cart(int total) {
+        IntSupplier body() {
+            return () -> total;
+        }
+    }
+
     static final class Service {
         final AtomicInteger calls = new AtomicInteger();
         int last;
@@ -31,7 +49,10 @@ class FingerprintTest {
 
     @Test
     void everyKindOfValueCounts() {
-        List<IntFunction<Object>> inputs = List.of(Invoice::new, amount -> new Request("a", amount),
+        List<IntFunction<Object>> inputs = List.of(Invoice::new, Reminder::new, Duration::ofSeconds,
+                amount -> Currency.getInstance(amount == 10 ? "EUR" : "USD"),
+                amount -> amount == 10 ? new Euro() : new Dollar(),
+                amount -> new Cart(amount).body(), amount -> new Request("a", amount),
                 amount -> new long[]{amount}, amount -> (IntSupplier) () -> amount,
                 amount -> List.of(List.of(List.of(List.of(new Invoice(amount))))));
         for (IntFunction<Object> input : inputs) {
