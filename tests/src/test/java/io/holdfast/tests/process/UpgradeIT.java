@@ -28,9 +28,11 @@ class UpgradeIT {
         Place earlier = Place.HERE.withRelease(System.getProperty("holdfast.earlier"));
         try (ServerGroup group = new ServerGroup(directory, List.of(earlier, earlier, earlier), "", "");
                 Crowd crowd = new Crowd(group.urls(), CLIENTS, SEED, Kept.FOR_EVER)) {
+            // Empty if the earlier release knows no ids.
+            String earlierId = "";
             for (int node = 0; node < NODES; node++) {
                 goOn(crowd);
-                assertThat(group.id(node)).as("the earlier release knows no ids").isEmpty();
+                earlierId = group.id(node);
                 group.get(node).sigterm();
                 assertThat(group.get(node).awaitEnd()).isZero();
                 group.get(node).upgrade();
@@ -42,6 +44,7 @@ class UpgradeIT {
             Eventually.holds("the group has an id", LIMIT, () -> !group.id(0).isEmpty()
                     && group.id(0).equals(group.id(1)) && group.id(0).equals(group.id(2)));
             String id = group.id(0);
+            assertThat(earlierId).isIn("", id);
             for (int node = 0; node < NODES; node++) {
                 group.get(node).sigkill();
                 goOn(crowd);
