@@ -9,7 +9,7 @@ final class CapturedVariables {
 
     private static final String VARIABLE = "kotlin.jvm.internal.Ref$";
     /** The lambda, inside those that adapt it. */
-    private static final int MAX_DEPTH = 3;
+    private static final int MAX_DEPTH = 12;
 
     private CapturedVariables() {
     }

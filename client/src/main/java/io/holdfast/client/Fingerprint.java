@@ -27,8 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class Fingerprint {
 
     private static final int MAX_DEPTH = 10;
+    private static final int MAX_NESTING = 4;
     private static final Set<String> ENTITY_ANNOTATIONS = Set.of("Entity", "Table", "TableName", "Document");
-    private static final Set<String> DATA_PACKAGES = Set.of("java.lang", "java.math", "java.time", "java.util");
+    private static final Set<String> DATA_PACKAGES = Set.of("java.lang", "java.math", "java.time", "java.util",
+            "kotlin");
 
     private Fingerprint() {
     }
@@ -82,13 +84,17 @@ public final class Fingerprint {
             return describe(fields(value).stream().filter(captured -> captured == null
                     || !type.getNestHost().isInstance(captured) || hasEquals(captured.getClass())).toList(), depth);
         }
+        if (type.getPackageName().equals("kotlin") && type.getSimpleName().contains("Lazy")) {
+            // It is derived from other fields, and changes when it is first read.
+            return "";
+        }
         if (type.getName().startsWith("java.")) {
             return hasEquals(type) || value instanceof Currency || value instanceof CharSequence
                     || value instanceof Class
                             ? value.toString()
                             : "";
         }
-        if (isEntity(type) || !hasEquals(type) && !hasOnlyData(type)) {
+        if (isEntity(type) || !hasEquals(type) && !hasOnlyData(type, 0)) {
             return idOf(value, depth);
         }
         return type.getSimpleName() + describe(fields(value), depth);
@@ -123,10 +129,12 @@ public final class Fingerprint {
     }
 
     /** Whether it has no collaborators. */
-    private static boolean hasOnlyData(Class<?> type) {
+    private static boolean hasOnlyData(Class<?> type, int depth) {
         return !Proxy.isProxyClass(type) && !type.getName().contains("$$") && instanceFields(type).map(Field::getType)
                 .allMatch(field -> field.isPrimitive() || field.isArray() || field.isEnum() || field.isSealed()
-                        || DATA_PACKAGES.contains(field.getPackageName()) || !field.isInterface() && hasEquals(field));
+                        || DATA_PACKAGES.contains(field.getPackageName()) || !field.isInterface() && (hasEquals(field)
+                                || !field.getName().startsWith("java.")
+                                        && (field == type || depth < MAX_NESTING && hasOnlyData(field, depth + 1))));
     }
 
     private static Stream<Field> instanceFields(Class<?> type) {

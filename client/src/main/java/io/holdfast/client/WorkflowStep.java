@@ -43,7 +43,7 @@ final class WorkflowStep<T extends @Nullable Object> {
         T result;
         try {
             result = callWork();
-        } catch (RejectedException recorded) {
+        } catch (RejectedException | OngoingException recorded) {
             requireUnchanged(variables);
             throw recorded;
         }

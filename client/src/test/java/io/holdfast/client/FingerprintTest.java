@@ -32,6 +32,14 @@ class FingerprintTest {
         }
     }
 
+    static final class Letter {
+        final Invoice invoice;
+
+        Letter(int amount) {
+            invoice = new Invoice(amount);
+        }
+    }
+
     record Euro() {}
 
     record Dollar() {}
@@ -49,7 +57,7 @@ class FingerprintTest {
 
     @Test
     void everyKindOfValueCounts() {
-        List<IntFunction<Object>> inputs = List.of(Invoice::new, Reminder::new, Duration::ofSeconds,
+        List<IntFunction<Object>> inputs = List.of(Invoice::new, Reminder::new, Letter::new, Duration::ofSeconds,
                 amount -> Currency.getInstance(amount == 10 ? "EUR" : "USD"),
                 amount -> amount == 10 ? new Euro() : new Dollar(),
                 amount -> new Cart(amount).body(), amount -> new Request("a", amount),

@@ -84,15 +84,36 @@ final class SpringCommits implements Commits {
 
     /** Checks the messages of a transaction again after its last callback, which may have sent one or written to another shard. */
     static void requireAtomic(TransactionStatus transaction) {
-        if (TransactionSynchronizationManager.isSynchronizationActive() && !submissions().isEmpty()) {
+        if (TransactionSynchronizationManager.isSynchronizationActive() && !markers().isEmpty()) {
             transaction.flush();
-            submissions().forEach(Submission::requireAtomic);
+            markers().forEach(Marker::requireAtomic);
         }
     }
 
-    private static List<Submission> submissions() {
-        return TransactionSynchronizationManager.getSynchronizations().stream().filter(Submission.class::isInstance)
-                .map(Submission.class::cast).filter(submission -> !submission.isRolledBack).toList();
+    private static List<Marker> markers() {
+        return TransactionSynchronizationManager.getSynchronizations().stream().filter(Marker.class::isInstance)
+                .map(Marker.class::cast).filter(marker -> !(marker instanceof Submission sent && sent.isRolledBack))
+                .toList();
+    }
+
+    /** The row of a message in a transaction that is still open. */
+    private abstract static class Marker implements TransactionSynchronization {
+
+        final Part message;
+        final Connection connection;
+
+        Marker(Part message, Connection connection) {
+            this.message = message;
+            this.connection = connection;
+        }
+
+        final void requireAtomic() {
+            try {
+                MessageMarkers.requireAtomic(message.gid(), connection);
+            } catch (SQLException e) {
+                throw notTaken(e);
+            }
+        }
     }
 
     /**
@@ -164,7 +185,9 @@ final class SpringCommits implements Commits {
         if (!connection.getAutoCommit() && !hasJpaEnded && TransactionSynchronizationManager.isSynchronizationActive()
                 && !TransactionProgress.isBetweenTransactions()) {
             Part message = sender.write(connection, Phase.CALLBACK);
-            TransactionSynchronizationManager.registerSynchronization(new LateCommit(message, connection));
+            LateCommit commit = new LateCommit(message, connection);
+            TransactionSynchronizationManager.registerSynchronization(commit);
+            commit.requireAtomic();
             return message.gid();
         }
         return commitAtOnce(sender, connection);
@@ -176,6 +199,7 @@ final class SpringCommits implements Commits {
         try {
             Part message = sender.write(connection, Phase.CALLBACK);
             try {
+                MessageMarkers.requireAtomic(message.gid(), connection);
                 connection.commit();
             } finally {
                 message.ended();
@@ -192,17 +216,14 @@ final class SpringCommits implements Commits {
     }
 
     /** Submits a message right before the commit, so that the coordinator never sees most of those that are rolled back. */
-    private static final class Submission implements TransactionSynchronization {
+    private static final class Submission extends Marker {
 
-        private final Part message;
-        private final Connection connection;
         /** Set after the message was written. A rollback to an earlier savepoint removes its marker. */
         private final Set<Object> later = Collections.newSetFromMap(new IdentityHashMap<>());
         private boolean isRolledBack;
 
         Submission(Part message, Connection connection) {
-            this.connection = connection;
-            this.message = message;
+            super(message, connection);
         }
 
         @Override
@@ -223,14 +244,6 @@ final class SpringCommits implements Commits {
             }
         }
 
-        void requireAtomic() {
-            try {
-                MessageMarkers.requireAtomic(message.gid(), connection);
-            } catch (SQLException e) {
-                throw notTaken(e);
-            }
-        }
-
         @Override
         public void afterCompletion(int status) {
             message.ended();
@@ -238,22 +251,24 @@ final class SpringCommits implements Commits {
     }
 
     /** Ends the database transaction of a marker that was written in a callback after a commit or rollback. */
-    private static final class LateCommit implements TransactionSynchronization {
+    private static final class LateCommit extends Marker {
 
-        private final Part message;
-        private final Connection connection;
         /** A scope that has joined the ended transaction completes with an unknown status. */
         private boolean isCommitted;
 
         LateCommit(Part message, Connection connection) {
-            this.message = message;
-            this.connection = connection;
+            super(message, connection);
         }
 
         /** Before other callbacks can use the connection. */
         @Override
         public int getOrder() {
             return HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void beforeCommit(boolean isReadOnly) {
+            requireAtomic();
         }
 
         @Override
@@ -268,16 +283,26 @@ final class SpringCommits implements Commits {
                     return;
                 }
                 if (isCommitted || status == STATUS_COMMITTED) {
-                    connection.commit();
+                    commit();
                 } else {
                     connection.rollback();
                 }
-            } catch (SQLException e) {
+            } catch (SQLException | IllegalStateException e) {
                 LOG.error("Message {} was sent in a transaction callback, and its commit has failed. The coordinator"
                         + " shows whether it is delivered", message.gid(), e);
             } finally {
                 message.ended();
             }
+        }
+
+        private void commit() throws SQLException {
+            try {
+                requireAtomic();
+            } catch (IllegalStateException e) {
+                connection.rollback();
+                throw e;
+            }
+            connection.commit();
         }
     }
 
