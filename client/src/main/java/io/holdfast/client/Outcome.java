@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ public sealed interface Outcome<T extends @Nullable Object> {
      * @throws io.holdfast.api.UnavailableException      if nothing has begun
      * @throws io.holdfast.api.UnknownOutcomeException   if the outcome is not known here
      */
+    @NullUnmarked // Kotlin would otherwise assert that the result of an Outcome<Void> is not null
     T get();
 
     /** Decided to confirm, so it will happen. */

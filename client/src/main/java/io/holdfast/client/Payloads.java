@@ -18,7 +18,7 @@ final class Payloads {
 
     private static final byte[] NOTHING = {};
 
-    private static final JsonMapper JSON = JsonMapper.builder().addModule(KotlinDefaults.module())
+    private static final JsonMapper JSON = JsonMapper.builder().addModule(KotlinInstantiators.module())
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             .disable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)

@@ -2,10 +2,10 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
-import io.holdfast.api.GlobalTransaction;
 import io.holdfast.api.Operation;
 import io.holdfast.client.Client;
 import io.holdfast.client.link.BranchRequest;
@@ -16,10 +16,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
+import kotlin.Metadata;
 import kotlin.jvm.internal.DefaultConstructorMarker;
-import kotlinx.coroutines.Dispatchers;
 import org.junit.jupiter.api.Test;
-import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 
 /** Classes that are written as Kotlin's compiler writes them. */
 class KotlinClassFilesTest {
@@ -54,15 +53,40 @@ class KotlinClassFilesTest {
         }
     }
 
-    static class Orders {
-        @GlobalTransaction
-        Object leaves() {
-            return Dispatchers.getIO();
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    sealed interface Payment {}
+
+    /** {@code object Points : Payment} */
+    @Metadata
+    static final class Points implements Payment {
+        public static final Points INSTANCE = new Points();
+
+        private Points() {
+        }
+    }
+
+    record Purchase(Payment payment) {}
+
+    @Branch("purchases")
+    interface Purchases {
+        @Action
+        void buy(Purchase purchase);
+
+        @Compensate
+        void refund(Purchase purchase);
+    }
+
+    static class Checkout implements Purchases {
+        final List<Payment> paid = new CopyOnWriteArrayList<>();
+
+        @Override
+        public void buy(Purchase purchase) {
+            paid.add(purchase.payment());
         }
 
-        @GlobalTransaction
-        Object carries() {
-            return Dispatchers.getIO().plus(TransactionElement.current());
+        @Override
+        public void refund(Purchase purchase) {
+            paid.remove(purchase.payment());
         }
     }
 
@@ -81,8 +105,14 @@ class KotlinClassFilesTest {
     }
 
     @Test
-    void aDispatcherWithoutTheElementIsReported() {
-        assertThat(new DispatcherCheck(new DefaultListableBeanFactory()).paths(new Orders())).singleElement().asString()
-                .endsWith("Orders.leaves");
+    void anObjectArrivesAsItsOnlyInstance() {
+        Checkout checkout = new Checkout();
+        Applications.with(HoldfastAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=test", "holdfast.checks=off")
+                .withBean(DataSource.class, Databases::fresh).withBean(Checkout.class, () -> checkout).run(context -> {
+                    context.getBean(Client.class).saga()
+                            .then(context.getBean(Purchases.class)::buy, new Purchase(Points.INSTANCE)).run().get();
+                    assertThat(checkout.paid).singleElement().isSameAs(Points.INSTANCE);
+                });
     }
 }
