@@ -44,6 +44,7 @@
     <dependency><groupId>org.springframework</groupId><artifactId>spring-jdbc</artifactId><version>${spring.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-orm</artifactId><version>${spring.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.jooq</groupId><artifactId>jooq</artifactId><version>3.19.40</version><scope>provided</scope></dependency>
     <!-- Lettuce in the version of Spring Boot 3.5, older than that of the module. -->
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-redis</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><version>6.6.0.RELEASE</version><scope>provided</scope></dependency>

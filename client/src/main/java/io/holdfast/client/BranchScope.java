@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The scope of a branch while one of its methods runs. */
@@ -25,6 +26,7 @@ final class BranchScope extends Scope {
 
     private final BranchRequest request;
     private final Part part;
+    private final Supplier<@Nullable Object> participant;
     private final long beganNanos = System.nanoTime();
     private final Set<String> sent = ConcurrentHashMap.newKeySet(0);
     private final AtomicInteger begun = new AtomicInteger();
@@ -51,12 +53,23 @@ final class BranchScope extends Scope {
     }
 
     BranchScope(BranchRequest request) {
-        this(request, Part.METHOD);
+        this(request, () -> null);
     }
 
-    private BranchScope(BranchRequest request, Part part) {
+    BranchScope(BranchRequest request, Supplier<@Nullable Object> participant) {
+        this(request, Part.METHOD, participant);
+    }
+
+    private BranchScope(BranchRequest request, Part part, Supplier<@Nullable Object> participant) {
         this.request = request;
         this.part = part;
+        this.participant = participant;
+    }
+
+    /** The object whose method runs, without its advice; null if the library itself implements the operation. */
+    @Nullable
+    Object participant() {
+        return participant.get();
     }
 
     /** The scope of a step of this workflow. Its key is the same in each run. */
@@ -77,7 +90,7 @@ final class BranchScope extends Scope {
     private BranchScope ofStep(int number, Part stepPart) {
         return new BranchScope(new BranchRequest(request.gid(), request.branchId() + "." + number,
                 stepPart == Part.STEP ? Operation.ACTION : Operation.COMPENSATE,
-                request.address(), request.payload(), request.timeout()), stepPart);
+                request.address(), request.payload(), request.timeout()), stepPart, participant);
     }
 
     @Override

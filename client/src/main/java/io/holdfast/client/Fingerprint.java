@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -143,8 +144,13 @@ public final class Fingerprint {
     }
 
     static List<@Nullable Object> fields(Object value) {
+        return fields(value, field -> true);
+    }
+
+    static List<@Nullable Object> fields(Object value, Predicate<Field> isIncluded) {
         List<@Nullable Object> values = new ArrayList<>();
-        for (Field field : instanceFields(value.getClass()).filter(Field::trySetAccessible).toList()) {
+        for (Field field : instanceFields(value.getClass()).filter(isIncluded).filter(Field::trySetAccessible)
+                .toList()) {
             try {
                 values.add(field.get(value));
             } catch (IllegalAccessException e) {

@@ -142,7 +142,7 @@ final class Offer implements Participant {
         Delivery delivery = new Delivery(
                 new BranchCall(request.gid(), request.branchId(), request.operation()), request.timeout(),
                 undoing(request));
-        BranchScope scope = new BranchScope(request);
+        BranchScope scope = new BranchScope(request, () -> advice.target(participant));
         FencedInvocation.Attempt attempt = (Callable<@Nullable Object> method) -> access.onRoute(request, scope,
                 () -> fence.pass(delivery, () -> definite(scope, () -> runMethod(request, scope, method))));
         return access.inScope(scope, () -> deliveries.deliver(request,
@@ -197,7 +197,7 @@ final class Offer implements Participant {
     private Callable<?> undoing(BranchRequest request, Operation opposite) {
         BranchRequest undo = new BranchRequest(request.gid(), request.branchId(), opposite, request.address(),
                 request.payload(), request.timeout());
-        return () -> Scope.call(new BranchScope(undo),
+        return () -> Scope.call(new BranchScope(undo, () -> advice.target(participant)),
                 () -> invoke(undo, Callable::call));
     }
 }

@@ -35,4 +35,9 @@ public interface ParticipantAdvice {
      */
     @Nullable
     Object invoke(Object participant, Method method, @Nullable Object[] arguments, Gate gate) throws Exception;
+
+    /** The object that implements the operations, without proxies. */
+    default Object target(Object participant) {
+        return participant;
+    }
 }

@@ -7,6 +7,10 @@ public enum StrayWrite {
     /** Of a body or of a task that it waits for, outside a branch. */
     IN_BODY("in a global transaction, outside a branch: that would stay when the rest is cancelled. Make it a branch,"
             + " or run it in TransactionContext.independently if it is meant to stay"),
+    /** Of a task on a thread that does not carry the transaction, for which a body or one of its Trys waits. */
+    IN_TASK("in a task or parallel stream that a global transaction waits for: that would stay when the rest is"
+            + " cancelled. Write on the thread of a branch, or in TransactionContext.independently if it is meant to"
+            + " stay"),
     /** Of a task for which a branch waits. */
     BESIDE_BRANCH("on another thread than its branch, outside the transaction of the fence: that would stay when the"
             + " operation fails. Write on the thread of the branch, or name the fence in holdfast.branches.NAME.fence"
@@ -35,7 +39,7 @@ public enum StrayWrite {
             return IN_REFERENCE;
         }
         if (scope == null) {
-            return Strays.isPossible() && Strays.origin() != null ? IN_BODY : null;
+            return Strays.isPossible() && Strays.origin() != null ? IN_TASK : null;
         }
         if (scope instanceof BranchScope branch) {
             return branch.isBesideTransaction() && !branch.awaitEnd() ? BESIDE_BRANCH : null;

@@ -21,6 +21,7 @@ final class Strays {
 
     private static final StackWalker WALKER = StackWalker.getInstance(Option.SHOW_HIDDEN_FRAMES);
     private static final String LAMBDA_CLASS = "$$Lambda";
+    private static final String STREAMS = "java.util.stream.";
     private static final String LAMBDA_METHOD = "lambda$";
     private static final List<String> WAITS = List.of("java.util.concurrent.CompletableFuture",
             "java.util.concurrent.FutureTask", "java.util.concurrent.ForkJoinTask");
@@ -41,12 +42,22 @@ final class Strays {
     private static final Map<Thread, OpenTransaction> BODIES = new ConcurrentHashMap<>();
     private static final Map<Object, Expected> FUTURES = new ConcurrentHashMap<>();
     private static final Map<Source, Long> UNRELATED = new ConcurrentHashMap<>();
+    /** A parallel stream returns with its first exception, while its other elements are still being processed. */
+    private static final Map<Source, Sibling> PARALLEL = new ConcurrentHashMap<>();
     private static final Set<MethodName> CARRYING = ConcurrentHashMap.newKeySet();
     /** Set on threads that no executor of the JDK has started, such as those of a web server. */
     private static final ThreadLocal<Boolean> RUNS_NO_TASKS = ThreadLocal.withInitial(() -> false);
 
     /** Methods that have returned a future for which a body waits. */
     private record Expected(Set<MethodName> methods, OpenTransaction transaction) {}
+
+    /** An element of a parallel stream that was found in a body. */
+    private record Sibling(OpenTransaction transaction, long foundNanos) {
+
+        boolean isOld() {
+            return System.nanoTime() - foundNanos > Activity.GRACE.toNanos();
+        }
+    }
 
     /**
      * Where a task was written.
@@ -102,7 +113,8 @@ final class Strays {
         if (CARRYING.stream().anyMatch(source::isIn)) {
             return null;
         }
-        OpenTransaction expecting = expecting(source::isIn);
+        Sibling sibling = PARALLEL.get(source);
+        OpenTransaction expecting = sibling == null ? expecting(source::isIn) : sibling.transaction();
         Long checkedNanos = UNRELATED.get(source);
         return expecting != null || checkedNanos != null && System.nanoTime() - checkedNanos < UNRELATED_NANOS
                 ? expecting
@@ -116,6 +128,9 @@ final class Strays {
                 List<StackTraceElement> stack = framesOfBody(body.getKey());
                 int start = indexOf(source, stack);
                 if (start >= 0 && waitsForTask(stack, start)) {
+                    if (stack.subList(0, start).stream().anyMatch(frame -> frame.getClassName().startsWith(STREAMS))) {
+                        PARALLEL.put(source, new Sibling(body.getValue(), System.nanoTime()));
+                    }
                     return body.getValue();
                 }
                 hasCandidate |= start >= 0;
@@ -160,7 +175,10 @@ final class Strays {
     }
 
     private static boolean mayBeStray() {
-        return !(BODIES.isEmpty() && FUTURES.isEmpty()) && Scope.bound() == null
+        if (!PARALLEL.isEmpty()) {
+            PARALLEL.values().removeIf(Sibling::isOld);
+        }
+        return !(BODIES.isEmpty() && FUTURES.isEmpty() && PARALLEL.isEmpty()) && Scope.bound() == null
                 && !BODIES.containsKey(Thread.currentThread());
     }
 

@@ -6,7 +6,6 @@ import io.holdfast.api.RejectedException;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.fence.RecordedSteps;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +38,7 @@ final class WorkflowStep<T extends @Nullable Object> {
 
     /** Returns the result as JSON. A result that a later run could not restore is refused in this one. */
     private String run() throws Exception {
-        List<@Nullable Object> variables = CapturedVariables.of(work);
+        CapturedState variables = new CapturedState(work);
         T result;
         try {
             result = callWork();
@@ -55,11 +54,12 @@ final class WorkflowStep<T extends @Nullable Object> {
         }
     }
 
-    private void requireUnchanged(List<@Nullable Object> variables) {
-        if (!variables.equals(CapturedVariables.of(work))) {
-            throw new IllegalStateException(
-                    "step \"" + name + "\" assigns a variable of its workflow, which a later run"
-                            + " would not. Return the value from the step");
+    private void requireUnchanged(CapturedState variables) {
+        Object changed = variables.changed(workflow.participant());
+        if (changed != null) {
+            throw new IllegalStateException("step \"" + name + "\" changes a variable or object of its workflow ("
+                    + changed.getClass().getSimpleName() + "). A later run skips the step, and would not see the"
+                    + " change. Load or create the object in the step, and return what later steps need");
         }
     }
 

@@ -83,6 +83,12 @@ final class AdvisedParticipant implements ParticipantAdvice {
         }
     }
 
+    @Override
+    public Object target(Object participant) {
+        Instance known = instance;
+        return known == null ? participant : known.chain().target();
+    }
+
     /** Sets {@link AopContext#currentProxy}, which has no public setter, and returns its previous value. */
     private static @Nullable Object expose(@Nullable Object proxy) {
         Method setter = Objects

@@ -29,7 +29,11 @@ final class BodyWrites {
 
     /** Whether a method of the body has suppressed the warning. */
     private static boolean isIntended() {
-        return HAS_PROCESSOR && WALKER.walk(frames -> frames
-                .anyMatch(frame -> IntendedWrites.includes(frame.getDeclaringClass(), frame.getMethodName())));
+        return HAS_PROCESSOR && WALKER
+                .walk(frames -> frames.anyMatch(frame -> isIntended(frame.getDeclaringClass(), frame.getMethodName())));
+    }
+
+    static boolean isIntended(Class<?> type, String method) {
+        return HAS_PROCESSOR && IntendedWrites.includes(type, method);
     }
 }

@@ -35,8 +35,18 @@ final class ClassCode {
      * The body of a method.
      *
      * @param obtained the classes of its parameters, of the fields that it reads, and of what it casts or gets from calls
+     * @param tasks    the lambdas that it hands to other threads
      */
-    record Body(Set<Member> calls, Set<Member> fields, Set<String> created, Set<String> obtained) {}
+    record Body(Set<Member> calls, Set<Member> fields, Set<String> created, Set<String> obtained, List<Task> tasks) {
+
+        static Body empty() {
+            return new Body(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>(),
+                    new ArrayList<>());
+        }
+    }
+
+    /** @param entry calls the lambda or creates the anonymous class, and does nothing else */
+    record Task(Handoff handoff, Body entry) {}
 
     private final @Nullable ClassLoader loader;
     private final Map<Class<?>, Map<String, Body>> classes = new HashMap<>();
@@ -85,10 +95,19 @@ final class ClassCode {
 
     /** These methods of a class, and the methods, lambdas and inner classes of the same class that they use. */
     List<Body> closure(Class<?> type, Collection<String> signatures) {
+        return closure(type,
+                signatures.stream().flatMap(signature -> implementations(type, signature).stream()).toList(),
+                new LinkedHashSet<>(signatures));
+    }
+
+    /** As {@link #closure(Class, Collection)}, for a task of one of its methods. */
+    List<Body> closure(Class<?> type, Task task) {
+        return closure(type, List.of(task.entry()), new LinkedHashSet<>());
+    }
+
+    private List<Body> closure(Class<?> type, List<Body> entries, Set<String> seen) {
         List<Body> bodies = new ArrayList<>();
-        Set<String> seen = new LinkedHashSet<>(signatures);
-        Deque<Body> open = new ArrayDeque<>();
-        signatures.forEach(signature -> open.addAll(implementations(type, signature)));
+        Deque<Body> open = new ArrayDeque<>(entries);
         while (!open.isEmpty()) {
             Body body = open.remove();
             bodies.add(body);
@@ -103,7 +122,8 @@ final class ClassCode {
                     // A function reference of Kotlin casts its receiver, which is whatever its creator has.
                     boolean isReference = inner.getSuperclass().getName().matches("kotlin\\..*FunctionReference.*");
                     methods(inner).values().forEach(method -> open.add(isReference
-                            ? new Body(method.calls(), method.fields(), method.created(), body.obtained())
+                            ? new Body(method.calls(), method.fields(), method.created(), body.obtained(),
+                                    method.tasks())
                             : method));
                 }
             }
@@ -133,8 +153,7 @@ final class ClassCode {
             @Override
             public MethodVisitor visitMethod(int access, String name, String descriptor, String generics,
                     String[] exceptions) {
-                Body body = new Body(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>(),
-                        new LinkedHashSet<>());
+                Body body = Body.empty();
                 for (Type parameter : Type.getArgumentTypes(descriptor)) {
                     body.obtained().add(parameter.getClassName());
                 }
@@ -148,6 +167,9 @@ final class ClassCode {
     private static final class Instructions extends MethodVisitor {
 
         private final Body body;
+        private final Handoff.Tracker handoffs = new Handoff.Tracker();
+        /** The lambdas and anonymous classes that no call has taken yet. */
+        private Body pending = Body.empty();
 
         Instructions(Body body) {
             super(SpringAsmInfo.ASM_VERSION);
@@ -163,6 +185,22 @@ final class ClassCode {
             if (!name.equals("<init>")) {
                 body.calls().add(new Member(className(owner), name + descriptor, opcode == Opcodes.INVOKESTATIC));
                 body.obtained().add(Type.getReturnType(descriptor).getClassName());
+                Handoff handoff = handoffs.onCall(className(owner), name);
+                if (handoff != null) {
+                    body.tasks().add(new Task(handoff, pending));
+                }
+                // Other calls may compute the remaining arguments, such as the executor.
+                if (handoff != null || Handoff.takesFunction(descriptor)) {
+                    pending = Body.empty();
+                }
+                skipContinuationBefore(Type.getReturnType(descriptor));
+            }
+        }
+
+        /** A suspending function first creates its own continuation, which is no task. */
+        private void skipContinuationBefore(Type value) {
+            if (Handoff.isDispatcher(value.getClassName())) {
+                pending = Body.empty();
             }
         }
 
@@ -170,8 +208,10 @@ final class ClassCode {
         public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
             for (Object argument : arguments) {
                 if (argument instanceof Handle target && target.getTag() >= Opcodes.H_INVOKEVIRTUAL) {
-                    body.calls().add(new Member(className(target.getOwner()), target.getName() + target.getDesc(),
-                            target.getTag() == Opcodes.H_INVOKESTATIC));
+                    Member lambda = new Member(className(target.getOwner()), target.getName() + target.getDesc(),
+                            target.getTag() == Opcodes.H_INVOKESTATIC);
+                    body.calls().add(lambda);
+                    pending.calls().add(lambda);
                 }
             }
         }
@@ -180,6 +220,8 @@ final class ClassCode {
         public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
             body.fields().add(new Member(className(owner), name,
                     opcode == Opcodes.GETSTATIC || opcode == Opcodes.PUTSTATIC));
+            handoffs.onField(Type.getType(descriptor).getClassName());
+            skipContinuationBefore(Type.getType(descriptor));
             if (!name.startsWith("this$")) {
                 body.obtained().add(Type.getType(descriptor).getClassName());
             }
@@ -189,6 +231,7 @@ final class ClassCode {
         public void visitTypeInsn(int opcode, String type) {
             if (opcode == Opcodes.NEW) {
                 body.created().add(className(type));
+                pending.created().add(className(type));
             } else if (opcode == Opcodes.CHECKCAST) {
                 body.obtained().add(className(type));
             }

@@ -33,6 +33,10 @@ final class CollaboratorCheck {
         for (Method operation : definition.operations()) {
             try {
                 verify(definition, operation, code.from(operation));
+                if ((definition.requiresAtomicity() || definition.style() == FenceStyle.STEPS)
+                        && AwaitedTaskCheck.isOn(definition.beans())) {
+                    AwaitedTaskCheck.verifyOperation(code, operation);
+                }
             } catch (LinkageError | TypeNotPresentException e) {
                 LOG.warn(
                         "The beans that {} of branch {} calls cannot be checked, because they refer to missing classes",

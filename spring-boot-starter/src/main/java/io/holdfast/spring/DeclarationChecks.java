@@ -41,6 +41,10 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
         return beans.getBean(HoldfastSettings.class).get(SETTING).equals("off");
     }
 
+    static boolean isOn(BeanFactory beans, String code) {
+        return !areOff(beans) && !beans.getBean(HoldfastSettings.class).get(SETTING).contains(code);
+    }
+
     @Override
     public boolean postProcessAfterInstantiation(Object bean, String name) {
         Class<?> type = ClassUtils.getUserClass(bean);

@@ -171,6 +171,12 @@ public class HoldfastAutoConfiguration {
         static BeanPostProcessor holdfastBodyWritesOfMyBatis() {
             return new BodyWritesOfMyBatis();
         }
+
+        @Bean
+        @ConditionalOnClass(name = "org.jooq.DSLContext")
+        static BeanPostProcessor holdfastBodyWritesOfJooq() {
+            return new BodyWritesOfJooq();
+        }
     }
 
     static final class ChecksBodyWrites implements Condition {

@@ -67,9 +67,8 @@ public class JoiningAutoConfiguration {
     }
 
     @Bean
-    @ConditionalOnClass(name = "kotlinx.coroutines.Dispatchers")
-    SmartInitializingSingleton holdfastDispatcherCheck(ConfigurableListableBeanFactory beans) {
-        return new DispatcherCheck(beans);
+    SmartInitializingSingleton holdfastBodyCheck(ConfigurableListableBeanFactory beans) {
+        return new BodyCheck(beans);
     }
 
     /** Where the application has Spring Retry. */

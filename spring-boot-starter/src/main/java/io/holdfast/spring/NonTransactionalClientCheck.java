@@ -88,16 +88,22 @@ final class NonTransactionalClientCheck {
 
     /** @throws WrongSetupException if the receiver of the call is a client */
     static void verifyCall(String branch, String fence, ReachableCode.Call call) {
+        String client = clientOf(call);
+        if (client != null) {
+            throw refusal(branch, fence, call.path() + " uses a " + client);
+        }
+    }
+
+    /** The kind of client that receives the call; null for any other receiver. */
+    static @Nullable String clientOf(ReachableCode.Call call) {
         String client = client(call.type());
         Object receiver = call.receiver();
         if (client == null && receiver != null && Proxy.isProxyClass(call.type())
                 && Proxy.getInvocationHandler(AdviceChain.singletonTarget(receiver)).getClass().getName()
                         .contains("feign.")) {
-            client = "Feign client";
+            return "Feign client";
         }
-        if (client != null) {
-            throw refusal(branch, fence, call.path() + " uses a " + client);
-        }
+        return client;
     }
 
     private static WrongSetupException refusal(String branch, String fence, String finding) {
@@ -130,7 +136,7 @@ final class NonTransactionalClientCheck {
                 .orElse(null);
     }
 
-    private static Stream<Class<?>> supertypes(Class<?> type) {
+    static Stream<Class<?>> supertypes(Class<?> type) {
         return Stream.concat(Stream.of(type),
                 Stream.concat(Stream.<Class<?>>ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
                         .flatMap(NonTransactionalClientCheck::supertypes));

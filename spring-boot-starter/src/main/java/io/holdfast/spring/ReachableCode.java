@@ -74,18 +74,49 @@ final class ReachableCode {
         this.rootPackage = participant.getClass().getPackageName().replaceFirst("^([^.]+\\.[^.]+)\\..*", "$1");
     }
 
+    /**
+     * Code that runs on another thread than the operation, which waits for it.
+     *
+     * @param path the methods that lead to the handoff, for messages
+     */
+    record AwaitedTask(String path, Handoff handoff, List<Call> calls) {}
+
     /** The calls that leave an object, nearest first. */
     List<Call> from(Method operation) {
+        return follow(callsOf(entry(operation)));
+    }
+
+    /** The tasks that an operation or body starts and waits for. */
+    List<AwaitedTask> tasksOf(Method operation) {
+        List<Call> callers = new ArrayList<>(List.of(entry(operation)));
+        from(operation).stream().filter(this::isApplicationCode).forEach(callers::add);
+        List<AwaitedTask> tasks = new ArrayList<>();
+        for (Call caller : callers) {
+            List<ClassCode.Body> bodies = code.closure(caller.type(), List.of(caller.signature()));
+            boolean waits = bodies.stream().flatMap(body -> body.calls().stream()).anyMatch(Handoff::isWait);
+            bodies.stream().flatMap(body -> body.tasks().stream())
+                    .filter(task -> waits || task.handoff() != Handoff.TASK)
+                    .forEach(task -> tasks.add(new AwaitedTask(pathThrough(caller), task.handoff(),
+                            follow(callsIn(code.closure(caller.type(), task), bodies, caller)))));
+        }
+        return tasks;
+    }
+
+    private Call entry(Method operation) {
+        return callOn("", participant, ClassCode.signature(operation));
+    }
+
+    private List<Call> follow(List<Call> first) {
         List<Call> found = new ArrayList<>();
         Map<Object, Set<String>> entered = new IdentityHashMap<>();
-        Deque<Call> open = new ArrayDeque<>(List.of(callOn("", participant, ClassCode.signature(operation))));
+        Deque<List<Call>> open = new ArrayDeque<>(List.of(first));
         for (int count = 0; count < MAX_METHODS && !open.isEmpty(); count++) {
-            for (Call call : callsOf(open.remove())) {
+            for (Call call : open.remove()) {
                 Object identity = call.receiver() == null ? call.type() : call.receiver();
                 if (entered.computeIfAbsent(identity, key -> new HashSet<>()).add(call.signature())) {
                     found.add(call);
                     if (isApplicationCode(call)) {
-                        open.add(call);
+                        open.add(callsOf(call));
                     }
                 }
             }
@@ -94,29 +125,50 @@ final class ReachableCode {
     }
 
     private boolean isApplicationCode(Call call) {
-        return !isLibrary(call.type()) && !DataSource.class.isAssignableFrom(call.type())
+        return !isLibrary(call.type()) && !isBranchCall(call) && !DataSource.class.isAssignableFrom(call.type())
                 && (call.receiver() != null || call.type().getName().startsWith(rootPackage)
                         || beanNamesOf(call.type()).length > 0);
+    }
+
+    /** A participant may be injected by its class. */
+    private static boolean isBranchCall(Call call) {
+        return (call.receiver() == null || call.receiver() instanceof Advised)
+                && Stream.of(ClassUtils.getAllInterfacesForClass(call.type())).filter(Client::isContract)
+                        .flatMap(contract -> Stream.of(contract.getMethods()))
+                        .anyMatch(operation -> Modifier.isAbstract(operation.getModifiers())
+                                && ClassCode.signature(operation).equals(call.signature()));
     }
 
     static boolean isLibrary(Class<?> type) {
         return LIBRARIES.stream().anyMatch(type.getName()::startsWith);
     }
 
+    private static String pathThrough(Call caller) {
+        return (caller.path().isEmpty() ? "" : caller.path() + " -> ") + ClassUtils.getShortName(caller.type()) + "."
+                + caller.methodName();
+    }
+
+    private static @Nullable Object self(Call caller) {
+        return caller.receiver() == null ? null : AdviceChain.singletonTarget(caller.receiver());
+    }
+
     private List<Call> callsOf(Call caller) {
-        String path = (caller.path().isEmpty() ? "" : caller.path() + " -> ") + ClassUtils.getShortName(caller.type())
-                + "." + caller.methodName();
-        Object self = caller.receiver() == null ? null : AdviceChain.singletonTarget(caller.receiver());
-        List<Call> calls = new ArrayList<>();
+        Object self = self(caller);
         if (self != null && self.getClass().isHidden()) {
             // A lambda has no class file. It may use whatever it has captured.
-            for (Field field : self.getClass().getDeclaredFields()) {
-                values(field, self).forEach(value -> calls.add(callOn(path, value, caller.signature())));
-            }
-            return calls;
+            return Stream.of(self.getClass().getDeclaredFields()).flatMap(field -> values(field, self))
+                    .map(value -> callOn(pathThrough(caller), value, caller.signature())).toList();
         }
         List<ClassCode.Body> bodies = code.closure(caller.type(), List.of(caller.signature()));
-        List<Object> values = bodies.stream().flatMap(body -> body.fields().stream()).distinct()
+        return callsIn(bodies, bodies, caller);
+    }
+
+    /** @param context the code whose fields may hold the receivers */
+    private List<Call> callsIn(List<ClassCode.Body> bodies, List<ClassCode.Body> context, Call caller) {
+        String path = pathThrough(caller);
+        Object self = self(caller);
+        List<Call> calls = new ArrayList<>();
+        List<Object> values = context.stream().flatMap(body -> body.fields().stream()).distinct()
                 .flatMap(field -> values(field, self)).toList();
         bodies.stream().flatMap(body -> body.calls().stream()).distinct().forEach(member -> {
             Class<?> owner = code.load(member.owner());

@@ -1,7 +1,9 @@
 package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
@@ -18,13 +20,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import javax.tools.ToolProvider;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.annotations.Update;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.SqlSessionFactory;
+import org.jooq.DSLContext;
+import org.jooq.SQLDialect;
+import org.jooq.impl.DSL;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.mybatis.spring.SqlSessionFactoryBean;
@@ -66,6 +73,7 @@ class BodyWritesTest {
                 .withBean(JdbcTemplate.class, () -> new JdbcTemplate(database))
                 .withBean(Dao.class, () -> new Dao(new JdbcTemplate(database), JdbcClient.create(database),
                         new NamedParameterJdbcTemplate(database)))
+                .withBean(DSLContext.class, () -> DSL.using(database, SQLDialect.H2))
                 .withBean(SqlSessionFactoryBean.class, () -> {
                     SqlSessionFactoryBean sessions = new SqlSessionFactoryBean();
                     sessions.setDataSource(database);
@@ -98,7 +106,9 @@ class BodyWritesTest {
                     () -> bean.update("update stock set free = ?", 100),
                     () -> bean.execute((ConnectionCallback<Boolean>) raw -> raw.createStatement().execute(WRITE)),
                     () -> dao.template().execute(WRITE), () -> dao.client().sql(WRITE).update(),
-                    () -> dao.named().update(WRITE, Map.of()), mapper(context)::refill);
+                    () -> dao.named().update(WRITE, Map.of()), mapper(context)::refill,
+                    () -> context.getBean(DSLContext.class).execute(WRITE),
+                    () -> context.getBean(DSLContext.class).batch(WRITE, WRITE).execute());
             for (Runnable write : writes) {
                 assertThatThrownBy(inBody(context, write)::get).hasStackTraceContaining("[holdfast T13]");
                 assertThat(free()).isEqualTo(5);
@@ -166,7 +176,8 @@ class BodyWritesTest {
     @Test
     void aTaskForWhichATryWaitsCannotWrite() {
         JdbcTemplate db = new JdbcTemplate(database);
-        Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=embedded")
+        Applications.with(HoldfastAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=embedded", "holdfast.checks=T12")
                 .withBean(DataSource.class, () -> database).withBean(JdbcTemplate.class, () -> db)
                 .withBean(PlatformTransactionManager.class, () -> new DataSourceTransactionManager(database))
                 .withBean(Warehouse.class, () -> new Warehouse(database) {
@@ -194,6 +205,36 @@ class BodyWritesTest {
 
     private static void writeOnTheCommonPool(JdbcTemplate db) {
         CompletableFuture.runAsync(() -> db.update(WRITE)).join();
+    }
+
+    @Test
+    void anElementOfAParallelStreamCannotWriteAfterAnotherHasEndedTheBody() {
+        application().run(context -> {
+            JdbcTemplate db = context.getBean(JdbcTemplate.class);
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            CompletableFuture<Throwable> late = new CompletableFuture<>();
+            assertThat(inBody(context, () -> writeInParallel(db, ended, late))).isInstanceOf(Outcome.Cancelled.class);
+            ended.complete(null);
+            assertThat(late.join()).hasMessageContaining("parallel stream");
+            assertThat(free()).isEqualTo(5);
+        });
+    }
+
+    /** The element on the other thread writes before and after the one on this thread has failed. */
+    private static void writeInParallel(JdbcTemplate db, CompletableFuture<Void> ended,
+            CompletableFuture<Throwable> late) {
+        Thread caller = Thread.currentThread();
+        CountDownLatch refused = new CountDownLatch(1);
+        IntStream.range(0, 2).parallel().forEach(element -> {
+            if (Thread.currentThread().equals(caller)) {
+                assertThatCode(refused::await).doesNotThrowAnyException();
+                throw new IllegalStateException("failed");
+            }
+            assertThatThrownBy(() -> db.update(WRITE)).hasMessageContaining("[holdfast T13]");
+            refused.countDown();
+            ended.join();
+            late.complete(catchThrowable(() -> db.update(WRITE)));
+        });
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.holdfast.client.link.Answer;
 import io.holdfast.client.link.BranchRequest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,12 +29,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import kotlin.jvm.internal.Ref;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -48,6 +52,18 @@ class WorkflowsTest {
 
     private static final ConcurrentLinkedQueue<String> UNDOS = new ConcurrentLinkedQueue<>();
     private static final ConcurrentLinkedQueue<String> REFUSALS = new ConcurrentLinkedQueue<>();
+
+    static final class Progress {
+        String ticket = "";
+    }
+
+    private static void refused(Runnable step) {
+        try {
+            step.run();
+        } catch (IllegalStateException e) {
+            REFUSALS.add(String.valueOf(e.getMessage()));
+        }
+    }
 
     record Trip(String buyer, int price) {}
 
@@ -139,6 +155,7 @@ class WorkflowsTest {
     }
 
     record Detour(Holdfast holdfast, Mail mail, TransactionTemplate transaction) implements Detours {
+        private static final AtomicInteger STEPS = new AtomicInteger();
         @Override
         public void take(String way) {
             switch (way) {
@@ -155,11 +172,19 @@ class WorkflowsTest {
                 }
                 case "a variable" -> {
                     Ref.LongRef amount = new Ref.LongRef();
-                    try {
-                        step("assign", () -> amount.element++);
-                    } catch (IllegalStateException e) {
-                        REFUSALS.add(String.valueOf(e.getMessage()));
-                    }
+                    refused(() -> step("assign", () -> amount.element++));
+                }
+                case "a list" -> {
+                    List<String> tickets = new ArrayList<>();
+                    refused(() -> step("add", () -> tickets.add("7")));
+                }
+                case "an object" -> {
+                    Progress progress = new Progress();
+                    refused(() -> step("note", () -> progress.ticket = "7"));
+                }
+                case "shared state" -> {
+                    AtomicInteger counter = STEPS;
+                    step("count", () -> counter.incrementAndGet());
                 }
                 case "a secret" -> step("secret", Secret.class, () -> new Secret("x", 1));
                 case "a nested transaction" -> holdfast.saga().then(mail::send, "hello").start();
@@ -282,13 +307,19 @@ class WorkflowsTest {
         });
     }
 
-    @Test
-    void aStepCannotAssignAKotlinVariable() {
+    @ParameterizedTest
+    @CsvSource({"a variable, LongRef", "a list, ArrayList", "an object, Progress"})
+    void aStepCannotChangeWhatBelongsToOneRun(String detour, String type) {
         run("steps", test -> {
-            test.holdfast().saga().then(test.detours()::take, "a variable").start();
-            await(() -> !REFUSALS.isEmpty());
-            assertThat(REFUSALS.peek()).contains("assigns a variable");
+            test.holdfast().saga().then(test.detours()::take, detour).start();
+            await(() -> REFUSALS.stream().anyMatch(text -> text.contains("object of its workflow (" + type + ")")));
         });
+    }
+
+    @Test
+    void aStepCanChangeTheStateOfItsParticipant() {
+        run("steps", test -> assertThat(test.holdfast().saga().then(test.detours()::take, "shared state").run())
+                .isInstanceOf(Outcome.Confirmed.class));
     }
 
     @Test

@@ -1,0 +1,182 @@
+package io.holdfast.client;
+
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.ConcurrentModificationException;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of the objects that the lambda of a step has captured. A step must not change what belongs to one run of its workflow: a later
+ * run skips the step, and would continue with the initial content. State that the participant holds is shared by all runs, and may change.
+ */
+final class CapturedState {
+
+    /** The lambda, inside those that adapt it. */
+    private static final int MAX_LAMBDAS = 12;
+    private static final int MAX_DEPTH = 4;
+    private static final int MAX_OBJECTS = 10_000;
+    private static final Set<String> BEAN_ANNOTATIONS = Set.of("Component", "Service", "Repository");
+    private static final List<String> LIBRARIES = List.of("java.", "javax.", "jakarta.", "jdk.", "sun.", "com.sun.",
+            "org.springframework.", "org.hibernate.", "org.apache.", "org.mybatis.", "com.baomidou.", "org.jooq.",
+            "com.zaxxer.", "org.slf4j.", "ch.qos.", "io.micrometer.", "io.holdfast.fence.", "kotlinx.");
+
+    /** For each captured value, the direct content of the objects that it leads to. */
+    private final Map<Object, Map<Object, List<@Nullable Object>>> contents = new IdentityHashMap<>();
+    /** The objects in which the lambdas are written. */
+    private final List<Object> hosts = new ArrayList<>();
+    /** The outermost classes in which the lambdas are written. */
+    private final List<Class<?>> authors = new ArrayList<>();
+
+    CapturedState(Object lambda) {
+        capture(lambda, 0);
+    }
+
+    private void capture(Object lambda, int depth) {
+        authors.add(lambda.getClass().getNestHost());
+        for (Object value : Fingerprint.fields(lambda)) {
+            if (value != null && lambda.getClass().getNestHost().isInstance(value)) {
+                hosts.add(value);
+            } else if (value != null && (value.getClass().isHidden() || value.getClass().isAnonymousClass())) {
+                if (depth < MAX_LAMBDAS) {
+                    capture(value, depth + 1);
+                }
+            } else if (value != null) {
+                contents.put(value, reachableFrom(List.of(value), false));
+            }
+        }
+    }
+
+    /** An object of this run that has changed since; null if there is none. */
+    @Nullable
+    Object changed(@Nullable Object participant) {
+        Set<Object> shared = null;
+        for (Map.Entry<Object, Map<Object, List<@Nullable Object>>> captured : contents.entrySet()) {
+            for (Map.Entry<Object, List<@Nullable Object>> object : captured.getValue().entrySet()) {
+                if (!isSame(object.getValue(), contentOf(object.getKey()))) {
+                    shared = shared == null ? sharedState(participant) : shared;
+                    if (!shared.contains(object.getKey()) && !shared.contains(captured.getKey())) {
+                        return captured.getKey();
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    private Set<Object> sharedState(@Nullable Object participant) {
+        List<Object> roots = new ArrayList<>(hosts);
+        if (participant != null) {
+            roots.add(participant);
+        }
+        List.copyOf(roots).forEach(root -> addStaticFields(root.getClass(), roots));
+        authors.forEach(type -> addStaticFields(type, roots));
+        return reachableFrom(roots, true).keySet();
+    }
+
+    private static void addStaticFields(Class<?> type, List<Object> values) {
+        for (Field field : type.getDeclaredFields()) {
+            try {
+                Object value = Modifier.isStatic(field.getModifiers()) && field.trySetAccessible()
+                        ? field.get(null)
+                        : null;
+                if (value != null) {
+                    values.add(value);
+                }
+            } catch (IllegalAccessException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the content of other objects is compared separately
+    private static boolean isSame(List<@Nullable Object> before, List<@Nullable Object> after) {
+        return before.size() == after.size() && IntStream.range(0, before.size()).allMatch(i -> {
+            Object one = before.get(i);
+            return one == after.get(i) || one != null && isValue(one) && one.equals(after.get(i));
+        });
+    }
+
+    private static boolean isValue(Object value) {
+        return value instanceof Comparable && value.getClass().getName().startsWith("java.")
+                && !(value instanceof StringBuilder) || value instanceof Enum;
+    }
+
+    private static Map<Object, List<@Nullable Object>> reachableFrom(List<Object> roots, boolean entersBeans) {
+        Map<Object, List<@Nullable Object>> found = new IdentityHashMap<>();
+        List<@Nullable Object> level = new ArrayList<>(roots);
+        for (int depth = 0; depth < MAX_DEPTH; depth++) {
+            List<@Nullable Object> next = new ArrayList<>();
+            for (Object value : level) {
+                if (value != null && !isValue(value) && found.size() < MAX_OBJECTS && !found.containsKey(value)
+                        && (entersBeans || !isBean(value.getClass()))) {
+                    List<@Nullable Object> content = contentOf(value);
+                    found.put(value, content);
+                    next.addAll(content);
+                }
+            }
+            level = next;
+        }
+        return found;
+    }
+
+    private static boolean isBean(Class<?> type) {
+        return Proxy.isProxyClass(type) || type.getName().contains("$$") || type.getName().contains("$MockitoMock")
+                || Stream.of(type.getAnnotations())
+                        .anyMatch(annotation -> BEAN_ANNOTATIONS.contains(annotation.annotationType().getSimpleName()));
+    }
+
+    private static List<@Nullable Object> contentOf(Object value) {
+        Class<?> type = value.getClass();
+        if (type.isArray()) {
+            return IntStream.range(0, Math.min(Array.getLength(value), MAX_OBJECTS))
+                    .<@Nullable Object>mapToObj(i -> Array.get(value, i)).toList();
+        }
+        if (type.getName().startsWith("java.")) {
+            return contentOfPlatformObject(value);
+        }
+        // A lazy value is computed again by the run that needs it.
+        boolean isOpaque = LIBRARIES.stream().anyMatch(type.getName()::startsWith)
+                || type.getPackageName().equals("kotlin") && type.getSimpleName().contains("Lazy")
+                || type.getPackageName().startsWith(CapturedState.class.getPackageName());
+        return isOpaque ? List.of() : Fingerprint.fields(value, CapturedState::isContent);
+    }
+
+    /** Bytecode enhancers use two dollar signs for their own fields. */
+    private static boolean isContent(Field field) {
+        return !Modifier.isTransient(field.getModifiers()) && !field.getName().startsWith("$$");
+    }
+
+    private static List<@Nullable Object> contentOfPlatformObject(Object value) {
+        try {
+            if (value instanceof Collection<?> items) {
+                return Arrays.asList(items.toArray());
+            }
+            if (value instanceof Map<?, ?> map) {
+                return Stream.<@Nullable Object>concat(Stream.of(map.keySet().toArray()),
+                        Stream.of(map.values().toArray())).toList();
+            }
+        } catch (ConcurrentModificationException | ArrayIndexOutOfBoundsException sharedWithOtherThreads) {
+            return List.of();
+        }
+        if (value instanceof AtomicReference<?> reference) {
+            return Collections.singletonList(reference.get());
+        }
+        return value instanceof Number || value instanceof CharSequence || value instanceof AtomicBoolean
+                ? List.of(value.toString())
+                : List.of();
+    }
+}

@@ -1,0 +1,86 @@
+package io.holdfast.spring;
+
+import io.holdfast.api.GlobalTransaction;
+import io.holdfast.client.TransactionContext;
+import io.holdfast.spring.ReachableCode.AwaitedTask;
+import io.holdfast.spring.ReachableCode.Call;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Refuses bodies and operations that wait for effects on another thread, which no rollback or cancel undoes. At run time such a thread cannot
+ * always be traced to its transaction.
+ */
+final class AwaitedTaskCheck {
+
+    static final String CODE = "T12";
+    private static final Pattern REQUEST_WITH_EFFECT = Pattern.compile("post.*|put.*|patch.*|delete.*");
+
+    private AwaitedTaskCheck() {
+    }
+
+    static boolean isOn(ConfigurableListableBeanFactory beans) {
+        return DeclarationChecks.isOn(beans, CODE);
+    }
+
+    /** @throws WrongSetupException if a task of an operation or step writes */
+    static void verifyOperation(ReachableCode code, Method operation) {
+        for (AwaitedTask task : code.tasksOf(operation)) {
+            for (Call call : effects(task)) {
+                if (WritingCalls.includes(call)) {
+                    throw refusal(task, call, "outside the database transaction of its branch, so the write would"
+                            + " remain when the operation fails", "Write on the thread of the branch");
+                }
+            }
+        }
+    }
+
+    /** @param refusesWrites whether a body may write only through branches */
+    static void verifyBody(ReachableCode code, Method body, boolean refusesWrites) {
+        boolean carriesCoroutines = code.from(body).stream()
+                .anyMatch(call -> call.type().getName().equals("io.holdfast.spring.TransactionElement"));
+        for (AwaitedTask task : code.tasksOf(body)) {
+            for (Call call : effects(task)) {
+                if (refusesWrites && WritingCalls.includes(call)) {
+                    throw refusal(task, call, "outside a branch, so the write would remain after a cancel",
+                            "Make the write a branch");
+                }
+                if (task.handoff() == Handoff.COROUTINE && !carriesCoroutines && mayReserve(call)) {
+                    throw refusal(task, call, "outside the global transaction, so its effects would remain after a"
+                            + " cancel", "Write runBlocking(TransactionElement.current())");
+                }
+            }
+        }
+    }
+
+    private static List<Call> effects(AwaitedTask task) {
+        return isIndependent(task.calls()) ? List.of() : task.calls();
+    }
+
+    /** Whether the code declares that its effects are meant to remain. */
+    static boolean isIndependent(List<Call> calls) {
+        return calls.stream().anyMatch(
+                call -> call.type() == TransactionContext.class && call.methodName().equals("independently"));
+    }
+
+    private static boolean mayReserve(Call call) {
+        List<String> annotations = WritingCalls.annotations(call).stream().map(Class::getSimpleName).toList();
+        return annotations.contains(GlobalTransaction.class.getSimpleName())
+                || NonTransactionalClientCheck.clientOf(call) != null
+                        && (REQUEST_WITH_EFFECT.matcher(call.methodName()).matches() || annotations.stream()
+                                .anyMatch(
+                                        name -> REQUEST_WITH_EFFECT.matcher(name.toLowerCase(Locale.ROOT)).matches()));
+    }
+
+    private static WrongSetupException refusal(AwaitedTask task, Call call, String problem, String action) {
+        return new WrongSetupException("[holdfast " + CODE + "] " + task.path() + " waits for "
+                + task.handoff().description() + " that calls " + ClassUtils.getShortName(call.type()) + "."
+                + call.methodName() + ". That runs " + problem + ".",
+                action + ". If the effect is meant to remain, run it in TransactionContext.independently, or switch"
+                        + " the check off:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
+    }
+}

@@ -1,0 +1,21 @@
+package io.holdfast.spring;
+
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jooq.DSLContext;
+import org.jooq.ExecuteListener;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+
+/** Applies {@link BodyWrites} to every {@code DSLContext} bean. */
+final class BodyWritesOfJooq implements BeanPostProcessor {
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        // A mock has no configuration.
+        if (bean instanceof DSLContext jooq && jooq.configuration() != null) {
+            jooq.configuration().setAppending(ExecuteListener.onExecuteStart(
+                    execution -> Stream.of(execution.batchSQL()).filter(Objects::nonNull).forEach(BodyWrites::check)));
+        }
+        return bean;
+    }
+}

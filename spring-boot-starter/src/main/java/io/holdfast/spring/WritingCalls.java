@@ -1,0 +1,68 @@
+package io.holdfast.spring;
+
+import io.holdfast.spring.ReachableCode.Call;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.springframework.core.annotation.MergedAnnotations;
+
+/** Recognises calls that write to a database, by the names of the libraries' types and methods. */
+final class WritingCalls {
+
+    private static final Pattern CHANGE = Pattern.compile("(save|insert|update|delete|remove).*");
+    private static final Map<String, Pattern> PLAIN_JDBC = Map.of(
+            "java.sql.Statement", Pattern.compile("execute(Large)?(Update|Batch)"));
+    private static final Map<String, Pattern> LIBRARIES = Map.ofEntries(
+            Map.entry("org.springframework.jdbc.core.JdbcOperations", Pattern.compile("update|batchUpdate")),
+            Map.entry("org.springframework.jdbc.core.namedparam.NamedParameterJdbcOperations",
+                    Pattern.compile("update|batchUpdate")),
+            Map.entry("org.springframework.jdbc.core.simple.JdbcClient$StatementSpec", CHANGE),
+            Map.entry("org.springframework.data.repository.Repository", CHANGE),
+            Map.entry("jakarta.persistence.EntityManager", Pattern.compile("persist|merge|remove")),
+            Map.entry("jakarta.persistence.Query", Pattern.compile("executeUpdate")),
+            Map.entry("org.apache.ibatis.session.SqlSession", CHANGE),
+            Map.entry("com.baomidou.mybatisplus.core.mapper.BaseMapper", CHANGE),
+            Map.entry("com.baomidou.mybatisplus.extension.toolkit.Db", CHANGE),
+            Map.entry("org.jooq.DSLContext", Pattern.compile("insertInto|update|delete(From)?|mergeInto")));
+    private static final Set<String> ANNOTATIONS = Set.of("Insert", "Update", "Delete", "InsertProvider",
+            "UpdateProvider", "DeleteProvider", "Modifying");
+
+    private WritingCalls() {
+    }
+
+    static boolean includes(Call call) {
+        return isPlainJdbc(call) || isListed(call, LIBRARIES) || isDeclaredWrite(call);
+    }
+
+    /** No library is involved that could check the statement when it runs. */
+    static boolean isPlainJdbc(Call call) {
+        return isListed(call, PLAIN_JDBC);
+    }
+
+    private static boolean isListed(Call call, Map<String, Pattern> methods) {
+        return NonTransactionalClientCheck.supertypes(call.type()).map(type -> methods.get(type.getName()))
+                .anyMatch(names -> names != null && names.matcher(call.methodName()).matches());
+    }
+
+    /** A method of a mapper or repository. The statement of a mapper may be in an XML file, which leaves only its name. */
+    private static boolean isDeclaredWrite(Call call) {
+        Object receiver = call.receiver() == null ? null : AdviceChain.singletonTarget(call.receiver());
+        boolean isMapper = receiver != null && Proxy.isProxyClass(receiver.getClass())
+                && Proxy.getInvocationHandler(receiver).getClass().getName().endsWith("MapperProxy");
+        return isMapper && CHANGE.matcher(call.methodName()).matches()
+                || annotations(call).stream().anyMatch(type -> ANNOTATIONS.contains(type.getSimpleName()));
+    }
+
+    /** Of the called method, in all its supertypes. */
+    static List<Class<? extends Annotation>> annotations(Call call) {
+        return call.type().getName().startsWith("java.")
+                ? List.of()
+                : call.method().stream()
+                        .flatMap(method -> MergedAnnotations
+                                .from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY).stream())
+                        .<Class<? extends Annotation>>map(annotation -> annotation.getType()).toList();
+    }
+}

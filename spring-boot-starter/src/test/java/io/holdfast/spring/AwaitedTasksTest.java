@@ -1,0 +1,175 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.api.Action;
+import io.holdfast.api.Branch;
+import io.holdfast.api.Compensate;
+import io.holdfast.api.GlobalTransaction;
+import io.holdfast.client.TransactionContext;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinPool;
+import javax.sql.DataSource;
+import kotlin.coroutines.Continuation;
+import kotlin.jvm.functions.Function2;
+import kotlinx.coroutines.BuildersKt;
+import kotlinx.coroutines.CoroutineScope;
+import kotlinx.coroutines.Dispatchers;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.web.client.RestClient;
+
+/** Start-up refuses effects on other threads for which a body or an operation waits, and accepts the harmless uses of threads. */
+class AwaitedTasksTest {
+
+    private static final String WRITE = "update stock set free = 100";
+
+    @Branch("refills")
+    interface Refills {
+        @Action
+        void refill(String item);
+
+        @Compensate
+        void revert(String item);
+    }
+
+    abstract static class Base {
+        final JdbcTemplate db = new JdbcTemplate();
+
+        public void revert(String item) {
+            db.update(WRITE);
+        }
+    }
+
+    static class WritesInAStream extends Base implements Refills {
+        @Override
+        public void refill(String item) {
+            List.of(item).parallelStream().forEach(this::revertLater);
+        }
+
+        private void revertLater(String item) {
+            db.update(WRITE, item);
+        }
+    }
+
+    static class WritesInAFuture extends Base implements Refills {
+        @Override
+        public void refill(String item) {
+            CompletableFuture.runAsync(() -> db.update(WRITE), ForkJoinPool.commonPool()).join();
+        }
+    }
+
+    static class ComputesInParallel extends Base implements Refills {
+        @Override
+        public void refill(String item) {
+            List<Integer> sizes = List.of(item).parallelStream().map(one -> one.length()).toList();
+            sizes.forEach(size -> db.update(WRITE));
+            CompletableFuture.supplyAsync(() -> db.queryForList("select 1")).join();
+            sizes.stream().forEach(size -> db.update(WRITE));
+        }
+    }
+
+    static class DetachesAWrite extends Base implements Refills {
+        @Override
+        public void refill(String item) {
+            ForkJoinPool.commonPool().execute(() -> db.update(WRITE));
+        }
+    }
+
+    static class BodyWithAnExecutor {
+        final JdbcTemplate db = new JdbcTemplate();
+
+        @GlobalTransaction
+        public void order() throws ExecutionException, InterruptedException {
+            ForkJoinPool.commonPool().submit(() -> db.update(WRITE)).get();
+        }
+    }
+
+    static class BodyWithACoroutine {
+        final RestClient bank = RestClient.create();
+
+        @GlobalTransaction
+        public Object order() throws InterruptedException {
+            return BuildersKt.runBlocking(Dispatchers.getIO(),
+                    new Function2<CoroutineScope, Continuation<? super Object>, Object>() {
+                        @Override
+                        public Object invoke(CoroutineScope scope, Continuation<? super Object> next) {
+                            return bank.post();
+                        }
+                    });
+        }
+    }
+
+    static class HarmlessBodies {
+        final RestClient bank = RestClient.create();
+        final JdbcTemplate db = new JdbcTemplate();
+
+        @GlobalTransaction
+        public Object carries() throws InterruptedException {
+            return BuildersKt.runBlocking(Dispatchers.getIO().plus(TransactionElement.current()),
+                    (scope, next) -> bank.post());
+        }
+
+        @GlobalTransaction
+        public Object reads() throws InterruptedException {
+            return BuildersKt.runBlocking(Dispatchers.getIO(), (scope, next) -> bank.get());
+        }
+
+        @GlobalTransaction
+        public void audits() {
+            CompletableFuture.runAsync(() -> TransactionContext.independently(() -> {
+                db.update(WRITE);
+            })).join();
+        }
+    }
+
+    static class BodyWithAConnection {
+        final DataSource database = Databases.fresh();
+
+        @GlobalTransaction
+        public void order() throws SQLException {
+            try (Connection connection = database.getConnection(); Statement sql = connection.createStatement()) {
+                sql.executeUpdate(WRITE);
+            }
+        }
+    }
+
+    private static ApplicationContextRunner application(Class<?> bean) {
+        DataSource database = Databases.fresh();
+        return Applications.with(HoldfastAutoConfiguration.class, JoiningAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=test").withBean(DataSource.class, () -> database)
+                .withBean(PlatformTransactionManager.class, () -> new DataSourceTransactionManager(database))
+                .withBean(bean);
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {WritesInAStream.class, WritesInAFuture.class, BodyWithAnExecutor.class,
+            BodyWithACoroutine.class})
+    void anAwaitedEffectIsRefused(Class<?> bean) {
+        application(bean).run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T12]")
+                .hasStackTraceContaining(bean.getSimpleName()));
+        application(bean).withPropertyValues("holdfast.checks=T12").run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {ComputesInParallel.class, DetachesAWrite.class, HarmlessBodies.class})
+    void otherUsesOfThreadsAreAccepted(Class<?> bean) {
+        application(bean).run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void aBodyCannotWriteOnAConnectionOfItsOwn() {
+        application(BodyWithAConnection.class)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T13]"));
+    }
+}
