@@ -57,7 +57,7 @@ final class BranchRouting {
             return address;
         }
         try {
-            String origin = routes.isOnReplica() ? null : routes.current();
+            String origin = routes.currentPrimary();
             if (origin != null) {
                 requireReachable(origin, tenants.ofCall());
             }

@@ -27,6 +27,8 @@ public final class RecordedSteps {
     /** Each run reads all results. */
     private static final long MAX_CHARS = 16L * MAX_RESULT_CHARS;
     private static final int MAX_REASON_CHARS = 4_096;
+    /** The time of the replays grows with the square of the steps. */
+    private static final int MAX_REPLAYED_FOR_UNDO = 500;
     private static final long LEAST_WAIT_MILLIS = 50;
     private static final long MOST_WAIT_MILLIS = 60_000;
     private static final Duration AT_ONCE = Duration.ofMillis(1);
@@ -82,6 +84,8 @@ public final class RecordedSteps {
     /** Why no further step runs. A workflow that catches it must not go another way. */
     private @Nullable Throwable end;
     private boolean hasSeenAll;
+    /** The step whose undo this replay runs, at its place in the action; null in other runs. */
+    private @Nullable Row undoes;
 
     RecordedSteps(StepLog log, List<Row> rows, boolean takesBack, Duration timeout) {
         this.log = log;
@@ -132,15 +136,55 @@ public final class RecordedSteps {
             raise(end);
             requireAll(thrown);
         }
+        List<Row> rows = undoable.isEmpty() ? List.of() : log.read();
         while (!undoable.isEmpty()) {
             requireTime();
             Undoable next = undoable.pop();
-            next.undo().enclose(() -> {
-                undo(next);
-                return true;
-            });
+            if (next.step().step() <= MAX_REPLAYED_FOR_UNDO) {
+                new RecordedSteps(log, rows, true, Duration.ZERO).undoInPlace(next.step(), action);
+            } else {
+                undoInContext(next);
+            }
             hasMoved = true;
         }
+    }
+
+    /** Replays the action up to a step, so that its undo has the advice and the thread-locals that the step had. */
+    private void undoInPlace(Row step, Callable<?> action) throws Exception {
+        undoes = step;
+        Throwable thrown = call(action);
+        if (!hasSeenAll) {
+            raise(end);
+            raise(thrown instanceof RejectedException ? null : thrown);
+            throw changed("ends before step " + step.step() + ", \"" + step.name() + "\", which is recorded");
+        }
+    }
+
+    /** Ends the replay, whether the undo succeeds or not. */
+    private OngoingException undoHere(Row step, String name, @Nullable Undo undo) throws Exception {
+        requireSame(step.step(), name, step);
+        if (undo == null) {
+            throw changed("has no undo for step " + step.step() + ", \"" + name + "\", which had one");
+        }
+        // An undo is no step.
+        CURRENT.remove();
+        try {
+            undoInContext(new Undoable(step, undo));
+        } catch (RejectedException e) {
+            end = e;
+            throw e;
+        } finally {
+            CURRENT.set(this);
+        }
+        hasSeenAll = true;
+        return new OngoingException();
+    }
+
+    private void undoInContext(Undoable next) throws Exception {
+        next.undo().enclose(() -> {
+            undo(next);
+            return true;
+        });
     }
 
     private void undo(Undoable next) throws Exception {
@@ -259,6 +303,9 @@ public final class RecordedSteps {
                     + MAX_NAME_CHARS + ", not only blanks");
         }
         int number = last + 1;
+        if (undoes != null && undoes.step() == number) {
+            throw undoHere(undoes, name, undo);
+        }
         Row found = number <= recorded.size() ? recorded.get(number - 1) : null;
         if (found == null && takesBack) {
             hasSeenAll = true;

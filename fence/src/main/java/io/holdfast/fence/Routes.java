@@ -6,6 +6,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Routes {
 
     private static final int HASH_CHARS = 8;
+    private static final long READ_ONLY_NANOS = 1_000_000_000;
     private static final int MAX_LOCATIONS = 100_000;
 
     private final FenceDatabase<?> database;
@@ -48,7 +50,25 @@ public final class Routes {
         }
     }
 
-    private record Target(Location location, boolean isReadOnly) {}
+    /** @param lineage the same for a server and its physical replicas; empty if the database has no such id */
+    private record Target(Location location, boolean isReadOnly, String lineage, long readNanos) {
+
+        static Target of(Connection connection) throws SQLException {
+            return new Target(Location.of(connection), Routes.isReadOnly(connection), lineageOf(connection),
+                    System.nanoTime());
+        }
+
+        /** A replica can be promoted. */
+        boolean isStale() {
+            return isReadOnly && System.nanoTime() - readNanos > READ_ONLY_NANOS;
+        }
+
+        /** Databases that are cloned from a template share the id of their fence table, but differ in this. */
+        boolean mayReplicate(Target other) {
+            return lineage.equals(other.lineage) && location.catalog().equals(other.location.catalog())
+                    && location.schema().equals(other.location.schema());
+        }
+    }
 
     Routes(FenceDatabase<?> database, Transactions transactions) {
         this.database = database;
@@ -176,12 +196,18 @@ public final class Routes {
     private Target describe(DataSource target) throws SQLException {
         Target known = described.get(target);
         if (known == null) {
-            known = FenceDatabase.sessionOn(target)
-                    .run(connection -> new Target(Location.of(connection), isReadOnly(connection)));
+            known = FenceDatabase.sessionOn(target).run(Target::of);
             described.keySet().retainAll(targets().values());
             described.put(target, known);
         }
         return known;
+    }
+
+    private boolean isReadOnlyNow(DataSource target) throws SQLException {
+        if (describe(target).isStale()) {
+            described.remove(target);
+        }
+        return describe(target).isReadOnly();
     }
 
     private String route(DataSource target) throws SQLException {
@@ -239,10 +265,45 @@ public final class Routes {
                 : !Objects.equals(current(), CleanThread.call(this::current));
     }
 
-    /** Whether the calling thread has selected a read-only replica, on which no branch can run. */
-    public boolean isOnReplica() throws SQLException {
-        DataSource target = router == null || !router.hasRoutingSelection() ? null : router.currentRoutingTarget();
-        return target != null && database.id().equals(findIdOf(target)) && describe(target).isReadOnly();
+    /**
+     * The route for an action that the calling thread starts: as {@link #current}, but the primary instead of a read-only replica. A read-only
+     * target without exactly one possible primary stays the route, and the action waits until it takes writes.
+     *
+     * @return null if there is none, or it is the default target instead of its replica
+     */
+    public @Nullable String currentPrimary() throws SQLException {
+        DataSource selected = router == null || !router.hasRoutingSelection() ? null : router.currentRoutingTarget();
+        DataSource primary = selected == null || !isReadOnlyNow(selected) ? null : primaryOf(selected);
+        if (primary == null) {
+            return current();
+        }
+        return primary.equals(defaultTarget()) ? null : route(primary);
+    }
+
+    private @Nullable DataSource primaryOf(DataSource replica) throws SQLException {
+        String id = findIdOf(replica);
+        Map<Location, DataSource> candidates = new HashMap<>();
+        for (DataSource target : Stream.concat(Stream.ofNullable(defaultTarget()), targets().values().stream())
+                .toList()) {
+            Target other = describe(target);
+            if (id != null && !other.isReadOnly() && describe(replica).mayReplicate(other)
+                    && id.equals(findIdOf(target))) {
+                candidates.putIfAbsent(other.location(), target);
+            }
+        }
+        return candidates.size() == 1 ? candidates.values().iterator().next() : null;
+    }
+
+    private static String lineageOf(Connection connection) throws SQLException {
+        if (Dialect.of(connection) != Dialect.POSTGRESQL || ShardedConnections.isSharded(connection)) {
+            return "";
+        }
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("select system_identifier from pg_control_system()")) {
+            return row.next() ? row.getString(1) : "";
+        } catch (SQLException notGranted) {
+            return "";
+        }
     }
 
     private static boolean isReadOnly(Connection connection) throws SQLException {
@@ -276,7 +337,7 @@ public final class Routes {
     public boolean isSingleDatabase() throws SQLException {
         for (DataSource target : targets().values()) {
             if (!database.id().equals(findIdOf(target)) || !target.equals(defaultTarget())
-                    && !describe(target).isReadOnly()) {
+                    && !(describe(target).isReadOnly() && primaryOf(target) != null)) {
                 return false;
             }
         }
@@ -332,7 +393,7 @@ public final class Routes {
         DataSource usual = router == null ? null : router.currentRoutingTarget();
         return Stream.concat(Stream.ofNullable(usual), targets().values().stream()).distinct()
                 .<Callable<?>>map(target -> () -> findIdOf(target) == null
-                        || describe(target).isReadOnly()
+                        || isReadOnlyNow(target)
                                 ? null
                                 : Objects.requireNonNull(router).withRoutingTarget(target, work))
                 .toList();

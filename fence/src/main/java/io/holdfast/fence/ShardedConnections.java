@@ -75,8 +75,16 @@ final class ShardedConnections {
             throw new IllegalStateException(subject(call) + " uses the databases " + written
                     + ", which ShardingSphere commits one after the other: a failure in between would lose or repeat"
                     + " it. Keep its data and the fence table in one database, use ShardingSphere's XA transactions,"
-                    + " or give a branch the fence intent and idempotent methods");
+                    + " or give a branch the fence intent and idempotent methods. Read/write splitting needs"
+                    + " transactionalReadQueryStrategy: PRIMARY");
         }
+    }
+
+    /** The connections that a transaction has used so far: itself, unless it is sharded. None in a distributed transaction. */
+    static List<Connection> physical(Connection transaction, BranchCall call) throws SQLException {
+        return DRIVER != null && isSharded(transaction)
+                ? localConnections(transaction.unwrap(DRIVER), call).stream().map(Map.Entry::getValue).toList()
+                : List.of(transaction);
     }
 
     private static String subject(BranchCall call) {

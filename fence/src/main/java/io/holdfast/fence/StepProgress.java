@@ -5,8 +5,10 @@ package io.holdfast.fence;
  * {@code result} while the step is {@link StepState#BEGUN}: never rename a value.
  */
 enum StepProgress {
-    /** An earlier version has begun the step, or the database cannot tell. The step has to finish before it is undone. */
+    /** An earlier version has begun the step. It has to finish before it is undone. */
     UNKNOWN(""),
+    /** The database cannot tell. The step has to finish before it is undone. */
+    UNCOUNTED("uncounted"),
     UNCHANGED("unchanged"),
     WRITTEN("written"),
     /** Cancelled without having written. The step never runs again. */

@@ -5,7 +5,6 @@ import io.holdfast.fence.RecordedSteps.Undo;
 import io.holdfast.fence.StepTable.Row;
 import java.sql.Connection;
 import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -38,13 +37,17 @@ record WaitingStep(StepLog log, int number, Undo undo) {
      */
     String run(Connection connection, Row begun, Callable<String> work, boolean cancels) throws Exception {
         StepProgress before = StepProgress.ofColumn(begun.result());
-        OptionalLong writes = before == StepProgress.UNCHANGED ? writes(connection) : OptionalLong.empty();
+        WriteCounter writes = before == StepProgress.UNCHANGED
+                ? new WriteCounter(connection, log.table().dialect(), log.call())
+                : null;
         try {
             return work.call();
         } catch (OngoingException waits) {
             // After the flush of an ORM.
             log.transactions().beforeCommit(() -> {
-                StepProgress now = before == StepProgress.UNCHANGED ? progressSince(writes, connection) : before;
+                StepProgress now = writes == null
+                        ? before
+                        : undo.hasStartedTransaction() ? StepProgress.WRITTEN : writes.progress();
                 if (cancels && !undo.awaitsOwnTransaction()) {
                     now = now.cancelled(undo.needsResult());
                 }
@@ -57,25 +60,18 @@ record WaitingStep(StepLog log, int number, Undo undo) {
         }
     }
 
-    private OptionalLong writes(Connection connection) {
-        return WriteCounter.read(connection, log.table().dialect());
-    }
-
-    private StepProgress progressSince(OptionalLong before, Connection connection) {
-        if (undo.hasStartedTransaction()) {
-            return StepProgress.WRITTEN;
-        }
-        OptionalLong now = writes(connection);
-        if (before.isEmpty() || now.isEmpty()) {
-            return StepProgress.UNKNOWN;
-        }
-        return now.equals(before) ? StepProgress.UNCHANGED : StepProgress.WRITTEN;
-    }
-
     /** A rejection rolls back only the last run. A step that has started a Saga usually rejects because that has compensated itself. */
     void rejected(Row begun) throws Exception {
-        if (StepProgress.ofColumn(begun.result()) == StepProgress.WRITTEN && !undo.needsResult()
-                && !undo.hasStartedTransaction()) {
+        if (undo.needsResult() || undo.hasStartedTransaction()) {
+            return;
+        }
+        StepProgress progress = StepProgress.ofColumn(begun.result());
+        if (progress == StepProgress.UNCOUNTED) {
+            throw new IllegalStateException("step \"" + begun.name() + "\" of " + log.call() + " rejects after it has"
+                    + " waited, and the database does not tell whether it had written, so its undo may or may not be due."
+                    + " It needs manual review. Let one step act, and the next one wait");
+        }
+        if (progress == StepProgress.WRITTEN) {
             undo.run("");
         }
     }

@@ -3,6 +3,7 @@ package io.holdfast.fence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -13,6 +14,7 @@ import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,8 +28,8 @@ class ShardingSphereIT {
     private static final String RULES = """
             databaseName: %s
             dataSources:
-              near: {dataSourceClassName: com.zaxxer.hikari.HikariDataSource, jdbcUrl: "%s", username: "%s"}
               far: {dataSourceClassName: com.zaxxer.hikari.HikariDataSource, jdbcUrl: "%s", username: "%s"}
+              near: {dataSourceClassName: com.zaxxer.hikari.HikariDataSource, jdbcUrl: "%s", username: "%s"}
             rules:
             - !SINGLE
               tables: ["%s"]
@@ -44,8 +46,11 @@ class ShardingSphereIT {
                 Variant.execute(connection, sql);
             }
         }
+        DataSource direct = new SmallPool(() -> DriverManager.getConnection(near)).dataSource();
+        Fence.steps(direct, FenceSettings.defaults().withCreate(FenceSettings.Create.ALWAYS)).pass(
+                new Delivery(new BranchCall("table", "01", Operation.ACTION), Duration.ofSeconds(30)), () -> null);
         String user = near.replaceFirst(".*user=(\\w+).*", "$1");
-        byte[] rules = RULES.formatted("shop" + variant.ordinal(), near, user, far, user,
+        byte[] rules = RULES.formatted("shop" + variant.ordinal(), far, user, near, user,
                 variant.dialect() == Dialect.POSTGRESQL ? "*.*.*" : "*.*").getBytes(StandardCharsets.UTF_8);
         // It is on the class path of the nightly build only.
         DataSource sharded = (DataSource) Class
@@ -70,6 +75,8 @@ class ShardingSphereIT {
                     .hasMessageContaining("ShardingSphere");
             assertThat(rows(near, "near")).isEqualTo(20);
             assertThat(rows(far, "far")).isZero();
+            aWaitingStepIsUndone(sharded);
+            assertThat(rows(near, "near")).isEqualTo(20);
         } finally {
             ((AutoCloseable) sharded).close();
         }
@@ -81,6 +88,35 @@ class ShardingSphereIT {
         DataSource pool = (DataSource) hikari.getConstructor().newInstance();
         hikari.getMethod("setJdbcUrl", String.class).invoke(pool, "jdbc:shardingsphere:classpath:sharding.yaml");
         assertThat(Routes.of(Fence.local(pool))).isNotNull();
+    }
+
+    private static void aWaitingStepIsUndone(DataSource sharded) throws Exception {
+        Fence fence = Fence.steps(sharded);
+        Callable<String> workflow = () -> Objects.requireNonNull(RecordedSteps.current()).step("pay", () -> {
+            execute(sharded, "insert into near_entries (amount) values (7)");
+            throw new OngoingException();
+        }, new RecordedSteps.Undo() {
+            @Override
+            public void run(String result) throws SQLException {
+                execute(sharded, "delete from near_entries where amount = 7");
+            }
+
+            @Override
+            public boolean needsResult() {
+                return false;
+            }
+        });
+        Duration timeout = Duration.ofSeconds(30);
+        assertThatThrownBy(
+                () -> fence.pass(new Delivery(new BranchCall("flow", "01", Operation.ACTION), timeout), workflow))
+                .isInstanceOf(OngoingException.class);
+        fence.pass(new Delivery(new BranchCall("flow", "01", Operation.COMPENSATE), timeout, workflow), () -> null);
+    }
+
+    private static void execute(DataSource sharded, String sql) throws SQLException {
+        try (Connection connection = Fence.joining(sharded).getConnection()) {
+            Variant.execute(connection, sql);
+        }
     }
 
     private static void aHintIsAnotherRoute(Fence fence, String far, Variant variant) throws Exception {

@@ -198,6 +198,24 @@ abstract class StepsContract {
 
     /** As a deadlock victim on MariaDB does that ignores its exception. */
     @Test
+    void anUndoHasTheThreadLocalsOfItsStep() throws Exception {
+        ThreadLocal<String> region = ThreadLocal.withInitial(() -> "none");
+        Code code = () -> {
+            for (String name : List.of("eu", "us")) {
+                region.set(name);
+                try {
+                    steps().step(name, () -> "", result -> write(gid, "-" + region.get()));
+                } finally {
+                    region.remove();
+                }
+            }
+        };
+        act(gid, code);
+        compensate(gid, code);
+        assertThat(done(gid)).containsExactly("-us", "-eu", "compensate");
+    }
+
+    @Test
     void aStepThatContinuesAfterARollbackIsNotRecorded() throws Exception {
         AtomicBoolean isVictim = new AtomicBoolean(true);
         Code code = () -> steps().step("pay", () -> {

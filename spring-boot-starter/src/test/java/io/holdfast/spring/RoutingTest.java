@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.aspectj.lang.ProceedingJoinPoint;
 import org.aspectj.lang.annotation.Around;
 import org.aspectj.lang.annotation.Aspect;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -51,6 +53,7 @@ import org.springframework.core.annotation.Order;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -258,6 +261,38 @@ class RoutingTest {
         application(router(true)).run(context -> {
             cancelAndConfirm(context, "acme");
             assertOnlyAcmeHasOrdered();
+        });
+    }
+
+    private static DataSource readOnly(DataSource database) {
+        return new DelegatingDataSource(database) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                ProxyFactory proxy = new ProxyFactory(Connection.class,
+                        (MethodInterceptor) call -> call.getMethod().getName().equals("isReadOnly")
+                                ? Boolean.TRUE
+                                : call.proceed());
+                proxy.setTarget(super.getConnection());
+                return (Connection) proxy.getProxy();
+            }
+        };
+    }
+
+    @Test
+    void anActionFromAReplicaRunsOnItsOwnPrimaryAndNotOnAClone() throws Exception {
+        String id = Fence.local(usual).id();
+        Fence.local(acme).id();
+        new JdbcTemplate(acme).update("update holdfast_fence set state = ?", id);
+        Router router = new Router();
+        router.setTargetDataSources(Map.of("acme", acme, "acme-replica", readOnly(acme), "usual", usual));
+        router.setDefaultTargetDataSource(usual);
+        router.afterPropertiesSet();
+        application(router).run(context -> {
+            KEY.set("acme-replica");
+            context.getBean(Holdfast.class).saga().then(context.getBean(Payment.class)::pay, "tea").start();
+            settle(context);
+            assertThat(entries(acme)).containsExactly("pay");
+            assertThat(entries(usual)).isEmpty();
         });
     }
 
