@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.ConcurrentModificationException;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,40 +37,53 @@ final class CapturedState {
 
     /** For each captured value, the direct content of the objects that it leads to. */
     private final Map<Object, Map<Object, List<@Nullable Object>>> contents = new IdentityHashMap<>();
-    /** The objects in which the lambdas are written. */
-    private final List<Object> hosts = new ArrayList<>();
+    /** The participant, and the beans that the lambdas have captured. */
+    private final List<Object> services = new ArrayList<>();
+    private final @Nullable Object participant;
     /** The outermost classes in which the lambdas are written. */
     private final List<Class<?>> authors = new ArrayList<>();
 
-    CapturedState(Object lambda) {
+    CapturedState(Object lambda, @Nullable Object participant) {
+        this.participant = participant;
+        if (participant != null) {
+            services.add(participant);
+        }
         capture(lambda, 0);
     }
 
-    private void capture(Object lambda, int depth) {
-        authors.add(lambda.getClass().getNestHost());
-        for (Object value : Fingerprint.fields(lambda)) {
-            if (value != null && lambda.getClass().getNestHost().isInstance(value)) {
-                hosts.add(value);
-            } else if (value != null && (value.getClass().isHidden() || value.getClass().isAnonymousClass())) {
-                if (depth < MAX_LAMBDAS) {
-                    capture(value, depth + 1);
-                }
-            } else if (value != null) {
-                contents.put(value, reachableFrom(List.of(value), false));
-            }
+    private void capture(@Nullable Object value, int depth) {
+        if (value == null || depth == MAX_LAMBDAS) {
+            return;
         }
+        Class<?> type = value.getClass();
+        if (isService(value)) {
+            services.add(value);
+            return;
+        }
+        if (type.isHidden() || type.isAnonymousClass()) {
+            authors.add(type.getNestHost());
+            Fingerprint.fields(value).forEach(captured -> capture(captured, depth + 1));
+        }
+        if (!type.isHidden()) {
+            contents.put(value, reachableFrom(List.of(value), false));
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // this very instance
+    private boolean isService(Object value) {
+        return value == participant || isBean(value.getClass());
     }
 
     /** An object of this run that has changed since; null if there is none. */
     @Nullable
-    Object changed(@Nullable Object participant) {
+    Object changed() {
         Set<Object> shared = null;
         for (Map.Entry<Object, Map<Object, List<@Nullable Object>>> captured : contents.entrySet()) {
             for (Map.Entry<Object, List<@Nullable Object>> object : captured.getValue().entrySet()) {
                 if (!isSame(object.getValue(), contentOf(object.getKey()))) {
-                    shared = shared == null ? sharedState(participant) : shared;
+                    shared = shared == null ? sharedState() : shared;
                     if (!shared.contains(object.getKey()) && !shared.contains(captured.getKey())) {
-                        return captured.getKey();
+                        return object.getKey();
                     }
                 }
             }
@@ -77,11 +91,8 @@ final class CapturedState {
         return null;
     }
 
-    private Set<Object> sharedState(@Nullable Object participant) {
-        List<Object> roots = new ArrayList<>(hosts);
-        if (participant != null) {
-            roots.add(participant);
-        }
+    private Set<Object> sharedState() {
+        List<Object> roots = new ArrayList<>(services);
         List.copyOf(roots).forEach(root -> addStaticFields(root.getClass(), roots));
         authors.forEach(type -> addStaticFields(type, roots));
         return reachableFrom(roots, true).keySet();
@@ -115,14 +126,14 @@ final class CapturedState {
                 && !(value instanceof StringBuilder) || value instanceof Enum;
     }
 
-    private static Map<Object, List<@Nullable Object>> reachableFrom(List<Object> roots, boolean entersBeans) {
+    private Map<Object, List<@Nullable Object>> reachableFrom(List<Object> roots, boolean entersServices) {
         Map<Object, List<@Nullable Object>> found = new IdentityHashMap<>();
         List<@Nullable Object> level = new ArrayList<>(roots);
         for (int depth = 0; depth < MAX_DEPTH; depth++) {
             List<@Nullable Object> next = new ArrayList<>();
             for (Object value : level) {
                 if (value != null && !isValue(value) && found.size() < MAX_OBJECTS && !found.containsKey(value)
-                        && (entersBeans || !isBean(value.getClass()))) {
+                        && (entersServices || !isService(value))) {
                     List<@Nullable Object> content = contentOf(value);
                     found.put(value, content);
                     next.addAll(content);
@@ -134,7 +145,8 @@ final class CapturedState {
     }
 
     private static boolean isBean(Class<?> type) {
-        return Proxy.isProxyClass(type) || type.getName().contains("$$") || type.getName().contains("$MockitoMock")
+        return Proxy.isProxyClass(type) || !type.isHidden() && type.getName().contains("$$")
+                || type.getName().contains("$MockitoMock")
                 || Stream.of(type.getAnnotations())
                         .anyMatch(annotation -> BEAN_ANNOTATIONS.contains(annotation.annotationType().getSimpleName()));
     }
@@ -148,9 +160,7 @@ final class CapturedState {
         if (type.getName().startsWith("java.")) {
             return contentOfPlatformObject(value);
         }
-        // A lazy value is computed again by the run that needs it.
         boolean isOpaque = LIBRARIES.stream().anyMatch(type.getName()::startsWith)
-                || type.getPackageName().equals("kotlin") && type.getSimpleName().contains("Lazy")
                 || type.getPackageName().startsWith(CapturedState.class.getPackageName());
         return isOpaque ? List.of() : Fingerprint.fields(value, CapturedState::isContent);
     }
@@ -171,6 +181,10 @@ final class CapturedState {
             }
         } catch (ConcurrentModificationException | ArrayIndexOutOfBoundsException sharedWithOtherThreads) {
             return List.of();
+        }
+        if (value instanceof Iterator) {
+            // Its position is hidden, so it never counts as unchanged.
+            return List.of(new Object());
         }
         if (value instanceof AtomicReference<?> reference) {
             return Collections.singletonList(reference.get());

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,12 +58,20 @@ final class PayloadComparison {
     /** The objects whose fields are being compared; back references lead to them again. */
     private final IdentityHashMap<Object, Object> enclosing = new IdentityHashMap<>(4);
 
-    private PayloadComparison() {
+    private final boolean isEmptyLikeNull;
+
+    private PayloadComparison(boolean isEmptyLikeNull) {
+        this.isEmptyLikeNull = isEmptyLikeNull;
+    }
+
+    /** As {@link #between}, but an empty collection differs from null. */
+    static boolean isExact(@Nullable Object original, @Nullable Object copy) {
+        return new PayloadComparison(false).compare(original, copy) == null;
     }
 
     /** Returns null if the copy has the same content. */
     static @Nullable Difference between(@Nullable Object original, @Nullable Object copy) {
-        return new PayloadComparison().compare(original, copy);
+        return new PayloadComparison(true).compare(original, copy);
     }
 
     /** The names of the fields that hold the content of a class. */
@@ -77,8 +87,8 @@ final class PayloadComparison {
     private @Nullable Difference compare(@Nullable Object original, @Nullable Object copy) {
         Object left = original instanceof Optional<?> optional ? optional.orElse(null) : original;
         Object right = copy instanceof Optional<?> optional ? optional.orElse(null) : copy;
-        // A getter may create an empty collection on demand, which is then left out of the JSON.
-        if (left == right || left == null && isEmpty(right) || right == null && isEmpty(left)) {
+        // A getter may create an empty collection on demand.
+        if (left == right || isEmptyLikeNull && (left == null && isEmpty(right) || right == null && isEmpty(left))) {
             return null;
         }
         if (left == null || right == null || left instanceof Enum && right instanceof Enum) {
@@ -137,6 +147,10 @@ final class PayloadComparison {
                 return found.under("[" + entry.getKey() + "]");
             }
         }
+        if (map instanceof SortedMap) {
+            // The copy has no comparator.
+            return compareCollections(new ArrayList<>(map.keySet()), new ArrayList<>(copy.keySet()));
+        }
         return map.size() == copy.size() ? null : CHANGED;
     }
 
@@ -144,7 +158,7 @@ final class PayloadComparison {
         if (items.size() != copy.size()) {
             return CHANGED;
         }
-        if (copy instanceof Set<?> set) {
+        if (copy instanceof Set<?> set && !(items instanceof SortedSet)) {
             return compareUnordered(items, set);
         }
         Iterator<?> copied = copy.iterator();

@@ -1,14 +1,21 @@
 package io.holdfast.client;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.lang.reflect.Type;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
  * Writes and reads payloads, the same way in every service and whatever the application has configured: payloads outlive builds. Unknown
@@ -19,6 +26,8 @@ final class Payloads {
     private static final byte[] NOTHING = {};
 
     private static final JsonMapper JSON = JsonMapper.builder().addModule(KotlinInstantiators.module())
+            // A set keeps the order in which its sender iterates over it.
+            .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             .disable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
@@ -27,6 +36,17 @@ final class Payloads {
             .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
             .build();
+
+    /** Ignores {@code @JsonInclude}, which can turn an empty value into null or a default. */
+    private static final JsonMapper COMPLETE_JSON = JSON.rebuild()
+            .annotationIntrospector(new JacksonAnnotationIntrospector() {
+                private static final long serialVersionUID = 1L;
+
+                @Override
+                public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated member) {
+                    return JsonInclude.Value.empty();
+                }
+            }).build();
 
     private Payloads() {
     }
@@ -65,12 +85,26 @@ final class Payloads {
             return new Snapshot(write(value), value);
         }
         JavaType type = type(declared);
-        byte[] json;
-        Object copy;
+        Snapshot snapshot = roundTrip(JSON, value, type);
+        if (PayloadComparison.isExact(value, snapshot.value())) {
+            return snapshot;
+        }
+        snapshot = roundTrip(COMPLETE_JSON, value, type);
+        PayloadComparison.Difference difference = PayloadComparison.between(value, snapshot.value());
+        if (difference != null) {
+            throw new IllegalArgumentException("a payload does not survive serialization to JSON: "
+                    + type.getRawClass().getSimpleName() + difference.path() + " " + difference.problem()
+                    + ". Pass a record that declares the exact type of each field, without @JsonIgnore or read-only"
+                    + " properties");
+        }
+        return snapshot;
+    }
+
+    private static Snapshot roundTrip(JsonMapper writer, Object value, JavaType type) {
         try {
             // Only the declared type tells whether the elements of a collection need type ids.
-            json = type.isContainerType() ? JSON.writerFor(type).writeValueAsBytes(value) : write(value);
-            copy = JSON.readValue(json, type);
+            byte[] json = (type.isContainerType() ? writer.writerFor(type) : writer.writer()).writeValueAsBytes(value);
+            return new Snapshot(json, JSON.readValue(json, type));
         } catch (JacksonException e) {
             List<String> fields = PayloadComparison.fieldNames(value.getClass());
             throw new IllegalArgumentException("a payload cannot be read back from JSON as " + type.toCanonical()
@@ -78,14 +112,6 @@ final class Payloads {
                     + " @JvmRecord), or add @JsonCreator (with Lombok: @Jacksonized, and"
                     + " lombok.jacksonized.jacksonVersion += 3 in lombok.config). " + e.getMessage(), e);
         }
-        PayloadComparison.Difference difference = PayloadComparison.between(value, copy);
-        if (difference != null) {
-            throw new IllegalArgumentException("a payload does not survive serialization to JSON: "
-                    + type.getRawClass().getSimpleName() + difference.path() + " " + difference.problem()
-                    + ". Pass a record that declares the exact type of each field, without @JsonIgnore or read-only"
-                    + " properties");
-        }
-        return new Snapshot(json, copy);
     }
 
     /** The same JSON with sorted keys: the iteration order of a map may differ between processes. */

@@ -38,7 +38,7 @@ final class WorkflowStep<T extends @Nullable Object> {
 
     /** Returns the result as JSON. A result that a later run could not restore is refused in this one. */
     private String run() throws Exception {
-        CapturedState variables = new CapturedState(work);
+        CapturedState variables = new CapturedState(work, workflow.participant());
         T result;
         try {
             result = callWork();
@@ -55,7 +55,7 @@ final class WorkflowStep<T extends @Nullable Object> {
     }
 
     private void requireUnchanged(CapturedState variables) {
-        Object changed = variables.changed(workflow.participant());
+        Object changed = variables.changed();
         if (changed != null) {
             throw new IllegalStateException("step \"" + name + "\" changes a variable or object of its workflow ("
                     + changed.getClass().getSimpleName() + "). A later run skips the step, and would not see the"

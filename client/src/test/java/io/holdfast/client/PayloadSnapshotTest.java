@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
@@ -14,10 +15,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** A payload arrives as it was at the call, or is refused by the name of a field. */
@@ -72,6 +77,27 @@ class PayloadSnapshotTest {
     private static void assertRefused(Object value, Class<?> declared, String message) {
         assertThatIllegalArgumentException().isThrownBy(() -> Payloads.snapshot(value, declared))
                 .withMessageContaining(message);
+    }
+
+    record Wallets(Set<String> names) {}
+
+    record Ranked(SortedSet<String> names) {}
+
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    record Refund(List<Long> lines) {}
+
+    @Test
+    void aSetKeepsItsOrder() {
+        Wallets wallets = new Wallets(new LinkedHashSet<>(List.of("z", "a", "m")));
+        assertThat(Payloads.snapshot(wallets, Wallets.class).value()).hasToString(wallets.toString());
+        SortedSet<String> reversed = new TreeSet<>(Comparator.<String>reverseOrder());
+        reversed.addAll(wallets.names());
+        assertRefused(new Ranked(reversed), Ranked.class, "Ranked.names[0]");
+    }
+
+    @Test
+    void anEmptyListDoesNotArriveAsNull() {
+        assertThat(Payloads.snapshot(new Refund(List.of()), Refund.class).value()).isEqualTo(new Refund(List.of()));
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.holdfast.spring;
 
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.TransactionContext;
-import io.holdfast.spring.ReachableCode.AwaitedTask;
 import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -18,6 +17,8 @@ import org.springframework.util.ClassUtils;
 final class AwaitedTaskCheck {
 
     static final String CODE = "T12";
+    private static final String WITHOUT_TRANSACTION = "outside the global transaction, so its effects would remain"
+            + " after a cancel";
     private static final Pattern REQUEST_WITH_EFFECT = Pattern.compile("post.*|put.*|patch.*|delete.*");
 
     private AwaitedTaskCheck() {
@@ -29,7 +30,7 @@ final class AwaitedTaskCheck {
 
     /** @throws WrongSetupException if a task of an operation or step writes */
     static void verifyOperation(ReachableCode code, Method operation) {
-        for (AwaitedTask task : code.tasksOf(operation)) {
+        for (AwaitedTask task : AwaitedTask.of(code, operation)) {
             for (Call call : effects(task)) {
                 if (WritingCalls.includes(call)) {
                     throw refusal(task, call, "outside the database transaction of its branch, so the write would"
@@ -41,17 +42,21 @@ final class AwaitedTaskCheck {
 
     /** @param refusesWrites whether a body may write only through branches */
     static void verifyBody(ReachableCode code, Method body, boolean refusesWrites) {
-        boolean carriesCoroutines = code.from(body).stream()
+        List<Call> calls = code.from(body);
+        boolean carriesCoroutines = calls.stream()
                 .anyMatch(call -> call.type().getName().equals("io.holdfast.spring.TransactionElement"));
-        for (AwaitedTask task : code.tasksOf(body)) {
+        boolean carriesThreads = calls.stream().anyMatch(call -> call.type() == TransactionContext.class);
+        for (AwaitedTask task : AwaitedTask.of(code, body)) {
             for (Call call : effects(task)) {
                 if (refusesWrites && WritingCalls.includes(call)) {
                     throw refusal(task, call, "outside a branch, so the write would remain after a cancel",
                             "Make the write a branch");
                 }
                 if (task.handoff() == Handoff.COROUTINE && !carriesCoroutines && mayReserve(call)) {
-                    throw refusal(task, call, "outside the global transaction, so its effects would remain after a"
-                            + " cancel", "Write runBlocking(TransactionElement.current())");
+                    throw refusal(task, call, WITHOUT_TRANSACTION, "Write runBlocking(TransactionElement.current())");
+                }
+                if (task.handoff() == Handoff.THREAD && !carriesThreads && mayReserve(call)) {
+                    throw refusal(task, call, WITHOUT_TRANSACTION, "Wrap its task in TransactionContext.propagating");
                 }
             }
         }

@@ -29,24 +29,37 @@ import org.springframework.util.ClassUtils;
 final class ClassCode {
 
     /** A field or method that an instruction names; {@code signature} is the name, followed by the descriptor for a method. */
-    record Member(String owner, String signature, boolean isStatic) {}
+    record Member(String owner, String signature, boolean isStatic) {
+
+        /** Of a method. */
+        String name() {
+            return signature.substring(0, signature.indexOf('('));
+        }
+    }
 
     /**
      * The body of a method.
      *
      * @param obtained the classes of its parameters, of the fields that it reads, and of what it casts or gets from calls
-     * @param tasks    the lambdas that it hands to other threads
+     * @param tasks    the lambdas that it passes to other methods
      */
-    record Body(Set<Member> calls, Set<Member> fields, Set<String> created, Set<String> obtained, List<Task> tasks) {
+    record Body(String name, Set<Member> calls, Set<Member> fields, Set<String> created, Set<String> obtained,
+            List<Task> tasks) {
 
-        static Body empty() {
-            return new Body(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>(),
+        static Body empty(String name) {
+            return new Body(name, new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>(),
+                    new LinkedHashSet<>(),
                     new ArrayList<>());
         }
     }
 
-    /** @param entry calls the lambda or creates the anonymous class, and does nothing else */
-    record Task(Handoff handoff, Body entry) {}
+    /**
+     * The lambdas that a method passes in one call.
+     *
+     * @param handoff null unless the called method is known to run them on another thread
+     * @param entry   calls the lambdas or creates the anonymous classes, and does nothing else. Empty if they are parameters
+     */
+    record Task(Member callee, @Nullable Handoff handoff, Body entry) {}
 
     private final @Nullable ClassLoader loader;
     private final Map<Class<?>, Map<String, Body>> classes = new HashMap<>();
@@ -122,7 +135,8 @@ final class ClassCode {
                     // A function reference of Kotlin casts its receiver, which is whatever its creator has.
                     boolean isReference = inner.getSuperclass().getName().matches("kotlin\\..*FunctionReference.*");
                     methods(inner).values().forEach(method -> open.add(isReference
-                            ? new Body(method.calls(), method.fields(), method.created(), body.obtained(),
+                            ? new Body(method.name(), method.calls(), method.fields(), method.created(),
+                                    body.obtained(),
                                     method.tasks())
                             : method));
                 }
@@ -153,7 +167,7 @@ final class ClassCode {
             @Override
             public MethodVisitor visitMethod(int access, String name, String descriptor, String generics,
                     String[] exceptions) {
-                Body body = Body.empty();
+                Body body = Body.empty(name);
                 for (Type parameter : Type.getArgumentTypes(descriptor)) {
                     body.obtained().add(parameter.getClassName());
                 }
@@ -169,7 +183,7 @@ final class ClassCode {
         private final Body body;
         private final Handoff.Tracker handoffs = new Handoff.Tracker();
         /** The lambdas and anonymous classes that no call has taken yet. */
-        private Body pending = Body.empty();
+        private Body pending = Body.empty("");
 
         Instructions(Body body) {
             super(SpringAsmInfo.ASM_VERSION);
@@ -183,15 +197,14 @@ final class ClassCode {
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
             if (!name.equals("<init>")) {
-                body.calls().add(new Member(className(owner), name + descriptor, opcode == Opcodes.INVOKESTATIC));
+                Member callee = new Member(className(owner), name + descriptor, opcode == Opcodes.INVOKESTATIC);
+                body.calls().add(callee);
                 body.obtained().add(Type.getReturnType(descriptor).getClassName());
                 Handoff handoff = handoffs.onCall(className(owner), name);
-                if (handoff != null) {
-                    body.tasks().add(new Task(handoff, pending));
-                }
                 // Other calls may compute the remaining arguments, such as the executor.
-                if (handoff != null || Handoff.takesFunction(descriptor)) {
-                    pending = Body.empty();
+                if (Handoff.takesFunction(descriptor) || handoff == Handoff.THREAD) {
+                    body.tasks().add(new Task(callee, handoff, pending));
+                    pending = Body.empty("");
                 }
                 skipContinuationBefore(Type.getReturnType(descriptor));
             }
@@ -200,7 +213,7 @@ final class ClassCode {
         /** A suspending function first creates its own continuation, which is no task. */
         private void skipContinuationBefore(Type value) {
             if (Handoff.isDispatcher(value.getClassName())) {
-                pending = Body.empty();
+                pending = Body.empty("");
             }
         }
 

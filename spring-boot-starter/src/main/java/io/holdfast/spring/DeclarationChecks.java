@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import io.holdfast.processor.LoadedClasses;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
@@ -20,12 +21,14 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
 
     private final LoadedClasses classes;
     private final boolean checksSelfCalls;
+    private final @Nullable KotlinFunctionCheck functions;
     private boolean hasFailed;
 
     /** @param off the codes that are switched off */
     DeclarationChecks(String off) {
         classes = new LoadedClasses(off);
         checksSelfCalls = !off.contains(KotlinSelfCallCheck.CODE);
+        functions = off.contains(KotlinFunctionCheck.CODE) ? null : new KotlinFunctionCheck();
     }
 
     /** Whether there is anything to check with: small images of Java may lack the model of the compiler, native ones have no declarations. */
@@ -63,6 +66,9 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
     private synchronized List<String> mistakes(Class<?> type) {
         try {
             List<String> mistakes = classes.check(type);
+            if (mistakes.isEmpty() && functions != null) {
+                mistakes = functions.mistakes(type);
+            }
             return mistakes.isEmpty() && checksSelfCalls ? KotlinSelfCallCheck.mistakes(type) : mistakes;
         } catch (RuntimeException | LinkageError e) {
             if (!hasFailed) {

@@ -7,15 +7,16 @@ import org.jspecify.annotations.Nullable;
 /** The ways in which a method gives a lambda to another thread. */
 enum Handoff {
     PARALLEL_STREAM("a parallel stream"),
-    /** To an executor, a {@code CompletableFuture} or a new thread. */
+    /** To an executor or a {@code CompletableFuture}. */
     TASK("a task"),
+    THREAD("a thread"),
     /** With a shared dispatcher, and a builder whose result the caller awaits. */
     COROUTINE("a coroutine on another dispatcher"),
     /** With a dispatcher from a field, which may carry the transaction. */
     COROUTINE_ON_OWN_DISPATCHER("a coroutine on another dispatcher");
 
     private static final Pattern FUNCTION = Pattern.compile("\\(.*L(java/util/function/|java/lang/Runnable"
-            + "|java/util/concurrent/Callable|kotlin/jvm/functions/|[\\w/]*Callback).*\\).*");
+            + "|java/util/concurrent/Callable|kotlin/jvm/functions/|java/util/stream/Collector|[\\w/]*Callback).*\\).*");
     private static final Set<String> WAITS = Set.of("get", "join", "await", "invokeAll", "invokeAny",
             "awaitTermination");
 
@@ -33,15 +34,23 @@ enum Handoff {
         return FUNCTION.matcher(descriptor).matches();
     }
 
+    static boolean isFunction(String type) {
+        return takesFunction("(L" + type.replace('.', '/') + ";)V");
+    }
+
     static boolean isDispatcher(String type) {
         return type.startsWith("kotlinx.coroutines.") && type.endsWith("CoroutineDispatcher");
     }
 
-    /** Whether a call blocks until a {@link #TASK} has ended. */
+    /** Whether the caller continues, unless it calls a method that {@link #isWait} recognises. */
+    boolean isAsynchronous() {
+        return this == TASK || this == THREAD;
+    }
+
     static boolean isWait(ClassCode.Member call) {
         return (call.owner().matches("java\\.util\\.concurrent\\.\\w*(Future|Task|Latch|Executor\\w*)")
-                || call.owner().equals("java.lang.Thread"))
-                && WAITS.contains(call.signature().substring(0, call.signature().indexOf('(')));
+                || call.owner().equals("java.lang.Thread") || call.owner().equals("kotlinx.coroutines.future.FutureKt"))
+                && WAITS.contains(call.name());
     }
 
     /** Recognises handoffs in the calls of one method, in the order of its instructions. */
@@ -69,9 +78,14 @@ enum Handoff {
                 isInParallelStream = !TERMINAL_OPERATIONS.contains(method);
                 return PARALLEL_STREAM;
             }
+            if (owner.startsWith("java.lang.Thread") && method.startsWith("start")
+                    || owner.equals("kotlin.concurrent.ThreadsKt")) {
+                return THREAD;
+            }
             return owner.equals("java.util.concurrent.CompletableFuture") && method.endsWith("Async")
                     || owner.matches(".*(Executor|ExecutorService|ForkJoinPool)") && SUBMITS.contains(method)
-                    || owner.startsWith("java.lang.Thread") && method.startsWith("start") ? TASK : null;
+                            ? TASK
+                            : null;
         }
 
         private @Nullable Handoff onCoroutineCall(String method) {

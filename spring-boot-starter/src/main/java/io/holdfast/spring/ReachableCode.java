@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,8 @@ final class ReachableCode {
     private static final int MAX_METHODS = 5_000;
     private static final int MAX_ELEMENTS = 32;
     private static final List<String> LIBRARIES = List.of("java.", "javax.", "jakarta.", "jdk.", "sun.", "com.sun.",
-            "kotlin.", "org.springframework.", "org.hibernate.", "org.apache.", "org.mybatis.", "com.baomidou.",
+            "kotlin.", "kotlinx.", "org.springframework.", "org.hibernate.", "org.apache.", "org.mybatis.",
+            "com.baomidou.",
             "org.jooq.", "org.slf4j.", "ch.qos.", "io.micrometer.", "io.opentelemetry.", "io.sentry.",
             "com.fasterxml.", "tools.jackson.", "com.google.common.", "io.holdfast.api.", "io.holdfast.client.",
             "io.holdfast.fence.");
@@ -75,31 +77,37 @@ final class ReachableCode {
     }
 
     /**
-     * Code that runs on another thread than the operation, which waits for it.
+     * Lambdas that an operation passes to a method.
      *
-     * @param path the methods that lead to the handoff, for messages
+     * @param path    the methods that lead to the call, for messages
+     * @param context the code of the caller's class that the operation reaches
+     * @param code    that part of it which the lambdas reach
+     * @param calls   the calls that leave it, nearest first
      */
-    record AwaitedTask(String path, Handoff handoff, List<Call> calls) {}
+    record Lambdas(String path, String callerName, ClassCode.Task task, List<ClassCode.Body> context,
+            List<ClassCode.Body> code, Supplier<List<Call>> calls) {}
 
     /** The calls that leave an object, nearest first. */
     List<Call> from(Method operation) {
         return follow(callsOf(entry(operation)));
     }
 
-    /** The tasks that an operation or body starts and waits for. */
-    List<AwaitedTask> tasksOf(Method operation) {
+    /** The lambdas in all code that an operation reaches. */
+    List<Lambdas> lambdasOf(Method operation) {
         List<Call> callers = new ArrayList<>(List.of(entry(operation)));
         from(operation).stream().filter(this::isApplicationCode).forEach(callers::add);
-        List<AwaitedTask> tasks = new ArrayList<>();
+        List<Lambdas> found = new ArrayList<>();
         for (Call caller : callers) {
             List<ClassCode.Body> bodies = code.closure(caller.type(), List.of(caller.signature()));
-            boolean waits = bodies.stream().flatMap(body -> body.calls().stream()).anyMatch(Handoff::isWait);
-            bodies.stream().flatMap(body -> body.tasks().stream())
-                    .filter(task -> waits || task.handoff() != Handoff.TASK)
-                    .forEach(task -> tasks.add(new AwaitedTask(pathThrough(caller), task.handoff(),
-                            follow(callsIn(code.closure(caller.type(), task), bodies, caller)))));
+            for (ClassCode.Body body : bodies) {
+                for (ClassCode.Task task : body.tasks()) {
+                    List<ClassCode.Body> own = code.closure(caller.type(), task);
+                    found.add(new Lambdas(pathThrough(caller), body.name(), task, bodies, own,
+                            () -> follow(callsIn(own, bodies, caller))));
+                }
+            }
         }
-        return tasks;
+        return found;
     }
 
     private Call entry(Method operation) {
@@ -140,7 +148,11 @@ final class ReachableCode {
     }
 
     static boolean isLibrary(Class<?> type) {
-        return LIBRARIES.stream().anyMatch(type.getName()::startsWith);
+        return isLibrary(type.getName());
+    }
+
+    static boolean isLibrary(String type) {
+        return LIBRARIES.stream().anyMatch(type::startsWith);
     }
 
     private static String pathThrough(Call caller) {

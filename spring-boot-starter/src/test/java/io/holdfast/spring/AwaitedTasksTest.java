@@ -69,12 +69,42 @@ class AwaitedTasksTest {
         }
     }
 
+    static class WritesThroughAHelper extends Base implements Refills {
+        @Override
+        public void refill(String item) {
+            Helpers.twice(() -> db.update(WRITE));
+        }
+    }
+
+    static final class Helpers {
+        static void twice(Runnable work) {
+            onAnotherThread(work);
+            onAnotherThread(work);
+        }
+
+        static void onAnotherThread(Runnable work) {
+            CompletableFuture.runAsync(() -> work.run()).join();
+        }
+    }
+
+    static class BodyWithAThread {
+        final RestClient bank = RestClient.create();
+
+        @GlobalTransaction
+        public void order() throws InterruptedException {
+            Thread payment = new Thread(() -> bank.post());
+            payment.start();
+            payment.join();
+        }
+    }
+
     static class ComputesInParallel extends Base implements Refills {
         @Override
         public void refill(String item) {
             List<Integer> sizes = List.of(item).parallelStream().map(one -> one.length()).toList();
             sizes.forEach(size -> db.update(WRITE));
             CompletableFuture.supplyAsync(() -> db.queryForList("select 1")).join();
+            Helpers.twice(() -> db.queryForList("select 1"));
             sizes.stream().forEach(size -> db.update(WRITE));
         }
     }
@@ -153,7 +183,8 @@ class AwaitedTasksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {WritesInAStream.class, WritesInAFuture.class, BodyWithAnExecutor.class,
+    @ValueSource(classes = {WritesInAStream.class, WritesInAFuture.class, WritesThroughAHelper.class,
+            BodyWithAThread.class, BodyWithAnExecutor.class,
             BodyWithACoroutine.class})
     void anAwaitedEffectIsRefused(Class<?> bean) {
         application(bean).run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T12]")

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
+import io.holdfast.api.GlobalTransaction;
 import io.holdfast.api.Operation;
 import io.holdfast.client.Client;
 import io.holdfast.client.link.BranchRequest;
@@ -102,6 +103,30 @@ class KotlinClassFilesTest {
                     }
                     assertThat(shop.bought).containsExactly(new Plan("ann", 1), new Plan("bob", 0));
                 });
+    }
+
+    /** A file with a top-level function. */
+    @Metadata
+    static final class OrdersKt {
+        private OrdersKt() {
+        }
+
+        @GlobalTransaction
+        static void order() {
+        }
+    }
+
+    @Metadata
+    static class Controller {
+        void post() {
+            OrdersKt.order();
+        }
+    }
+
+    @Test
+    void aTransactionOnATopLevelFunctionIsRefused() {
+        assertThat(new KotlinFunctionCheck().mistakes(Controller.class)).singleElement().asString()
+                .contains("T03", "order belongs to no bean");
     }
 
     @Test

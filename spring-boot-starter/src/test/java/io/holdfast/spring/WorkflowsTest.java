@@ -21,6 +21,8 @@ import io.holdfast.client.link.BranchRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,6 +57,10 @@ class WorkflowsTest {
 
     static final class Progress {
         String ticket = "";
+
+        void issue() {
+            step("issue", () -> ticket = "8");
+        }
     }
 
     private static void refused(Runnable step) {
@@ -182,6 +188,11 @@ class WorkflowsTest {
                     Progress progress = new Progress();
                     refused(() -> step("note", () -> progress.ticket = "7"));
                 }
+                case "its own field" -> refused(new Progress()::issue);
+                case "an iterator" -> {
+                    Iterator<String> tickets = Arrays.asList("7").iterator();
+                    refused(() -> step("next", String.class, tickets::next));
+                }
                 case "shared state" -> {
                     AtomicInteger counter = STEPS;
                     step("count", () -> counter.incrementAndGet());
@@ -308,8 +319,10 @@ class WorkflowsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a variable, LongRef", "a list, ArrayList", "an object, Progress"})
+    @CsvSource({"a variable, LongRef", "a list, ArrayList", "an object, Progress", "its own field, Progress",
+            "an iterator, ArrayItr"})
     void aStepCannotChangeWhatBelongsToOneRun(String detour, String type) {
+        REFUSALS.clear();
         run("steps", test -> {
             test.holdfast().saga().then(test.detours()::take, detour).start();
             await(() -> REFUSALS.stream().anyMatch(text -> text.contains("object of its workflow (" + type + ")")));

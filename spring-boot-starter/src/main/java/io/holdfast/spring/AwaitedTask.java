@@ -1,0 +1,86 @@
+package io.holdfast.spring;
+
+import io.holdfast.spring.ReachableCode.Call;
+import io.holdfast.spring.ReachableCode.Lambdas;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Code that runs on another thread than an operation or body, which waits for it.
+ *
+ * @param path the methods that lead to the handoff, for messages
+ */
+record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
+
+    private static final Set<String> SHARED_DISPATCHERS = Set.of("getIO", "getDefault");
+
+    static List<AwaitedTask> of(ReachableCode code, Method operation) {
+        List<Lambdas> all = code.lambdasOf(operation);
+        Map<String, Handoff> helpers = helpers(all);
+        List<AwaitedTask> tasks = new ArrayList<>();
+        for (Lambdas lambdas : all) {
+            Handoff handoff = handoff(lambdas, helpers);
+            if (handoff == null && changesDispatcherInside(lambdas)) {
+                handoff = Handoff.COROUTINE;
+            }
+            if (handoff != null && (!handoff.isAsynchronous() || waits(lambdas) || waitsInHelper(lambdas, all))) {
+                tasks.add(new AwaitedTask(lambdas.path(), handoff, lambdas.calls().get()));
+            }
+        }
+        return tasks;
+    }
+
+    /** By name, the methods of the application that give a function from their parameters to another thread. */
+    private static Map<String, Handoff> helpers(List<Lambdas> all) {
+        Map<String, Handoff> helpers = new HashMap<>();
+        for (int known = -1; known < helpers.size();) {
+            known = helpers.size();
+            for (Lambdas lambdas : all) {
+                Handoff handoff = handoff(lambdas, helpers);
+                if (handoff != null && runsParameter(lambdas)) {
+                    helpers.putIfAbsent(withoutSuffix(lambdas.callerName()), handoff);
+                }
+            }
+        }
+        return helpers;
+    }
+
+    private static @Nullable Handoff handoff(Lambdas lambdas, Map<String, Handoff> helpers) {
+        ClassCode.Task task = lambdas.task();
+        return task.handoff() != null || ReachableCode.isLibrary(task.callee().owner())
+                ? task.handoff()
+                : helpers.get(withoutSuffix(task.callee().name()));
+    }
+
+    /** Kotlin adds methods such as {@code name$default}. */
+    private static String withoutSuffix(String method) {
+        return method.replaceFirst("^access\\$", "").replaceFirst("\\$(default|suspendImpl)$", "");
+    }
+
+    private static boolean runsParameter(Lambdas lambdas) {
+        ClassCode.Body entry = lambdas.task().entry();
+        return entry.calls().isEmpty() && entry.created().isEmpty() || lambdas.code().stream()
+                .flatMap(body -> body.calls().stream()).anyMatch(call -> Handoff.isFunction(call.owner()));
+    }
+
+    /** Class files do not tell which part of a coroutine a dispatcher applies to, as that of {@code flowOn} or of another scope. */
+    private static boolean changesDispatcherInside(Lambdas lambdas) {
+        return lambdas.task().callee().name().startsWith("runBlocking") && lambdas.calls().get().stream()
+                .anyMatch(call -> call.type().getName().equals("kotlinx.coroutines.Dispatchers")
+                        && SHARED_DISPATCHERS.contains(call.methodName()));
+    }
+
+    private static boolean waits(Lambdas lambdas) {
+        return lambdas.context().stream().flatMap(body -> body.calls().stream()).anyMatch(Handoff::isWait);
+    }
+
+    private static boolean waitsInHelper(Lambdas lambdas, List<Lambdas> all) {
+        return all.stream()
+                .anyMatch(inner -> inner.callerName().equals(lambdas.task().callee().name()) && waits(inner));
+    }
+}
