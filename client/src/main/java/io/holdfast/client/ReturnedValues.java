@@ -40,7 +40,7 @@ public final class ReturnedValues {
     }
 
     /** Kotlin compiles a function that returns a Result to one that returns Object and has a suffix in its name. */
-    static boolean mayReturnFailure(Method method) {
+    public static boolean mayReturnFailure(Method method) {
         Class<?> type = method.getReturnType();
         return type.getName().equals(VAVR_TRY) || type.getName().equals(RESULT)
                 || type == Object.class && method.getName().contains("-");

@@ -38,6 +38,15 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         input = input == null ? value : input;
     }
 
+    /** Reading the stack is expensive, and only a transaction that may be found again needs it. */
+    private void identifyByCode(Object body) {
+        if (input == null) {
+            input = held != null || Scope.current() instanceof BranchScope
+                    ? List.of(body, CallSite.of(TccPlan.class))
+                    : body;
+        }
+    }
+
     @Override
     String fingerprint() {
         fingerprint = input == null ? super.fingerprint() : Fingerprint.of(input);
@@ -63,7 +72,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
 
     @Override
     public Outcome<Void> run(Runnable body) {
-        identifyBy(body);
+        identifyByCode(body);
         return execute(() -> {
             body.run();
             return Outcomes.nothing();
@@ -72,7 +81,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
 
     @Override
     public <T extends @Nullable Object> Outcome<T> call(Callable<T> body) {
-        identifyBy(body);
+        identifyByCode(body);
         return execute(body, true);
     }
 
@@ -165,17 +174,9 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
                 ? OpenTransaction.held(client, held, terms,
                         decides
                                 ? HeldRequest.deciding(Fingerprint
-                                        .of(Arrays.asList(input, payloads(), input == null ? "" : callSite())))
+                                        .of(Arrays.asList(input, payloads())))
                                 : HeldRequest.adding())
                 : OpenTransaction.begin(client, gidFor(scope), terms);
-    }
-
-    /** Tells bodies apart that have captured the same values. */
-    private static String callSite() {
-        return StackWalker.getInstance().walk(frames -> frames
-                .dropWhile(frame -> frame.getClassName().equals(TccPlan.class.getName())).findFirst()
-                .map(frame -> frame.getClassName() + "." + frame.getMethodName() + ":" + frame.getLineNumber())
-                .orElse(""));
     }
 
     private List<String> payloads() {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
 import org.springframework.asm.Handle;
+import org.springframework.asm.Label;
 import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
 import org.springframework.asm.SpringAsmInfo;
@@ -42,14 +43,15 @@ final class ClassCode {
      *
      * @param obtained the classes of its parameters, of the fields that it reads, and of what it casts or gets from calls
      * @param tasks    the lambdas that it passes to other methods
+     * @param guarded  the calls whose exceptions it may catch
      */
     record Body(String name, Set<Member> calls, Set<Member> fields, Set<String> created, Set<String> obtained,
-            List<Task> tasks) {
+            List<Task> tasks, Set<Member> guarded) {
 
         static Body empty(String name) {
             return new Body(name, new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>(),
                     new LinkedHashSet<>(),
-                    new ArrayList<>());
+                    new ArrayList<>(), new LinkedHashSet<>());
         }
     }
 
@@ -137,7 +139,7 @@ final class ClassCode {
                     methods(inner).values().forEach(method -> open.add(isReference
                             ? new Body(method.name(), method.calls(), method.fields(), method.created(),
                                     body.obtained(),
-                                    method.tasks())
+                                    method.tasks(), method.guarded())
                             : method));
                 }
             }
@@ -185,6 +187,10 @@ final class ClassCode {
         /** The lambdas and anonymous classes that no call has taken yet. */
         private Body pending = Body.empty("");
 
+        /** How many try blocks begin at a label, less those that end there. */
+        private final Map<Label, Integer> handlers = new HashMap<>();
+        private int openHandlers;
+
         Instructions(Body body) {
             super(SpringAsmInfo.ASM_VERSION);
             this.body = body;
@@ -195,10 +201,27 @@ final class ClassCode {
         }
 
         @Override
+        public void visitTryCatchBlock(Label start, Label end, Label handler, @Nullable String exception) {
+            // A finally block has no type.
+            if (exception != null) {
+                handlers.merge(start, 1, Integer::sum);
+                handlers.merge(end, -1, Integer::sum);
+            }
+        }
+
+        @Override
+        public void visitLabel(Label label) {
+            openHandlers += handlers.getOrDefault(label, 0);
+        }
+
+        @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
             if (!name.equals("<init>")) {
                 Member callee = new Member(className(owner), name + descriptor, opcode == Opcodes.INVOKESTATIC);
                 body.calls().add(callee);
+                if (openHandlers > 0) {
+                    body.guarded().add(callee);
+                }
                 body.obtained().add(Type.getReturnType(descriptor).getClassName());
                 Handoff handoff = handoffs.onCall(className(owner), name);
                 // Other calls may compute the remaining arguments, such as the executor.

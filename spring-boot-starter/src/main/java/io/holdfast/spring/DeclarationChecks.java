@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import io.holdfast.processor.LoadedClasses;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +70,10 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
             if (mistakes.isEmpty() && functions != null) {
                 mistakes = functions.mistakes(type);
             }
-            return mistakes.isEmpty() && checksSelfCalls ? KotlinSelfCallCheck.mistakes(type) : mistakes;
+            return mistakes.isEmpty() && checksSelfCalls
+                    ? Stream.concat(KotlinSelfCallCheck.mistakes(type).stream(),
+                            CaughtSelfCallCheck.mistakes(type).stream()).toList()
+                    : mistakes;
         } catch (RuntimeException | LinkageError e) {
             if (!hasFailed) {
                 hasFailed = true;

@@ -52,7 +52,7 @@ final class KotlinSelfCallCheck {
     }
 
     /** A call that omits arguments goes through a generated method. */
-    private static boolean invokes(ClassCode.Member call, Method method) {
+    static boolean invokes(ClassCode.Member call, Method method) {
         return Stream.of(ClassCode.signature(method), method.getName() + "$default(")
                 .anyMatch(call.signature()::startsWith);
     }

@@ -82,7 +82,7 @@ final class StaleEntities {
                 if (changes == null || !one.entry().getPersister().hasCascades()
                         && !isChanged(one.entity(), one.entry(), session)) {
                     refresh(one.entity(), manager);
-                } else if (!merge(one.entity(), one.entry(), session)) {
+                } else if (!merge(one.entity(), one.entry(), session, changes)) {
                     changes.refuseFlushIf(one.entry().getEntityName(),
                             () -> manager.contains(one.entity()) && isChanged(one.entity(), one.entry(), session));
                 }
@@ -119,12 +119,28 @@ final class StaleEntities {
      * Takes over the stored attributes that the request has not changed; a refresh would discard unsaved changes, also by cascade. Returns false
      * if an update of the entity would still overwrite a stored value. A versioned entity is left to its optimistic lock.
      */
-    private static boolean merge(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
+    private static boolean merge(Object entity, EntityEntry entry, SharedSessionContractImplementor session,
+            UnsavedChanges changes) {
         EntityPersister persister = entry.getPersister();
-        Object[] stored = persister.isVersioned() ? null : storedValues(entry, (Session) session);
-        if (stored == null) {
+        if (persister.isVersioned()) {
             return true;
         }
+        // From a copy in another session, because Hibernate's own snapshot omits embedded values.
+        try (Session other = ((Session) session).sessionWithOptions().connection().openSession()) {
+            other.setCacheMode(CacheMode.IGNORE);
+            Object copy = ((EntityManager) other).find(persister.getMappedClass(), entry.getId());
+            if (copy == null) {
+                return true;
+            }
+            Object[] stored = persister.getValues(copy);
+            StaleLists.watch(entity, entry, stored, session, changes);
+            return merge(entity, entry, stored, session);
+        }
+    }
+
+    private static boolean merge(Object entity, EntityEntry entry, Object[] stored,
+            SharedSessionContractImplementor session) {
+        EntityPersister persister = entry.getPersister();
         @Nullable
         Object[] loaded = entry.getLoadedState();
         Object[] values = persister.getValues(entity);
@@ -142,15 +158,6 @@ final class StaleEntities {
             }
         }
         return isComplete;
-    }
-
-    /** From a copy in another session, because Hibernate's own snapshot omits embedded values. Null if the row is deleted. */
-    private static Object @Nullable [] storedValues(EntityEntry entry, Session session) {
-        try (Session other = session.sessionWithOptions().connection().openSession()) {
-            other.setCacheMode(CacheMode.IGNORE);
-            Object copy = ((EntityManager) other).find(entry.getPersister().getMappedClass(), entry.getId());
-            return copy == null ? null : entry.getPersister().getValues(copy);
-        }
     }
 
     /** Without associations. */

@@ -161,4 +161,31 @@ class GlobalTransactionTest {
                     .isInstanceOf(UnknownOutcomeException.class);
         });
     }
+
+    static class Batch {
+        @GlobalTransaction
+        public void one() {
+        }
+
+        @GlobalTransaction
+        public void all() {
+            one();
+        }
+
+        @GlobalTransaction
+        public boolean asManyAsPossible() {
+            try {
+                one();
+                return true;
+            } catch (IllegalStateException e) {
+                return false;
+            }
+        }
+    }
+
+    @Test
+    void aSelfCallWhoseFailureIsCaughtIsRefused() {
+        assertThat(CaughtSelfCallCheck.mistakes(Batch.class)).singleElement().asString()
+                .contains("T11", "one in asManyAsPossible");
+    }
 }

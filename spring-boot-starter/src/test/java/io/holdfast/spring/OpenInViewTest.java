@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.client.Holdfast;
+import jakarta.persistence.CollectionTable;
+import jakarta.persistence.Column;
+import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.Embedded;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
+import jakarta.persistence.JoinColumn;
 import jakarta.persistence.Table;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +54,10 @@ class OpenInViewTest {
         @Embedded
         Amounts amounts = new Amounts();
         int visits;
+        @ElementCollection
+        @CollectionTable(name = "history", joinColumns = @JoinColumn(name = "shelf"))
+        @Column(name = "event")
+        List<String> history = new ArrayList<>();
     }
 
     @Embeddable
@@ -109,12 +117,23 @@ class OpenInViewTest {
         })).hasStackTraceContaining("would overwrite what a branch has written");
     }
 
+    @Test
+    void aListThatABranchHasChangedIsNotRewritten() {
+        assertThatThrownBy(() -> afterRequest((context, shelf) -> {
+            assertThat(shelf.history).isEmpty();
+            shelf.history.add("seen");
+            new JdbcTemplate(pool).update("insert into history values (1, 'paid')");
+            order(context);
+        })).hasStackTraceContaining("would overwrite what a branch has written");
+    }
+
     /** The row after a request that loads it, runs the handler, and counts a visit in a transaction. */
     private String afterRequest(BiConsumer<ApplicationContext, Shelf> handler) {
         JdbcTemplate db = new JdbcTemplate(pool);
         List<String> row = new ArrayList<>();
         application().run(context -> {
             db.execute("alter table stock add (id int default 1, visits int default 0)");
+            db.execute("create table history (shelf int, event varchar(20))");
             LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
             jpa.setDataSource(pool);
             jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());

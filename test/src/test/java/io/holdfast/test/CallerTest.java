@@ -154,6 +154,20 @@ class CallerTest {
     }
 
     @Test
+    void anotherBodyIsNoRepetitionEvenThroughAHelper(Holdfast holdfast) {
+        String gid = holdfast.tcc().and(stock::reserve, "tea").hold();
+        finish(holdfast, gid, () -> stock.reserve("milk"));
+        assertThatThrownBy(() -> finish(holdfast, gid, () -> {
+            stock.reserve("milk");
+            stock.reserve("sugar");
+        })).hasMessageContaining("confirmed by another request");
+    }
+
+    private static void finish(Holdfast holdfast, String gid, Runnable body) {
+        holdfast.held(gid).run(() -> body.run()).get();
+    }
+
+    @Test
     void aRepeatedHoldReportsTheStateOfTheFirstAttempt(Holdfast holdfast) {
         String gid = holdfast.tcc().gid("seat").and(stock::reserve, "tea").hold();
         assertThat(holdfast.tcc().gid("seat").and(stock::reserve, "tea").hold()).isEqualTo(gid);
