@@ -6,6 +6,7 @@ import io.holdfast.client.TenantSource;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
@@ -31,6 +32,12 @@ public class RoutingAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.apache.ibatis.plugin.Interceptor")
     static class WithMyBatis {
+
+        @Bean
+        @ConditionalOnClass(name = "org.mybatis.spring.SqlSessionHolder")
+        static BeanPostProcessor holdfastMyBatisBatches() {
+            return new MyBatisBatches.Installer();
+        }
 
         @Bean
         CachedQueryCheck holdfastCachedQueryCheck() {

@@ -57,6 +57,10 @@ final class SpringCommits implements Commits {
         if (!isBoundByManager() && !isEnlisted()) {
             throw otherDatabase();
         }
+        MyBatisBatches.register();
+        if (progress != TransactionProgress.RUNNING) {
+            MyBatisBatches.runQueued();
+        }
         Connection connection = DataSourceUtils.getConnection(database);
         try {
             return progress == TransactionProgress.COMPLETED

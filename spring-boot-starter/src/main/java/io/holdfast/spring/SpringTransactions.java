@@ -110,6 +110,7 @@ final class SpringTransactions implements Transactions {
         TransactionStatus transaction = chosen.getTransaction(definition(declared.attributes(), timeout));
         try (OtherDatabases closed = OtherDatabases.closed(database, others(), declared.requiresAtomicity())) {
             MyBatisCaches.register();
+            MyBatisBatches.register();
             Connection connection = DataSourceUtils.getConnection(database);
             T result;
             try {

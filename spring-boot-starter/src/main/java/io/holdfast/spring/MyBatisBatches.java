@@ -1,0 +1,117 @@
+package io.holdfast.spring;
+
+import java.util.List;
+import org.apache.ibatis.executor.Executor;
+import org.apache.ibatis.mapping.MappedStatement;
+import org.apache.ibatis.plugin.Interceptor;
+import org.apache.ibatis.plugin.Intercepts;
+import org.apache.ibatis.plugin.Invocation;
+import org.apache.ibatis.plugin.Signature;
+import org.apache.ibatis.session.ExecutorType;
+import org.apache.ibatis.session.SqlSession;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.jspecify.annotations.Nullable;
+import org.mybatis.spring.SqlSessionHolder;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Keeps the statements of MyBatis's batch executor with their branch or message. mybatis-spring flushes them once, before the commit: it drops
+ * those of later callbacks, and ignores savepoints. Belongs to one transaction.
+ */
+final class MyBatisBatches implements TransactionSynchronization {
+
+    private static final boolean HAS_MYBATIS = ClassUtils.isPresent("org.mybatis.spring.SqlSessionHolder",
+            MyBatisBatches.class.getClassLoader());
+
+    private boolean hasIgnoredSavepoint;
+
+    private MyBatisBatches() {
+    }
+
+    /** Watches the transaction of this thread. */
+    static void register() {
+        if (HAS_MYBATIS && TransactionSynchronizationManager.isSynchronizationActive() && !isRegistered()) {
+            TransactionSynchronizationManager.registerSynchronization(new MyBatisBatches());
+        }
+    }
+
+    private static boolean isRegistered() {
+        return TransactionSynchronizationManager.isSynchronizationActive() && TransactionSynchronizationManager
+                .getSynchronizations().stream().anyMatch(MyBatisBatches.class::isInstance);
+    }
+
+    /** Runs the statements that the transaction of this thread has queued. */
+    static void runQueued() {
+        if (HAS_MYBATIS) {
+            Sessions.flush();
+        }
+    }
+
+    /** Before a message is submitted. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void savepointRollback(Object savepoint) {
+        hasIgnoredSavepoint |= !Sessions.batching().isEmpty();
+    }
+
+    @Override
+    public void beforeCommit(boolean isReadOnly) {
+        if (hasIgnoredSavepoint) {
+            throw new IllegalStateException("this transaction of a branch or message has rolled back to a savepoint,"
+                    + " which the batch executor of MyBatis ignores. Use the simple executor with NESTED");
+        }
+    }
+
+    /** Loaded only if MyBatis is present. */
+    private static final class Sessions {
+
+        static List<SqlSession> batching() {
+            return TransactionSynchronizationManager.getResourceMap().values().stream()
+                    .filter(SqlSessionHolder.class::isInstance).map(SqlSessionHolder.class::cast)
+                    .filter(holder -> holder.getExecutorType() == ExecutorType.BATCH)
+                    .map(SqlSessionHolder::getSqlSession).toList();
+        }
+
+        static void flush() {
+            batching().forEach(SqlSession::flushStatements);
+        }
+    }
+
+    /** Makes the session factories that batch flush each statement of a callback at once. */
+    static final class Installer implements BeanPostProcessor {
+
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+            // A mock has no configuration.
+            if (bean instanceof SqlSessionFactory sessions && sessions.getConfiguration() != null
+                    && sessions.getConfiguration().getDefaultExecutorType() == ExecutorType.BATCH) {
+                sessions.getConfiguration().addInterceptor(new FlushInCallbacks());
+            } else if (bean instanceof SqlSessionTemplate template && template.getExecutorType() == ExecutorType.BATCH
+                    && template.getConfiguration().getDefaultExecutorType() != ExecutorType.BATCH) {
+                template.getConfiguration().addInterceptor(new FlushInCallbacks());
+            }
+            return bean;
+        }
+    }
+
+    @Intercepts(@Signature(type = Executor.class, method = "update", args = {MappedStatement.class, Object.class}))
+    private static final class FlushInCallbacks implements Interceptor {
+
+        @Override
+        public @Nullable Object intercept(Invocation invocation) throws Throwable {
+            Object result = invocation.proceed();
+            if (isRegistered() && TransactionProgress.ofCurrentThread() != TransactionProgress.RUNNING) {
+                ((Executor) invocation.getTarget()).flushStatements();
+            }
+            return result;
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.spring.MessagePhasesTest.Sender;
+import io.holdfast.spring.MessagesTest.Post;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.apache.ibatis.annotations.Insert;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.ExecutorType;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.junit.jupiter.api.Test;
+import org.mybatis.spring.SqlSessionFactoryBean;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** The statements of the batch executor share the fate of the messages of their transaction. */
+class MyBatisBatchesTest {
+
+    interface Ledger {
+        @Insert("insert into ledger values (#{what})")
+        void add(String what);
+    }
+
+    private final DataSource database = Databases.fresh();
+    private final JdbcTemplate db = new JdbcTemplate(database);
+    private final PlatformTransactionManager manager = new DataSourceTransactionManager(database);
+    private final TransactionTemplate transaction = new TransactionTemplate(manager);
+    private final Post post = new Post();
+
+    private ApplicationContextRunner application() {
+        db.execute("create table ledger (what varchar(20))");
+        return Applications.with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=embedded").withBean(DataSource.class, () -> database)
+                .withBean(PlatformTransactionManager.class, () -> manager).withBean(Post.class, () -> post)
+                .withBean(Sender.class).withBean(SqlSessionFactoryBean.class, () -> {
+                    Configuration configuration = new Configuration();
+                    configuration.setDefaultExecutorType(ExecutorType.BATCH);
+                    configuration.addMapper(Ledger.class);
+                    SqlSessionFactoryBean sessions = new SqlSessionFactoryBean();
+                    sessions.setDataSource(database);
+                    sessions.setConfiguration(configuration);
+                    return sessions;
+                });
+    }
+
+    private static Ledger ledger(ApplicationContext context) {
+        return new SqlSessionTemplate(context.getBean(SqlSessionFactory.class)).getMapper(Ledger.class);
+    }
+
+    private List<String> entries() {
+        return db.queryForList("select what from ledger", String.class);
+    }
+
+    @Test
+    void theStatementsOfACallbackAreCommittedWithItsMessage() {
+        application().run(context -> {
+            transaction.executeWithoutResult(
+                    status -> TransactionSynchronizationManager
+                            .registerSynchronization(new TransactionSynchronization() {
+                                @Override
+                                public void afterCommit() {
+                                    transaction.executeWithoutResult(joined -> {
+                                        ledger(context).add("before");
+                                        context.getBean(Sender.class).send("credit");
+                                        ledger(context).add("after");
+                                    });
+                                }
+                            }));
+            assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("credit");
+            assertThat(entries()).containsExactly("before", "after");
+        });
+    }
+
+    @Test
+    void aRollbackToASavepointIsRefused() {
+        application().run(context -> {
+            assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
+                Object savepoint = status.createSavepoint();
+                ledger(context).add("debit");
+                context.getBean(Sender.class).send("credit");
+                status.rollbackToSavepoint(savepoint);
+            })).hasMessageContaining("batch executor");
+            assertThat(entries()).isEmpty();
+        });
+    }
+}
