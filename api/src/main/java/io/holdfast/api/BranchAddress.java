@@ -41,6 +41,11 @@ public record BranchAddress(String name, String fence, String origin, String rou
         return text.startsWith(SCHEME);
     }
 
+    /** Whether the text is a branch address that depends on a routing data source. */
+    public static boolean hasOriginOrRoute(String text) {
+        return hasScheme(text) && (text.indexOf('~') >= 0 || text.indexOf('/') >= 0);
+    }
+
     /** @throws IllegalArgumentException if the text is not a branch address */
     public static BranchAddress parse(String text) {
         BranchAddress address = tryParse(text);

@@ -2,7 +2,6 @@ package io.holdfast.client;
 
 import io.holdfast.api.BranchAddress;
 import io.holdfast.api.ErrorCode;
-import io.holdfast.api.Operation;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Link;
 import io.holdfast.client.link.RefusedException;
@@ -16,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,18 +95,34 @@ final class BranchRouting {
         }
     }
 
-    /** Runs a delivery on the database of its branch. Called inside the participant's advice, which may have selected one. */
-    <T extends @Nullable Object> T run(BranchRequest request, @Nullable String tenant, Callable<T> delivery)
+    /** Runs a Try or action on the database of its branch. Called inside the participant's advice, which may have selected one. */
+    <T> T begin(BranchRequest request, @Nullable String tenant, Callable<T> delivery) throws Exception {
+        BranchAddress address = BranchAddress.tryParse(request.address());
+        if (address != null && !address.route().isEmpty()) {
+            return routes.select(address.route(), delivery);
+        }
+        String route = choose(address == null ? "" : address.origin(), tenant, true);
+        return routes.select(address == null ? route : record(request, address, route), delivery);
+    }
+
+    /**
+     * As {@link #begin}, for a later call. Without a recorded route either nothing has run, or it has run in an instance that records none:
+     * one of an earlier release, or one that has only the default database.
+     */
+    <T> T follow(BranchRequest request, @Nullable String tenant, Callable<T> delivery, Predicate<T> hasFoundNothing)
             throws Exception {
         BranchAddress address = BranchAddress.tryParse(request.address());
         if (address != null && !address.route().isEmpty()) {
             return routes.select(address.route(), delivery);
         }
-        boolean isFirstPhase = request.operation() == Operation.TRY || request.operation() == Operation.ACTION;
         String origin = address == null ? "" : address.origin();
-        // Without a recorded route phase 2 has nothing to undo, unless an earlier release has run the Try.
-        String route = choose(origin.equals(UNFENCED) && !isFirstPhase ? "" : origin, tenant, isFirstPhase);
-        return routes.select(isFirstPhase && address != null ? record(request, address, route) : route, delivery);
+        String route = choose(origin.equals(UNFENCED) ? "" : origin, tenant, false);
+        T result = routes.select(route, delivery);
+        if (address == null || !origin.isEmpty() || !hasFoundNothing.test(result) || !routes.isSelectable()) {
+            return result;
+        }
+        String ofDefault = CleanThread.call(routes::current);
+        return ofDefault == null || ofDefault.equals(route) ? result : routes.select(ofDefault, delivery);
     }
 
     private String choose(String origin, @Nullable String tenant, boolean isFirstPhase) throws SQLException {

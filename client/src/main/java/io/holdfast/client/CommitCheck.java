@@ -151,7 +151,7 @@ final class CommitCheck implements Participant, Messages {
     private Answer check(BranchRequest request) {
         BranchScope scope = new BranchScope(request);
         try {
-            return access.inScope(scope, () -> access.onRoute(request, scope, () -> checkMarker(request)));
+            return access.inScope(scope, () -> access.onRouteOfMarker(request, scope, () -> checkMarker(request)));
         } catch (Exception e) {
             return failed(request, e);
         }

@@ -1,10 +1,14 @@
 package io.holdfast.client;
 
 import io.holdfast.api.BranchAddress;
+import io.holdfast.api.Operation;
+import io.holdfast.client.link.Answer;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Link;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Fence;
+import io.holdfast.fence.FenceResult;
+import io.holdfast.fence.Passage;
 import io.holdfast.fence.PreparedLocks;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -74,14 +78,35 @@ final class FenceAccess {
     }
 
     /** Passes the fence on the database of the branch. */
-    <T extends @Nullable Object> T onRoute(BranchRequest request, BranchScope scope, Callable<T> passage)
-            throws Exception {
-        BranchRouting routes = routing();
+    Passage onRoute(BranchRequest request, BranchScope scope, Callable<Passage> passage) throws Exception {
+        BranchRouting routes = routingOf(request);
         if (routes == null) {
             return passage.call();
         }
         PreparedLocks.release(fence, new BranchCall(request.gid(), request.branchId(), request.operation()));
-        return routes.run(request, scope.tenant(), passage);
+        return request.operation() == Operation.TRY || request.operation() == Operation.ACTION
+                ? routes.begin(request, scope.tenant(), passage)
+                : routes.follow(request, scope.tenant(), passage,
+                        passed -> passed.result() == FenceResult.EMPTY || passed.result() == FenceResult.NOT_TRIED);
+    }
+
+    /** Checks the marker of a message on the database of the transaction that has sent it. */
+    Answer onRouteOfMarker(BranchRequest request, BranchScope scope, Callable<Answer> check) throws Exception {
+        BranchRouting routes = routingOf(request);
+        return routes == null
+                ? check.call()
+                : routes.follow(request, scope.tenant(), check, Answer.Rejected.class::isInstance);
+    }
+
+    /** Another instance of this service may have a routing data source whose default database is the only one of this instance. */
+    private @Nullable BranchRouting routingOf(BranchRequest request) {
+        BranchRouting routes = routing();
+        if (routes == null && BranchAddress.hasOriginOrRoute(request.address())) {
+            throw new IllegalStateException(
+                    "this call belongs to a target of a routing data source, which this instance"
+                            + " does not have. It waits for an instance with that data source");
+        }
+        return routes;
     }
 
     private @Nullable BranchRouting routing() {

@@ -18,6 +18,7 @@ import io.holdfast.client.Saga;
 import io.holdfast.client.Tcc;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.Workflow;
+import io.holdfast.client.link.Answer;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Participant;
 import io.holdfast.fence.Fence;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
@@ -293,6 +295,33 @@ class RoutingTest {
             settle(context);
             assertThat(entries(acme)).containsExactly("pay");
             assertThat(entries(usual)).isEmpty();
+        });
+    }
+
+    private static Answer call(ApplicationContext context, Operation operation, String address) {
+        return Objects.requireNonNull(context.getBean(Client.class).participant("stock"))
+                .call(new BranchRequest("acme:1",
+                        "stock.1", operation, address, "\"tea\"".getBytes(StandardCharsets.UTF_8),
+                        Duration.ofSeconds(30)));
+    }
+
+    @Test
+    void anInstanceWithAPlainPoolDoesNotAnswerForARoute() {
+        application(usual).run(plain -> {
+            assertThat(call(plain, Operation.CANCEL, "branch:stock/0123-4567")).isInstanceOf(Answer.Failed.class);
+            assertThat(call(plain, Operation.TRY, "branch:stock~0123-4567")).isInstanceOf(Answer.Failed.class);
+            assertThat(entries(usual)).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CANCEL, release", "CONFIRM, sell"})
+    void phaseTwoFindsATryFromBeforeItsTenantHadADatabase(Operation operation, String entry) {
+        application(usual).run(plain -> call(plain, Operation.TRY, "branch:stock"));
+        application(router(true)).withBean(RestoringTenants.class).run(routing -> {
+            assertThat(call(routing, operation, "branch:stock")).isInstanceOf(Answer.Done.class);
+            assertThat(entries(usual)).containsExactly("reserve", entry);
+            assertThat(entries(acme)).isEmpty();
         });
     }
 

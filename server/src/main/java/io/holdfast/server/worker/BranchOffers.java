@@ -4,6 +4,7 @@ import io.holdfast.api.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,12 +43,17 @@ record BranchOffers(String name, List<ServiceInstance> instances) {
         return instances.stream().anyMatch(ServiceInstance::isLive);
     }
 
-    /** The instance with the most free slots for an operation, other than {@code except}; null if none has any. */
+    /**
+     * The instance with the most free slots for an operation, other than {@code except}; null if none has any. The choice among equals is
+     * random, so that the retries of a call that one instance cannot do reach another one.
+     */
     @Nullable
     ServiceInstance freest(Operation operation, @Nullable ServiceInstance except) {
         ServiceInstance freest = null;
         int most = 0;
-        for (ServiceInstance instance : instances) {
+        int first = instances.size() < 2 ? 0 : ThreadLocalRandom.current().nextInt(instances.size());
+        for (int i = 0; i < instances.size(); i++) {
+            ServiceInstance instance = instances.get((first + i) % instances.size());
             int free = instance == except ? 0 : instance.free(operation);
             if (free > most) {
                 most = free;
