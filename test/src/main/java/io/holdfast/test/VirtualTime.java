@@ -44,6 +44,8 @@ final class VirtualTime implements Runner, Executor {
     private int boots;
     /** Participants that run and do not wait for this coordinator. */
     private int busy;
+    /** Participants that wait for this coordinator. They need the monitor to continue, so time must not pass meanwhile. */
+    private int waiting;
 
     /** @param participants runs its calls on {@code executor}, which is this object */
     VirtualTime(java.util.function.Function<Executor, Participants> participants) {
@@ -118,6 +120,7 @@ final class VirtualTime implements Runner, Executor {
         synchronized (this) {
             boolean isParticipant = IS_PARTICIPANT.get();
             busy -= isParticipant ? 1 : 0;
+            waiting += isParticipant ? 1 : 0;
             try {
                 while (!answer.isDone()) {
                     if (poll() == 0 && !answer.isDone()) {
@@ -129,6 +132,7 @@ final class VirtualTime implements Runner, Executor {
                 }
             } finally {
                 busy += isParticipant ? 1 : 0;
+                waiting -= isParticipant ? 1 : 0;
             }
         }
         return answer.get();
@@ -145,8 +149,8 @@ final class VirtualTime implements Runner, Executor {
     /** Does everything that needs no time. */
     synchronized void quiet() {
         try {
-            while (poll() > 0 || busy > 0) {
-                if (busy > 0) {
+            while (poll() > 0 || busy + waiting > 0) {
+                if (busy + waiting > 0) {
                     wait(POLL_MILLIS);
                 }
             }
