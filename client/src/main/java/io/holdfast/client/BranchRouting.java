@@ -2,9 +2,11 @@ package io.holdfast.client;
 
 import io.holdfast.api.BranchAddress;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Operation;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Link;
 import io.holdfast.client.link.RefusedException;
+import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.CleanThread;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.MissingFenceTableException;
@@ -101,7 +103,14 @@ final class BranchRouting {
         if (address != null && !address.route().isEmpty()) {
             return routes.select(address.route(), delivery);
         }
-        String route = choose(address == null ? "" : address.origin(), tenant, true);
+        String origin = address == null ? "" : address.origin();
+        String route = choose(origin, tenant, true);
+        if (origin.isEmpty() && request.operation() == Operation.ACTION) {
+            // An instance with a plain pool records no route, and may have run it before it could respond.
+            route = Objects.requireNonNullElse(
+                    routes.ofDefaultWith(new BranchCall(request.gid(), request.branchId(), Operation.ACTION), route),
+                    route);
+        }
         return routes.select(address == null ? route : record(request, address, route), delivery);
     }
 

@@ -237,4 +237,15 @@ final class BarrierTable implements BranchRows {
             return statement.executeUpdate();
         }
     }
+
+    @Override
+    public boolean hasRow(Connection connection, BranchCall call) throws SQLException {
+        try (PreparedStatement select = connection.prepareStatement("select 1 from " + table + KEY)) {
+            select.setString(1, call.gid());
+            select.setString(2, call.branchId());
+            try (ResultSet row = select.executeQuery()) {
+                return row.next();
+            }
+        }
+    }
 }

@@ -22,6 +22,7 @@ final class FenceDatabase<R extends OwnTable> {
     private final Function<Dialect, R> layout;
     private final Map<Dialect, R> layouts = new ConcurrentHashMap<>();
     private final ReentrantLock preparing = new ReentrantLock();
+    private final RoutingTargets targets = new RoutingTargets(this);
     private volatile @Nullable R rows;
     private volatile @Nullable String defaultId;
 
@@ -34,6 +35,10 @@ final class FenceDatabase<R extends OwnTable> {
 
     DataSource source() {
         return db;
+    }
+
+    RoutingTargets targets() {
+        return targets;
     }
 
     /** Whether all connections lead to the same database. */

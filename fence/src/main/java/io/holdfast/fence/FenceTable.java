@@ -281,4 +281,9 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
         insert.setString(3, opening.column());
         insert.setLong(4, nowMillis);
     }
+
+    @Override
+    public final boolean hasRow(Connection connection, BranchCall call) throws SQLException {
+        return committedState(connection, call) != null;
+    }
 }

@@ -34,6 +34,9 @@ interface OwnTable {
     /** Deletes the rows of branches, each by its key; returns the number of branches. */
     int delete(Connection connection, List<Expired> branches) throws SQLException;
 
+    /** Whether a call of this branch has committed a row. */
+    boolean hasRow(Connection connection, BranchCall call) throws SQLException;
+
     /** The random id of this table; null if it has none yet. */
     @Nullable
     String findId(Connection connection) throws SQLException;

@@ -2,11 +2,8 @@ package io.holdfast.fence;
 
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
-import java.sql.Statement;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,54 +22,19 @@ import org.jspecify.annotations.Nullable;
 public final class Routes {
 
     private static final int HASH_CHARS = 8;
-    private static final long READ_ONLY_NANOS = 1_000_000_000;
     private static final int MAX_LOCATIONS = 100_000;
 
     private final FenceDatabase<?> database;
     private final Transactions transactions;
     private final @Nullable RoutingDataSource router;
-    /** Of the targets of the router, which leads to one database each. */
-    private final Map<DataSource, String> ids = new ConcurrentHashMap<>();
-    private final Map<DataSource, Target> described = new ConcurrentHashMap<>();
+    private final RoutingTargets targets;
     /** Without a router. */
     private final Map<Location, String> locatedIds = new ConcurrentHashMap<>();
-
-    /** Where a connection leads, as this process and thread reach it. The shard is empty unless a hint selects one. */
-    private record Location(String url, String catalog, String schema, String shard) {
-
-        static Location of(Connection connection) throws SQLException {
-            // ShardingSphere reports the URL of a random shard.
-            String url = ShardedConnections.isSharded(connection)
-                    ? ""
-                    : String.valueOf(connection.getMetaData().getURL());
-            return new Location(url, String.valueOf(connection.getCatalog()), String.valueOf(connection.getSchema()),
-                    ShardedConnections.hintedShard(connection));
-        }
-    }
-
-    /** @param lineage the same for a server and its physical replicas; empty if the database has no such id */
-    private record Target(Location location, boolean isReadOnly, String lineage, long readNanos) {
-
-        static Target of(Connection connection) throws SQLException {
-            return new Target(Location.of(connection), Routes.isReadOnly(connection), lineageOf(connection),
-                    System.nanoTime());
-        }
-
-        /** A replica can be promoted. */
-        boolean isStale() {
-            return isReadOnly && System.nanoTime() - readNanos > READ_ONLY_NANOS;
-        }
-
-        /** Databases that are cloned from a template share the id of their fence table, but differ in this. */
-        boolean mayReplicate(Target other) {
-            return lineage.equals(other.lineage) && location.catalog().equals(other.location.catalog())
-                    && location.schema().equals(other.location.schema());
-        }
-    }
 
     Routes(FenceDatabase<?> database, Transactions transactions) {
         this.database = database;
         this.transactions = transactions;
+        this.targets = database.targets();
         router = database.source() instanceof RoutingDataSource routing && !transactions.selectsDatabase()
                 ? routing
                 : null;
@@ -164,8 +126,9 @@ public final class Routes {
 
     private @Nullable String routeOfTargetAt(Location location, RoutingDataSource routing) throws SQLException {
         DataSource current = routing.currentRoutingTarget();
-        for (DataSource target : Stream.concat(Stream.ofNullable(current), targets().values().stream()).toList()) {
-            if (location.equals(describe(target).location())) {
+        for (DataSource target : Stream.concat(Stream.ofNullable(current), targets.byKey().values().stream())
+                .toList()) {
+            if (location.equals(targets.describe(target).location())) {
                 return route(target);
             }
         }
@@ -193,26 +156,10 @@ public final class Routes {
         return location.equals(session().run(Location::of)) ? remember(location, database.idIn(session())) : null;
     }
 
-    private Target describe(DataSource target) throws SQLException {
-        Target known = described.get(target);
-        if (known == null) {
-            known = FenceDatabase.sessionOn(target).run(Target::of);
-            described.keySet().retainAll(targets().values());
-            described.put(target, known);
-        }
-        return known;
-    }
-
-    private boolean isReadOnlyNow(DataSource target) throws SQLException {
-        if (describe(target).isStale()) {
-            described.remove(target);
-        }
-        return describe(target).isReadOnly();
-    }
-
     private String route(DataSource target) throws SQLException {
-        return route(idOf(target), targets().entrySet().stream().filter(entry -> entry.getValue().equals(target))
-                .map(Map.Entry::getKey).sorted().findFirst().orElse(""));
+        return route(targets.idOf(target),
+                targets.byKey().entrySet().stream().filter(entry -> entry.getValue().equals(target))
+                        .map(Map.Entry::getKey).sorted().findFirst().orElse(""));
     }
 
     private static String route(String id, String name) {
@@ -221,34 +168,6 @@ public final class Routes {
 
     private static String hash(String name) {
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString().substring(0, HASH_CHARS);
-    }
-
-    private Map<String, DataSource> targets() {
-        return router == null ? Map.of() : router.routingTargets();
-    }
-
-    private String idOf(DataSource target) throws SQLException {
-        String id = ids.get(target);
-        if (id == null) {
-            id = database.idIn(FenceDatabase.sessionOn(target));
-            // Targets come and go with tenants.
-            ids.keySet().retainAll(targets().values());
-            ids.put(target, id);
-        }
-        return id;
-    }
-
-    /** Creates nothing: a target may be a replica, or have nothing to do with branches. */
-    private @Nullable String findIdOf(DataSource target) throws SQLException {
-        String id = ids.get(target);
-        if (id == null) {
-            id = database.find(FenceDatabase.sessionOn(target),
-                    connection -> database.layoutOf(connection).findId(connection));
-            if (id != null) {
-                ids.put(target, id);
-            }
-        }
-        return id;
     }
 
     /** Whether {@link #select} can choose among the databases. Otherwise only the application can. */
@@ -261,7 +180,7 @@ public final class Routes {
         return router != null
                 ? router.hasRoutingSelection()
                         && !(router.hasUnknownRoutingKey()
-                                && Objects.equals(router.currentRoutingTarget(), defaultTarget()))
+                                && Objects.equals(router.currentRoutingTarget(), targets.defaultTarget()))
                 : !Objects.equals(current(), CleanThread.call(this::current));
     }
 
@@ -273,79 +192,50 @@ public final class Routes {
      */
     public @Nullable String currentPrimary() throws SQLException {
         DataSource selected = router == null || !router.hasRoutingSelection() ? null : router.currentRoutingTarget();
-        DataSource primary = selected == null || !isReadOnlyNow(selected) ? null : primaryOf(selected);
+        DataSource primary = selected == null || !targets.isReadOnlyNow(selected) ? null : targets.primaryOf(selected);
         if (primary == null) {
             return current();
         }
-        return primary.equals(defaultTarget()) ? null : route(primary);
-    }
-
-    private @Nullable DataSource primaryOf(DataSource replica) throws SQLException {
-        String id = findIdOf(replica);
-        Map<Location, DataSource> candidates = new HashMap<>();
-        for (DataSource target : Stream.concat(Stream.ofNullable(defaultTarget()), targets().values().stream())
-                .toList()) {
-            Target other = describe(target);
-            if (id != null && !other.isReadOnly() && describe(replica).mayReplicate(other)
-                    && id.equals(findIdOf(target))) {
-                candidates.putIfAbsent(other.location(), target);
-            }
-        }
-        return candidates.size() == 1 ? candidates.values().iterator().next() : null;
-    }
-
-    private static String lineageOf(Connection connection) throws SQLException {
-        if (Dialect.of(connection) != Dialect.POSTGRESQL || ShardedConnections.isSharded(connection)) {
-            return "";
-        }
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("select system_identifier from pg_control_system()")) {
-            return row.next() ? row.getString(1) : "";
-        } catch (SQLException notGranted) {
-            return "";
-        }
-    }
-
-    private static boolean isReadOnly(Connection connection) throws SQLException {
-        String query = switch (Dialect.of(connection)) {
-            case POSTGRESQL -> "select pg_is_in_recovery()";
-            case MARIADB -> "select @@read_only";
-            case H2 -> "select readonly()";
-        };
-        try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(query)) {
-            return connection.isReadOnly() || row.next() && row.getBoolean(1);
-        }
+        return primary.equals(targets.defaultTarget()) ? null : route(primary);
     }
 
     /** Whether another target is the same database, or for a query a read-only replica of it. */
     boolean hasSameData(DataSource target, DataSource other, boolean isQuery) {
         try {
-            return describe(other).location().equals(describe(target).location())
-                    || isQuery && describe(other).isReadOnly() && idOf(target).equals(findIdOf(other));
+            return targets.describe(other).location().equals(targets.describe(target).location())
+                    || isQuery && targets.describe(other).isReadOnly()
+                            && targets.idOf(target).equals(targets.findIdOf(other));
         } catch (SQLException e) {
             return false;
         }
     }
 
+    /** The route of the default target if it has a row of this branch, and is not {@code route} itself; otherwise null. */
+    public @Nullable String ofDefaultWith(BranchCall call, String route) throws SQLException {
+        DataSource usual = router == null ? null : targets.defaultTarget();
+        if (usual == null || targets.findIdOf(usual) == null || route(usual).equals(route)) {
+            return null;
+        }
+        boolean hasRow = FenceDatabase.sessionOn(usual)
+                .run(connection -> database.layoutOf(connection).hasRow(connection, call));
+        return hasRow ? route(usual) : null;
+    }
+
     /** The route of the target with this lookup key; null if there is none. */
     public @Nullable String withKey(String key) throws SQLException {
-        DataSource target = targets().get(key);
+        DataSource target = targets.byKey().get(key);
         return target == null ? null : route(target);
     }
 
     /** Whether the data source is known to lead to one database only, as one that splits reads from writes does. */
     public boolean isSingleDatabase() throws SQLException {
-        for (DataSource target : targets().values()) {
-            if (!database.id().equals(findIdOf(target)) || !target.equals(defaultTarget())
-                    && !(describe(target).isReadOnly() && primaryOf(target) != null)) {
+        for (DataSource target : targets.byKey().values()) {
+            if (!database.id().equals(targets.findIdOf(target)) || !target.equals(targets.defaultTarget())
+                    && !(targets.describe(target).isReadOnly() && targets.primaryOf(target) != null)) {
                 return false;
             }
         }
         return router != null;
-    }
-
-    private @Nullable DataSource defaultTarget() throws SQLException {
-        return router == null ? null : CleanThread.call(router::currentRoutingTarget);
     }
 
     /**
@@ -378,22 +268,22 @@ public final class Routes {
             return null;
         }
         String id = route.substring(0, dash);
-        for (Map.Entry<String, DataSource> entry : targets().entrySet()) {
-            if (route.endsWith(hash(entry.getKey())) && id.equals(findIdOf(entry.getValue()))) {
+        for (Map.Entry<String, DataSource> entry : targets.byKey().entrySet()) {
+            if (route.endsWith(hash(entry.getKey())) && id.equals(targets.findIdOf(entry.getValue()))) {
                 return entry.getValue();
             }
         }
         // The default target may have no key. Another key with the same id is no substitute: it may be a clone.
-        DataSource keyless = route.endsWith(hash("")) ? defaultTarget() : null;
-        return keyless != null && id.equals(findIdOf(keyless)) ? keyless : null;
+        DataSource keyless = route.endsWith(hash("")) ? targets.defaultTarget() : null;
+        return keyless != null && id.equals(targets.findIdOf(keyless)) ? keyless : null;
     }
 
     /** Tasks that run the work on each target that has a fence table and takes writes. */
     public List<Callable<?>> onEachTarget(Callable<?> work) {
         DataSource usual = router == null ? null : router.currentRoutingTarget();
-        return Stream.concat(Stream.ofNullable(usual), targets().values().stream()).distinct()
-                .<Callable<?>>map(target -> () -> findIdOf(target) == null
-                        || isReadOnlyNow(target)
+        return Stream.concat(Stream.ofNullable(usual), targets.byKey().values().stream()).distinct()
+                .<Callable<?>>map(target -> () -> targets.findIdOf(target) == null
+                        || targets.isReadOnlyNow(target)
                                 ? null
                                 : Objects.requireNonNull(router).withRoutingTarget(target, work))
                 .toList();

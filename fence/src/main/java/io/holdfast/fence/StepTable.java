@@ -216,4 +216,9 @@ final class StepTable implements OwnTable {
     public void insertId(Connection connection, String id) throws SQLException {
         insert(connection, "", "id", new Row(0, id, StepState.RUNNING, ""));
     }
+
+    @Override
+    public boolean hasRow(Connection connection, BranchCall call) throws SQLException {
+        return !rows(connection, call, " and step = 0").isEmpty();
+    }
 }

@@ -325,6 +325,19 @@ class RoutingTest {
         });
     }
 
+    @Test
+    void anActionThatHasRunOnAPlainPoolIsNotRepeatedOnTheDatabaseOfItsTenant() {
+        BranchRequest action = new BranchRequest("acme:1", "payment.1", Operation.ACTION, "branch:payment",
+                "\"tea\"".getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(30));
+        for (DataSource release : List.of(usual, router(true))) {
+            application(release).withBean(RestoringTenants.class).run(context -> assertThat(
+                    Objects.requireNonNull(context.getBean(Client.class).participant("payment")).call(action))
+                    .isInstanceOf(Answer.Done.class));
+        }
+        assertThat(entries(usual)).containsExactly("pay");
+        assertThat(entries(acme)).isEmpty();
+    }
+
     /** An instance from before the tenant acme was added. */
     private DataSource routerWithoutAcme() {
         Router router = new Router();
