@@ -31,6 +31,7 @@ final class BranchScope extends Scope {
     private final Set<String> sent = ConcurrentHashMap.newKeySet(0);
     private final AtomicInteger begun = new AtomicInteger();
     private final Queue<BooleanSupplier> sagas = new ConcurrentLinkedQueue<>();
+    private @Nullable StepInputs stepInputs;
     /** The only thread that may write; null if any may. */
     private volatile @Nullable Thread writer;
 
@@ -70,6 +71,14 @@ final class BranchScope extends Scope {
     @Nullable
     Object participant() {
         return participant.get();
+    }
+
+    /** Of the workflow that runs in this scope, on one thread. */
+    StepInputs stepInputs() {
+        if (stepInputs == null) {
+            stepInputs = new StepInputs();
+        }
+        return stepInputs;
     }
 
     /** The scope of a step of this workflow. Its key is the same in each run. */
@@ -136,6 +145,7 @@ final class BranchScope extends Scope {
     /** Called before each attempt of the method, so that a retry by advice derives the same gids. */
     void restart() {
         begun.set(0);
+        stepInputs = null;
     }
 
     /**

@@ -20,7 +20,7 @@ final class CallSite {
         return WALKER.walk(frames -> {
             StringBuilder site = new StringBuilder();
             Iterator<StackFrame> callers = frames.skip(1).dropWhile(frame -> frame.getDeclaringClass() == called)
-                    .filter(frame -> !isInfrastructure(frame.getClassName())).iterator();
+                    .filter(frame -> !isInfrastructure(frame.getDeclaringClass())).iterator();
             for (boolean isHelper = true; isHelper && callers.hasNext();) {
                 StackFrame frame = callers.next();
                 // Compilers number the lambdas of a whole class.
@@ -33,8 +33,9 @@ final class CallSite {
     }
 
     /** What stands between a bean and its caller. */
-    private static boolean isInfrastructure(String type) {
-        return type.contains("$$") || type.startsWith("org.springframework.") || type.startsWith("jdk.");
+    private static boolean isInfrastructure(Class<?> type) {
+        return Proxies.isProxy(type) || type.getName().startsWith("org.springframework.")
+                || type.getName().startsWith("jdk.");
     }
 
     private static boolean isFunction(Class<?> type) {

@@ -3,7 +3,6 @@ package io.holdfast.client;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -145,10 +144,8 @@ final class CapturedState {
     }
 
     private static boolean isBean(Class<?> type) {
-        return Proxy.isProxyClass(type) || !type.isHidden() && type.getName().contains("$$")
-                || type.getName().contains("$MockitoMock")
-                || Stream.of(type.getAnnotations())
-                        .anyMatch(annotation -> BEAN_ANNOTATIONS.contains(annotation.annotationType().getSimpleName()));
+        return Proxies.isProxy(type) || Stream.of(type.getAnnotations())
+                .anyMatch(annotation -> BEAN_ANNOTATIONS.contains(annotation.annotationType().getSimpleName()));
     }
 
     private static List<@Nullable Object> contentOf(Object value) {
@@ -165,9 +162,9 @@ final class CapturedState {
         return isOpaque ? List.of() : Fingerprint.fields(value, CapturedState::isContent);
     }
 
-    /** Bytecode enhancers use two dollar signs for their own fields. */
+    /** Hibernate adds fields of its own to entities. */
     private static boolean isContent(Field field) {
-        return !Modifier.isTransient(field.getModifiers()) && !field.getName().startsWith("$$");
+        return !Modifier.isTransient(field.getModifiers()) && !field.getName().startsWith("$$_");
     }
 
     private static List<@Nullable Object> contentOfPlatformObject(Object value) {

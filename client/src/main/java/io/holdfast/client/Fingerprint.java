@@ -2,8 +2,8 @@ package io.holdfast.client;
 
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,6 +32,22 @@ public final class Fingerprint {
     private static final Set<String> ENTITY_ANNOTATIONS = Set.of("Entity", "Table", "TableName", "Document");
     private static final Set<String> DATA_PACKAGES = Set.of("java.lang", "java.math", "java.time", "java.util",
             "kotlin");
+
+    private static final ClassValue<List<Field>> INSTANCE_FIELDS = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            return hierarchy(type).flatMap(level -> Stream.of(level.getDeclaredFields()))
+                    .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                    .sorted(Comparator.comparing(Field::getName)).toList();
+        }
+    };
+
+    private static final ClassValue<Boolean> IS_DATA = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return !isEntity(type) && (hasEquals(type) || hasOnlyData(type, 0));
+        }
+    };
 
     private Fingerprint() {
     }
@@ -95,19 +111,27 @@ public final class Fingerprint {
                             ? value.toString()
                             : "";
         }
-        if (isEntity(type) || !hasEquals(type) && !hasOnlyData(type, 0)) {
+        if (!isData(type)) {
             return idOf(value, depth);
         }
         return type.getSimpleName() + describe(fields(value), depth);
+    }
+
+    /** As opposed to an entity or a service. */
+    static boolean isData(Class<?> type) {
+        return IS_DATA.get(type);
     }
 
     private static Stream<String> describeAll(Collection<?> values, int depth) {
         return values.stream().map(one -> describe(one, depth + 1)).filter(part -> !part.isEmpty());
     }
 
-    private static String idOf(Object value, int depth) {
+    /** Empty if it has none. */
+    static String idOf(Object value, int depth) {
         try {
-            return describe(value.getClass().getMethod("getId").invoke(value), depth + 1);
+            Method getter = value.getClass().getMethod(value.getClass().isRecord() ? "id" : "getId");
+            getter.trySetAccessible();
+            return describe(getter.invoke(value), depth + 1);
         } catch (ReflectiveOperationException withoutId) {
             return "";
         }
@@ -124,14 +148,14 @@ public final class Fingerprint {
 
     /** Proxies declare it too, and stand for services. */
     private static boolean hasEquals(Class<?> type) {
-        return !Proxy.isProxyClass(type) && !type.getName().contains("$$") && hierarchy(type)
+        return !Proxies.isProxy(type) && hierarchy(type)
                 .flatMap(level -> Stream.of(level.getDeclaredMethods()))
                 .anyMatch(method -> method.getName().equals("equals"));
     }
 
     /** Whether it has no collaborators. */
     private static boolean hasOnlyData(Class<?> type, int depth) {
-        return !Proxy.isProxyClass(type) && !type.getName().contains("$$") && instanceFields(type).map(Field::getType)
+        return !Proxies.isProxy(type) && instanceFields(type).map(Field::getType)
                 .allMatch(field -> field.isPrimitive() || field.isArray() || field.isEnum() || field.isSealed()
                         || DATA_PACKAGES.contains(field.getPackageName()) || !field.isInterface() && (hasEquals(field)
                                 || !field.getName().startsWith("java.")
@@ -139,8 +163,7 @@ public final class Fingerprint {
     }
 
     private static Stream<Field> instanceFields(Class<?> type) {
-        return hierarchy(type).flatMap(level -> Stream.of(level.getDeclaredFields()))
-                .filter(field -> !Modifier.isStatic(field.getModifiers())).sorted(Comparator.comparing(Field::getName));
+        return INSTANCE_FIELDS.get(type).stream();
     }
 
     static List<@Nullable Object> fields(Object value) {

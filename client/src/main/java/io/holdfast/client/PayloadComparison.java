@@ -2,6 +2,8 @@ package io.holdfast.client;
 
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
@@ -37,6 +39,8 @@ final class PayloadComparison {
         }
     }
 
+    /** Ends the name of the field of a delegated property of Kotlin. */
+    private static final String DELEGATE = "$delegate";
     private static final Difference CHANGED = new Difference("", "is lost or changed");
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
@@ -46,7 +50,7 @@ final class PayloadComparison {
                 for (Field field : owner.getDeclaredFields()) {
                     // Compilers and bytecode enhancers use a dollar sign for their own fields.
                     if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
-                            && field.getName().indexOf('$') < 0) {
+                            && (field.getName().indexOf('$') < 0 || field.getName().endsWith(DELEGATE))) {
                         fields.add(field);
                     }
                 }
@@ -216,10 +220,9 @@ final class PayloadComparison {
         }
         try {
             for (Field field : FIELDS.get(value.getClass())) {
-                field.trySetAccessible();
-                Difference found = compare(field.get(value), field.get(copy));
+                Difference found = compare(read(field, value), read(field, copy));
                 if (found != null) {
-                    return found.under("." + field.getName());
+                    return found.under("." + field.getName().replace(DELEGATE, ""));
                 }
             }
             return null;
@@ -230,5 +233,25 @@ final class PayloadComparison {
         } finally {
             enclosing.remove(value);
         }
+    }
+
+    /** A delegate may compute its value on demand, so only the getter tells it. */
+    private static @Nullable Object read(Field field, Object owner) throws IllegalAccessException {
+        if (!field.getName().endsWith(DELEGATE)) {
+            field.trySetAccessible();
+            return field.get(owner);
+        }
+        String property = field.getName().replace(DELEGATE, "");
+        for (Method getter : field.getDeclaringClass().getDeclaredMethods()) {
+            if (getter.getParameterCount() == 0 && (getter.getName().equalsIgnoreCase("get" + property)
+                    || getter.getName().equals(property)) && getter.trySetAccessible()) {
+                try {
+                    return getter.invoke(owner);
+                } catch (InvocationTargetException unset) {
+                    return null;
+                }
+            }
+        }
+        return null;
     }
 }

@@ -4,6 +4,7 @@ import io.holdfast.api.CancelledException;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.RejectedException;
 import io.holdfast.api.UnknownOutcomeException;
+import io.holdfast.client.StepInputs.Input;
 import io.holdfast.fence.RecordedSteps;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
@@ -33,7 +34,14 @@ final class WorkflowStep<T extends @Nullable Object> {
 
     /** The scope lasts until the transaction has completed, so that its listeners and entity callbacks have the key of the step. */
     T runOrReplay(@Nullable Consumer<? super T> undo) throws Exception {
-        return read(Scope.call(scope, () -> steps.step(name, this::run, undo == null ? null : undoneBy(undo))));
+        Input input = Input.of(name, work, undo);
+        StepInputs inputs = workflow.stepInputs();
+        String stored = Scope.call(scope, () -> steps.step(name, () -> {
+            inputs.requireNotRecorded(input);
+            return input.stored(run());
+        }, undo == null ? null : undoneBy(undo, input)));
+        inputs.replayed(input, stored);
+        return read(stored);
     }
 
     /** Returns the result as JSON. A result that a later run could not restore is refused in this one. */
@@ -83,7 +91,7 @@ final class WorkflowStep<T extends @Nullable Object> {
     @SuppressWarnings({"unchecked", "NullAway"}) // a step that returns null has a type that allows it
     private T read(String result) {
         try {
-            return (T) Payloads.read(result.getBytes(StandardCharsets.UTF_8), Payloads.type(type));
+            return (T) Payloads.read(StepInputs.json(result).getBytes(StandardCharsets.UTF_8), Payloads.type(type));
         } catch (IllegalArgumentException e) {
             throw unreadable(e);
         }
@@ -94,7 +102,7 @@ final class WorkflowStep<T extends @Nullable Object> {
                 cause);
     }
 
-    private RecordedSteps.Undo undoneBy(Consumer<? super T> undo) {
+    private RecordedSteps.Undo undoneBy(Consumer<? super T> undo, Input input) {
         BranchScope ofUndo = workflow.undo(number);
         Tenants.Restorer tenant = Tenants.current();
         return new RecordedSteps.Undo() {
@@ -105,6 +113,7 @@ final class WorkflowStep<T extends @Nullable Object> {
 
             @Override
             public void run(String result) throws Exception {
+                StepInputs.requireSameUndo(input, result);
                 runIn(ofUndo, result);
             }
 

@@ -79,6 +79,24 @@ class PayloadSnapshotTest {
                 .withMessageContaining(message);
     }
 
+    /** As Kotlin compiles {@code private var total by Delegates.observable(0)}. */
+    static final class Cart {
+        private final int[] total$delegate = {0};
+        public int lines;
+
+        @SuppressWarnings("UnusedMethod")
+        private int getTotal() {
+            return total$delegate[0];
+        }
+    }
+
+    @Test
+    void aDelegatedPropertyIsComparedToo() {
+        Cart cart = new Cart();
+        cart.total$delegate[0] = 10;
+        assertRefused(cart, Cart.class, "Cart.total is lost");
+    }
+
     record Wallets(Set<String> names) {}
 
     record Ranked(SortedSet<String> names) {}

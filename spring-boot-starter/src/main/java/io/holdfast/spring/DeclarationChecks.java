@@ -56,9 +56,12 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
         if (!type.getName().startsWith("org.springframework.") && !type.getName().contains("$MockitoMock$")) {
             List<String> mistakes = mistakes(type);
             if (!mistakes.isEmpty()) {
-                throw new WrongSetupException(String.join("\n", mistakes),
-                        "Each line says what to write. If it is meant so, switch the check off:\n\n" + SETTING + "="
-                                + mistakes.get(0).replaceFirst("^\\[holdfast (\\w+)].*", "$1"));
+                String code = mistakes.get(0).replaceFirst("^\\[holdfast (\\w+)].*", "$1");
+                // A contract that breaks its rules cannot run.
+                throw new WrongSetupException(String.join("\n", mistakes), "Each line says what to write."
+                        + (code.startsWith("C")
+                                ? ""
+                                : " If it is meant so, switch the check off:\n\n" + SETTING + "=" + code));
             }
         }
         return true;

@@ -193,6 +193,21 @@ class WorkflowsTest {
                     Iterator<String> tickets = Arrays.asList("7").iterator();
                     refused(() -> step("next", String.class, tickets::next));
                 }
+                case "a loop in another order" -> {
+                    for (String seller : STEPS.incrementAndGet() == 1 ? List.of("ann", "bob") : List.of("bob", "ann")) {
+                        refused(() -> step("pay", () -> {
+                            UNDOS.add(seller);
+                        }));
+                        if (STEPS.get() == 1) {
+                            throw new OngoingException(Duration.ofMillis(1));
+                        }
+                    }
+                }
+                case "an undo with another amount" -> {
+                    int amount = STEPS.incrementAndGet();
+                    refused(() -> step("pay", () -> UNDOS.add("pay " + amount), () -> UNDOS.add("refund " + amount)));
+                    throw new RejectedException("undo it");
+                }
                 case "shared state" -> {
                     AtomicInteger counter = STEPS;
                     step("count", () -> counter.incrementAndGet());
@@ -327,6 +342,21 @@ class WorkflowsTest {
             test.holdfast().saga().then(test.detours()::take, detour).start();
             await(() -> REFUSALS.stream().anyMatch(text -> text.contains("object of its workflow (" + type + ")")));
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a loop in another order, has already run, ann",
+            "an undo with another amount, has other values, pay 1"})
+    void aReplayWithOtherValuesIsRefused(String detour, String refusal, String effect) {
+        REFUSALS.clear();
+        UNDOS.clear();
+        Detour.STEPS.set(0);
+        run("steps", test -> {
+            test.holdfast().saga().then(test.detours()::take, detour).start();
+            await(() -> REFUSALS.stream().anyMatch(text -> text.contains(refusal)));
+            assertThat(UNDOS).containsExactly(effect);
+        });
+        UNDOS.clear();
     }
 
     @Test

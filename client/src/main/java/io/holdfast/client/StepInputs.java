@@ -1,0 +1,140 @@
+package io.holdfast.client;
+
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects a replay that passes other values to its steps than the run that has recorded them, as a loop over a set does in another process.
+ * Values may differ harmlessly, for example if they are read between steps, so only two cases are refused: a step has the values of another
+ * recorded one, or an undo has other scalars than when its step ran. Belongs to one run of a workflow.
+ */
+final class StepInputs {
+
+    private static final String MARK = "#";
+    private static final int HASH_CHARS = 8;
+    private static final int PREFIX_CHARS = MARK.length() + 4 * HASH_CHARS;
+    private static final int MAX_LAMBDAS = 12;
+
+    /**
+     * Hashes of what a step and its undo have captured.
+     *
+     * @param undoTypes the types of the undo's values. If they differ, the code has changed, and the values cannot be compared
+     */
+    record Input(String name, String step, String undoTypes, String undoValues) {
+
+        static Input of(String name, Object work, @Nullable Object undo) {
+            List<Object> ofUndo = scalars(undo, false, 0).toList();
+            return new Input(name, hash(scalars(work, true, 0), 2 * HASH_CHARS),
+                    hash(ofUndo.stream().map(value -> value.getClass().getSimpleName()).sorted(), HASH_CHARS),
+                    hash(ofUndo.stream().map(StepInputs::text).sorted(), HASH_CHARS));
+        }
+
+        /** The text that is stored for a step. */
+        String stored(String json) {
+            return MARK + step + undoTypes + undoValues + json;
+        }
+
+        /** Null for a step that an earlier release has recorded, or that has not finished. */
+        private static @Nullable Input in(String stored, String name) {
+            int valuesAt = PREFIX_CHARS - HASH_CHARS;
+            int typesAt = valuesAt - HASH_CHARS;
+            return stored.startsWith(MARK)
+                    ? new Input(name, stored.substring(MARK.length(), typesAt), stored.substring(typesAt, valuesAt),
+                            stored.substring(valuesAt, PREFIX_CHARS))
+                    : null;
+        }
+
+        private String key() {
+            return name + "\n" + step;
+        }
+    }
+
+    /** Of the recorded steps that this run has passed with other values. */
+    private final Set<String> displaced = new HashSet<>();
+
+    static String json(String stored) {
+        return stored.startsWith(MARK) ? stored.substring(PREFIX_CHARS) : stored;
+    }
+
+    /** Called before a step runs. */
+    void requireNotRecorded(Input input) {
+        if (displaced.contains(input.key())) {
+            throw refusal("step \"" + input.name() + "\" has already run with these values, at another position");
+        }
+    }
+
+    void replayed(Input input, String stored) {
+        Input recorded = Input.in(stored, input.name());
+        if (recorded != null && !recorded.step().equals(input.step())) {
+            if (!json(stored).isEmpty()) {
+                // It would get the result of other values.
+                requireNotRecorded(input);
+            }
+            displaced.add(recorded.key());
+        }
+    }
+
+    static void requireSameUndo(Input input, String stored) {
+        Input recorded = Input.in(stored, input.name());
+        if (recorded != null && recorded.undoTypes().equals(input.undoTypes())
+                && !recorded.undoValues().equals(input.undoValues())) {
+            throw refusal("the undo of step \"" + input.name() + "\" has other values than when the step ran");
+        }
+    }
+
+    /**
+     * The texts, numbers and constants that a lambda has captured, and the ids of other objects.
+     *
+     * @param entersObjects whether an object counts by its own scalar fields instead
+     */
+    private static Stream<Object> scalars(@Nullable Object value, boolean entersObjects, int depth) {
+        if (value == null || depth == MAX_LAMBDAS) {
+            return Stream.empty();
+        }
+        Class<?> type = value.getClass();
+        if (isScalar(value)) {
+            return Stream.of(value);
+        }
+        if (value instanceof Map.Entry<?, ?> entry) {
+            return Stream.concat(scalars(entry.getKey(), entersObjects, depth + 1),
+                    scalars(entry.getValue(), entersObjects, depth + 1));
+        }
+        if (type.isHidden() || type.isAnonymousClass()) {
+            return Fingerprint.fields(value).stream().flatMap(captured -> scalars(captured, entersObjects, depth + 1));
+        }
+        if (Proxies.isProxy(type) || type.getName().startsWith("java.")) {
+            return Stream.empty();
+        }
+        return entersObjects && Fingerprint.isData(type)
+                ? Fingerprint.fields(value).stream().<Object>flatMap(Stream::ofNullable).filter(StepInputs::isScalar)
+                : Stream.<Object>of(Fingerprint.idOf(value, 0)).filter(id -> !id.equals(""));
+    }
+
+    private static boolean isScalar(Object value) {
+        return value instanceof String || value instanceof Enum || value instanceof UUID
+                || value instanceof Number && value instanceof Comparable;
+    }
+
+    private static String text(Object scalar) {
+        return scalar instanceof BigDecimal number ? number.stripTrailingZeros().toPlainString() : scalar.toString();
+    }
+
+    private static String hash(Stream<?> parts, int chars) {
+        byte[] text = parts.map(StepInputs::text).collect(Collectors.joining("\n")).getBytes(StandardCharsets.UTF_8);
+        return HexFormat.of().formatHex(BranchScope.sha256().digest(text), 0, chars / 2);
+    }
+
+    private static IllegalStateException refusal(String problem) {
+        return new IllegalStateException(problem + ". Each run of a workflow has to compute the same values in the same"
+                + " order: loop over a list or a sorted collection, and read changing data in a step");
+    }
+}
