@@ -1,11 +1,9 @@
 package io.holdfast.fence;
 
-import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.sql.Statement;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -175,14 +173,14 @@ final class FenceDatabase<R extends OwnTable> {
 
     /** Processes that ask for the first time at once get the same id. */
     private String idOf(R table, Session session) throws SQLException {
-        String found = session.<@Nullable String>run(table::findId);
+        String found = session.<@Nullable String>run(connection -> FenceIds.find(table, connection));
         if (found != null) {
             return found;
         }
-        String own = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
         try {
             // Not read back: a query may go to a replica that does not have it yet.
             return session.run(connection -> {
+                String own = FenceIds.create(connection);
                 table.insertId(connection, own);
                 return own;
             });
@@ -191,7 +189,7 @@ final class FenceDatabase<R extends OwnTable> {
                 throw e;
             }
         }
-        found = session.<@Nullable String>run(table::findId);
+        found = session.<@Nullable String>run(connection -> FenceIds.find(table, connection));
         if (found == null) {
             throw new SQLTransientException(
                     "the id in " + table.table() + " cannot be read yet. A replica may be behind");

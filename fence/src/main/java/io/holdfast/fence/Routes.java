@@ -143,7 +143,7 @@ public final class Routes {
         }
         Savepoint before = transaction.setSavepoint("holdfast_route");
         try {
-            String id = database.layoutOf(transaction).findId(transaction);
+            String id = FenceIds.find(database.layoutOf(transaction), transaction);
             if (id != null) {
                 return remember(location, id);
             }

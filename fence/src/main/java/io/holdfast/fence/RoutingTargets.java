@@ -102,7 +102,7 @@ final class RoutingTargets {
         String id = ids.get(target);
         if (id == null) {
             id = database.find(FenceDatabase.sessionOn(target),
-                    connection -> database.layoutOf(connection).findId(connection));
+                    connection -> FenceIds.find(database.layoutOf(connection), connection));
             if (id != null) {
                 ids.put(target, id);
             }

@@ -539,7 +539,7 @@ abstract class FenceContract {
             askers.add(() -> Fence.local(db, fresh).id());
         }
         Set<String> ids = new TreeSet<>(atOnce(askers));
-        assertThat(ids).singleElement().asString().matches("[0-9a-f]{16}");
+        assertThat(ids).singleElement().asString().matches("n[0-9a-f]{15}");
         execute("update " + fresh.table() + " set changed_at_millis = 0");
         assertThat(CleanUps.allFinished(Fence.intent(db, fresh))).isZero();
         assertThat(Fence.intent(db, fresh).id()).isIn(ids);

@@ -257,9 +257,7 @@ class RoutingTest {
 
     @Test
     void databasesThatAreClonedFromOneTemplateAreToldApart() throws Exception {
-        String id = Fence.local(usual).id();
-        Fence.local(acme).id();
-        new JdbcTemplate(acme).update("update holdfast_fence set state = ?", id);
+        shareAnId();
         application(router(true)).run(context -> {
             cancelAndConfirm(context, "acme");
             assertOnlyAcmeHasOrdered();
@@ -282,9 +280,7 @@ class RoutingTest {
 
     @Test
     void anActionFromAReplicaRunsOnItsOwnPrimaryAndNotOnAClone() throws Exception {
-        String id = Fence.local(usual).id();
-        Fence.local(acme).id();
-        new JdbcTemplate(acme).update("update holdfast_fence set state = ?", id);
+        shareAnId();
         Router router = new Router();
         router.setTargetDataSources(Map.of("acme", acme, "acme-replica", readOnly(acme), "usual", usual));
         router.setDefaultTargetDataSource(usual);
@@ -338,6 +334,24 @@ class RoutingTest {
         assertThat(entries(acme)).isEmpty();
     }
 
+    @Test
+    void aCopyOfADatabaseHasAnotherIdUnlessItIsMarkedAsMoved() throws Exception {
+        String id = Fence.local(usual).id();
+        Fence.local(acme).id();
+        new JdbcTemplate(acme).update("update holdfast_fence set state = ?", id);
+        assertThat(Fence.local(acme).id()).isNotEqualTo(id);
+        new JdbcTemplate(acme).update("update holdfast_fence set state = concat('m', substr(state, 2)) where gid = ''");
+        assertThat(Fence.local(acme).id()).isEqualTo(id);
+    }
+
+    /** As clones do whose id an earlier release has created. */
+    private void shareAnId() throws Exception {
+        for (DataSource database : List.of(usual, acme)) {
+            Fence.local(database).id();
+            new JdbcTemplate(database).update("update holdfast_fence set state = '0123456789abcdef'");
+        }
+    }
+
     /** An instance from before the tenant acme was added. */
     private DataSource routerWithoutAcme() {
         Router router = new Router();
@@ -349,9 +363,7 @@ class RoutingTest {
 
     @Test
     void anInstanceThatDoesNotKnowATenantYetRunsNothingOnItsDefaultDatabaseOrOnAClone() throws Exception {
-        String id = Fence.local(usual).id();
-        Fence.local(acme).id();
-        new JdbcTemplate(acme).update("update holdfast_fence set state = ?", id);
+        shareAnId();
         application(router(true)).run(newer -> {
             KEY.set("acme");
             String route = Objects.requireNonNull(Routes.of(Fence.local(newer.getBean(DataSource.class)))).current();
