@@ -1,6 +1,9 @@
 package io.holdfast.client;
 
 import java.lang.reflect.Method;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,27 +29,84 @@ final class Capture {
 
     private static final ThreadLocal<@Nullable Capture> CURRENT = new ThreadLocal<>();
 
+    private static final List<String> SAMPLES = List.of("1", "{}", "[]");
+    private static final Map<Class<?>, Object> ZEROS = Map.of(long.class, 0L, int.class, 0, double.class, 0.0,
+            float.class, 0f, short.class, (short) 0, byte.class, (byte) 0, char.class, '\0', boolean.class, false);
+
+    private final boolean returnsSample;
     private @Nullable Call call;
     private int calls;
+    private boolean isResultVisible;
 
-    private Capture() {
+    private Capture(boolean returnsSample) {
+        this.returnsSample = returnsSample;
     }
 
     /** @throws IllegalArgumentException if {@code reference} does not call exactly one branch */
     static Call of(Runnable reference, @Nullable String tenant) {
-        Capture capture = new Capture();
+        Capture capture = run(reference, false);
+        Call call = capture.call;
+        if (call == null) {
+            throw new IllegalArgumentException(
+                    "this names no branch. Write the method of one, for example stock::reserve");
+        }
+        if (capture.calls > 1 || capture.isResultVisible && dependsOnResult(reference)) {
+            throw new IllegalArgumentException(
+                    "this calls several branches, or uses the result of one, which a plan does"
+                            + " not have yet. Pass one method, for example stock::reserve, or call them in the body of run");
+        }
+        return new Call(call.contract(), call.method(), call.payload(), tenant);
+    }
+
+    private static Capture run(Runnable reference, boolean returnsSample) {
+        Capture capture = new Capture(returnsSample);
         CURRENT.set(capture);
         try {
             reference.run();
         } finally {
             CURRENT.remove();
         }
-        Call call = capture.call;
-        if (call == null || capture.calls != 1) {
-            throw new IllegalArgumentException(
-                    "this names no branch. Write the method of one, for example stock::reserve");
+        return capture;
+    }
+
+    /** A lambda may call another branch only if the result is present. */
+    private static boolean dependsOnResult(Runnable reference) {
+        try {
+            return run(reference, true).calls != 1;
+        } catch (RuntimeException e) {
+            return true;
         }
-        return new Call(call.contract(), call.method(), call.payload(), tenant);
+    }
+
+    /** What the stand-in returns for a call that was noted. */
+    static @Nullable Object result(Method method) {
+        Capture capture = CURRENT.get();
+        if (capture != null && capture.returnsSample) {
+            // Kotlin's constructors refuse missing values, but the argument of a Try often has the type of its result.
+            if (capture.call != null && method.getReturnType().isInstance(capture.call.input())) {
+                return capture.call.input();
+            }
+            for (String sample : SAMPLES) {
+                try {
+                    return Payloads.read(sample.getBytes(StandardCharsets.UTF_8),
+                            Payloads.type(method.getGenericReturnType()));
+                } catch (IllegalArgumentException otherKind) {
+                    // The next sample may fit.
+                }
+            }
+        }
+        return ZEROS.get(method.getReturnType());
+    }
+
+    /** Whether application code stands between the plan and the stand-in. A method reference has no frame. */
+    private static boolean isCalledByLambda() {
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).walk(frames -> frames
+                .map(StackWalker.StackFrame::getDeclaringClass)
+                .dropWhile(type -> type == Capture.class || type == StandIn.class)
+                .takeWhile(type -> type != Capture.class)
+                .anyMatch(type -> !Proxies.isProxy(type) && !type.getName().startsWith("org.springframework.")
+                        && !type.getName().startsWith("java.")
+                        && !type.getPackageName().equals(Capture.class.getPackageName())));
     }
 
     static boolean isRunning() {
@@ -66,6 +126,7 @@ final class Capture {
         capture.call = new Call(contract, method,
                 Payloads.snapshot(input, input == null ? Void.class : method.getGenericParameterTypes()[0]), null);
         capture.calls++;
+        capture.isResultVisible = method.getReturnType() != void.class && isCalledByLambda();
         return true;
     }
 }

@@ -1,13 +1,17 @@
 package io.holdfast.client;
 
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.ConcurrentModificationException;
+import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -34,6 +38,12 @@ final class CapturedState {
             "org.springframework.", "org.hibernate.", "org.apache.", "org.mybatis.", "com.baomidou.", "org.jooq.",
             "com.zaxxer.", "org.slf4j.", "ch.qos.", "io.micrometer.", "io.holdfast.fence.", "kotlinx.");
 
+    private static final int MAX_REFUSED = 1_000;
+    private static final Deque<Refusal> REFUSED = new ArrayDeque<>();
+
+    private record Refusal(WeakReference<Object> object, WeakReference<Object> run) {}
+
+    private final Object run;
     /** For each captured value, the direct content of the objects that it leads to. */
     private final Map<Object, Map<Object, List<@Nullable Object>>> contents = new IdentityHashMap<>();
     /** The participant, and the beans that the lambdas have captured. */
@@ -42,7 +52,9 @@ final class CapturedState {
     /** The outermost classes in which the lambdas are written. */
     private final List<Class<?>> authors = new ArrayList<>();
 
-    CapturedState(Object lambda, @Nullable Object participant) {
+    /** @param run identifies the run of the workflow */
+    CapturedState(Object lambda, @Nullable Object participant, Object run) {
+        this.run = run;
         this.participant = participant;
         if (participant != null) {
             services.add(participant);
@@ -81,13 +93,32 @@ final class CapturedState {
             for (Map.Entry<Object, List<@Nullable Object>> object : captured.getValue().entrySet()) {
                 if (!isSame(object.getValue(), contentOf(object.getKey()))) {
                     shared = shared == null ? sharedState() : shared;
-                    if (!shared.contains(object.getKey()) && !shared.contains(captured.getKey())) {
+                    if (!shared.contains(object.getKey()) && !shared.contains(captured.getKey())
+                            && !hasOutlivedARun(object.getKey())) {
                         return object.getKey();
                     }
                 }
             }
         }
         return null;
+    }
+
+    /** An object that was refused before belongs to no single run, wherever it is held. Remembers it otherwise. */
+    @SuppressWarnings("ReferenceEquality") // this very instance
+    private boolean hasOutlivedARun(Object object) {
+        synchronized (REFUSED) {
+            REFUSED.removeIf(refusal -> refusal.object().get() == null);
+            for (Refusal refusal : REFUSED) {
+                if (refusal.object().get() == object) {
+                    return refusal.run().get() != run;
+                }
+            }
+            if (REFUSED.size() == MAX_REFUSED) {
+                REFUSED.removeFirst();
+            }
+            REFUSED.add(new Refusal(new WeakReference<>(object), new WeakReference<>(run)));
+            return false;
+        }
     }
 
     private Set<Object> sharedState() {
@@ -150,6 +181,9 @@ final class CapturedState {
 
     private static List<@Nullable Object> contentOf(Object value) {
         Class<?> type = value.getClass();
+        if (Proxy.isProxyClass(type)) {
+            return List.of(Proxy.getInvocationHandler(value));
+        }
         if (type.isArray()) {
             return IntStream.range(0, Math.min(Array.getLength(value), MAX_OBJECTS))
                     .<@Nullable Object>mapToObj(i -> Array.get(value, i)).toList();

@@ -21,6 +21,9 @@ final class Reasons {
             return new Answer.Rejected(no.code(), String.valueOf(no.getMessage())).reason();
         }
         String message = why.getMessage();
+        if (message != null && message.isBlank() && why.getCause() != null) {
+            return of(why.getCause());
+        }
         String name = why.getClass().getSimpleName();
         // A message such as "[ERROR] no space" must not look like a definite no.
         return message == null ? name : REJECTED.matcher(message).matches() ? name + ": " + message : message;

@@ -7,14 +7,10 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What callers get instead of a participant: it calls the branch in the transaction of the thread. */
 final class StandIn implements InvocationHandler {
-
-    private static final Map<Class<?>, Object> ZEROS = Map.of(long.class, 0L, int.class, 0, double.class, 0.0,
-            float.class, 0f, short.class, (short) 0, byte.class, (byte) 0, char.class, '\0', boolean.class, false);
 
     private final Contract contract;
 
@@ -42,7 +38,7 @@ final class StandIn implements InvocationHandler {
         }
         Object input = arguments == null ? null : arguments[0];
         if (Capture.note(contract, method, input)) {
-            return ZEROS.get(method.getReturnType());
+            return Capture.result(method);
         }
         if (!method.equals(contract.forward())) {
             throw new IllegalStateException("[holdfast K01] " + method.getName()

@@ -14,42 +14,54 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects a replay that passes other values to its steps than the run that has recorded them, as a loop over a set does in another process.
- * Values may differ harmlessly, for example if they are read between steps, so only two cases are refused: a step has the values of another
- * recorded one, or an undo has other scalars than when its step ran. Belongs to one run of a workflow.
+ * Values may differ harmlessly, for example if they are read between steps, so only these cases are refused: a step has the values of another
+ * recorded one; a step in a loop, or an undo, has other scalars than when the step ran. Belongs to one run of a workflow.
  */
 final class StepInputs {
 
     private static final String MARK = "#";
     private static final int HASH_CHARS = 8;
-    private static final int PREFIX_CHARS = MARK.length() + 4 * HASH_CHARS;
+    private static final int PREFIX_CHARS = MARK.length() + 6 * HASH_CHARS;
     private static final int MAX_LAMBDAS = 12;
 
-    /**
-     * Hashes of what a step and its undo have captured.
-     *
-     * @param undoTypes the types of the undo's values. If they differ, the code has changed, and the values cannot be compared
-     */
-    record Input(String name, String step, String undoTypes, String undoValues) {
+    /** Hashes of the scalars that a lambda has captured. If their types differ, the code has changed, and the values cannot be compared. */
+    private record Scalars(String types, String values) {
+
+        static Scalars of(@Nullable Object lambda) {
+            List<Object> captured = scalars(lambda, false, 0).toList();
+            return new Scalars(
+                    hash(captured.stream().map(value -> value.getClass().getSimpleName()).sorted(), HASH_CHARS),
+                    hash(captured.stream().map(StepInputs::text).sorted(), HASH_CHARS));
+        }
+
+        static Scalars at(String stored, int index) {
+            return new Scalars(stored.substring(index, index + HASH_CHARS),
+                    stored.substring(index + HASH_CHARS, index + 2 * HASH_CHARS));
+        }
+
+        boolean contradicts(Scalars other) {
+            return types.equals(other.types) && !values.equals(other.values);
+        }
+    }
+
+    /** @param step a hash of what the step has captured, with the fields of its objects */
+    record Input(String name, String step, Scalars ofStep, Scalars ofUndo) {
 
         static Input of(String name, Object work, @Nullable Object undo) {
-            List<Object> ofUndo = scalars(undo, false, 0).toList();
-            return new Input(name, hash(scalars(work, true, 0), 2 * HASH_CHARS),
-                    hash(ofUndo.stream().map(value -> value.getClass().getSimpleName()).sorted(), HASH_CHARS),
-                    hash(ofUndo.stream().map(StepInputs::text).sorted(), HASH_CHARS));
+            return new Input(name, hash(scalars(work, true, 0), 2 * HASH_CHARS), Scalars.of(work), Scalars.of(undo));
         }
 
         /** The text that is stored for a step. */
         String stored(String json) {
-            return MARK + step + undoTypes + undoValues + json;
+            return MARK + step + ofStep.types() + ofStep.values() + ofUndo.types() + ofUndo.values() + json;
         }
 
         /** Null for a step that an earlier release has recorded, or that has not finished. */
         private static @Nullable Input in(String stored, String name) {
-            int valuesAt = PREFIX_CHARS - HASH_CHARS;
-            int typesAt = valuesAt - HASH_CHARS;
+            int scalarsAt = MARK.length() + 2 * HASH_CHARS;
             return stored.startsWith(MARK)
-                    ? new Input(name, stored.substring(MARK.length(), typesAt), stored.substring(typesAt, valuesAt),
-                            stored.substring(valuesAt, PREFIX_CHARS))
+                    ? new Input(name, stored.substring(MARK.length(), scalarsAt), Scalars.at(stored, scalarsAt),
+                            Scalars.at(stored, scalarsAt + 2 * HASH_CHARS))
                     : null;
         }
 
@@ -61,6 +73,10 @@ final class StepInputs {
     /** Of the recorded steps that this run has passed with other values. */
     private final Set<String> displaced = new HashSet<>();
 
+    /** The names of the steps that this run has passed with other scalars. */
+    private final Set<String> changed = new HashSet<>();
+    private final Set<String> passed = new HashSet<>();
+
     static String json(String stored) {
         return stored.startsWith(MARK) ? stored.substring(PREFIX_CHARS) : stored;
     }
@@ -70,10 +86,16 @@ final class StepInputs {
         if (displaced.contains(input.key())) {
             throw refusal("step \"" + input.name() + "\" has already run with these values, at another position");
         }
+        requireStableLoop(input);
     }
 
     void replayed(Input input, String stored) {
         Input recorded = Input.in(stored, input.name());
+        if (recorded != null && recorded.ofStep().contradicts(input.ofStep())) {
+            changed.add(input.name());
+        }
+        requireStableLoop(input);
+        passed.add(input.name());
         if (recorded != null && !recorded.step().equals(input.step())) {
             if (!json(stored).isEmpty()) {
                 // It would get the result of other values.
@@ -83,10 +105,16 @@ final class StepInputs {
         }
     }
 
+    /** In a loop, other values mean that an item has taken the record of another one. */
+    private void requireStableLoop(Input input) {
+        if (passed.contains(input.name()) && changed.contains(input.name())) {
+            throw refusal("the loop around step \"" + input.name() + "\" has other values than when it ran");
+        }
+    }
+
     static void requireSameUndo(Input input, String stored) {
         Input recorded = Input.in(stored, input.name());
-        if (recorded != null && recorded.undoTypes().equals(input.undoTypes())
-                && !recorded.undoValues().equals(input.undoValues())) {
+        if (recorded != null && recorded.ofUndo().contradicts(input.ofUndo())) {
             throw refusal("the undo of step \"" + input.name() + "\" has other values than when the step ran");
         }
     }

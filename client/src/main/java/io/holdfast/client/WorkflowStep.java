@@ -46,7 +46,7 @@ final class WorkflowStep<T extends @Nullable Object> {
 
     /** Returns the result as JSON. A result that a later run could not restore is refused in this one. */
     private String run() throws Exception {
-        CapturedState variables = new CapturedState(work, workflow.participant());
+        CapturedState variables = new CapturedState(work, workflow.participant(), steps);
         T result;
         try {
             result = callWork();
@@ -65,7 +65,8 @@ final class WorkflowStep<T extends @Nullable Object> {
     private void requireUnchanged(CapturedState variables) {
         Object changed = variables.changed();
         if (changed != null) {
-            throw new IllegalStateException("step \"" + name + "\" changes a variable or object of its workflow ("
+            throw new IllegalStateException("step \"" + name
+                    + "\" or its undo changes a variable or object of its workflow ("
                     + changed.getClass().getSimpleName() + "). A later run skips the step, and would not see the"
                     + " change. Load or create the object in the step, and return what later steps need");
         }
@@ -119,7 +120,9 @@ final class WorkflowStep<T extends @Nullable Object> {
 
             private void runIn(BranchScope undoScope, String result) throws Exception {
                 Scope.call(undoScope, () -> {
+                    CapturedState variables = new CapturedState(undo, workflow.participant(), steps);
                     undo.accept(read(result));
+                    requireUnchanged(variables);
                     return number;
                 });
             }

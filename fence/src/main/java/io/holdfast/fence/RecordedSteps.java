@@ -85,7 +85,7 @@ public final class RecordedSteps {
     private @Nullable Throwable end;
     private boolean hasSeenAll;
     /** The step whose undo this replay runs, at its place in the action; null in other runs. */
-    private @Nullable Row undoes;
+    private @Nullable Undoable undoes;
 
     RecordedSteps(StepLog log, List<Row> rows, boolean takesBack, Duration timeout) {
         this.log = log;
@@ -141,7 +141,7 @@ public final class RecordedSteps {
             requireTime();
             Undoable next = undoable.pop();
             if (next.step().step() <= MAX_REPLAYED_FOR_UNDO) {
-                new RecordedSteps(log, rows, true, Duration.ZERO).undoInPlace(next.step(), action);
+                new RecordedSteps(log, rows, true, Duration.ZERO).undoInPlace(next, action);
             } else {
                 undoInContext(next);
             }
@@ -149,9 +149,13 @@ public final class RecordedSteps {
         }
     }
 
-    /** Replays the action up to a step, so that its undo has the advice and the thread-locals that the step had. */
-    private void undoInPlace(Row step, Callable<?> action) throws Exception {
-        undoes = step;
+    /**
+     * Replays the action up to a step, so that its undo has the advice and the thread-locals that the step had. The undo itself is that of the
+     * complete replay, because it may have captured what later steps have returned.
+     */
+    private void undoInPlace(Undoable next, Callable<?> action) throws Exception {
+        undoes = next;
+        Row step = next.step();
         Throwable thrown = call(action);
         if (!hasSeenAll) {
             raise(end);
@@ -161,15 +165,12 @@ public final class RecordedSteps {
     }
 
     /** Ends the replay, whether the undo succeeds or not. */
-    private OngoingException undoHere(Row step, String name, @Nullable Undo undo) throws Exception {
-        requireSame(step.step(), name, step);
-        if (undo == null) {
-            throw changed("has no undo for step " + step.step() + ", \"" + name + "\", which had one");
-        }
+    private OngoingException undoHere(Undoable next, String name) throws Exception {
+        requireSame(next.step().step(), name, next.step());
         // An undo is no step.
         CURRENT.remove();
         try {
-            undoInContext(new Undoable(step, undo));
+            undoInContext(next);
         } catch (RejectedException e) {
             end = e;
             throw e;
@@ -303,8 +304,8 @@ public final class RecordedSteps {
                     + MAX_NAME_CHARS + ", not only blanks");
         }
         int number = last + 1;
-        if (undoes != null && undoes.step() == number) {
-            throw undoHere(undoes, name, undo);
+        if (undoes != null && undoes.step().step() == number) {
+            throw undoHere(undoes, name);
         }
         Row found = number <= recorded.size() ? recorded.get(number - 1) : null;
         if (found == null && takesBack) {

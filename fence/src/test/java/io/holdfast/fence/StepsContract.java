@@ -198,6 +198,18 @@ abstract class StepsContract {
 
     /** As a deadlock victim on MariaDB does that ignores its exception. */
     @Test
+    void anUndoSeesWhatLaterStepsHaveReturned() throws Exception {
+        Code code = () -> {
+            List<String> later = new ArrayList<>();
+            steps().step("open", () -> "", result -> write(gid, "-" + later));
+            later.add(step(gid, "seat"));
+        };
+        act(gid, code);
+        compensate(gid, code);
+        assertThat(done(gid)).containsExactly("seat", "-[the seat]", "compensate");
+    }
+
+    @Test
     void anUndoHasTheThreadLocalsOfItsStep() throws Exception {
         ThreadLocal<String> region = ThreadLocal.withInitial(() -> "none");
         Code code = () -> {

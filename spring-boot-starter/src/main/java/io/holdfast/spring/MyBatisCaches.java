@@ -1,31 +1,54 @@
 package io.holdfast.spring;
 
-import java.util.List;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.ibatis.cache.Cache;
+import org.apache.ibatis.executor.Executor;
+import org.apache.ibatis.mapping.MappedStatement;
+import org.apache.ibatis.plugin.Interceptor;
+import org.apache.ibatis.plugin.Intercepts;
+import org.apache.ibatis.plugin.Invocation;
+import org.apache.ibatis.plugin.Signature;
+import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.SqlSessionFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
 /**
- * Clears the second-level caches of MyBatis if a commit fails. MyBatis publishes what a transaction has read before the commit, and Holdfast
- * may still refuse that. Belongs to one transaction.
+ * Keeps uncommitted rows out of the second-level caches of MyBatis. It publishes what a transaction has read before the commit, which Holdfast
+ * may still refuse, and MyBatis-Plus does so before each batch. Belongs to one transaction.
  */
 final class MyBatisCaches implements TransactionSynchronization {
 
     private static final boolean HAS_MYBATIS = ClassUtils.isPresent("org.apache.ibatis.session.SqlSessionFactory",
             MyBatisCaches.class.getClassLoader());
 
-    private List<Cache> published = List.of();
+    private final Set<Cache> published = new HashSet<>();
+    private final boolean isXa;
 
-    private MyBatisCaches() {
+    private MyBatisCaches(boolean isXa) {
+        this.isXa = isXa;
     }
 
-    static void register() {
+    /** @param isXa whether the commit of the transaction only prepares it */
+    static void register(boolean isXa) {
         if (HAS_MYBATIS && TransactionSynchronizationManager.isSynchronizationActive()) {
-            TransactionSynchronizationManager.registerSynchronization(new MyBatisCaches());
+            TransactionSynchronizationManager.registerSynchronization(new MyBatisCaches(isXa));
         }
+    }
+
+    private void beforeWrite(MappedStatement statement) {
+        if (isXa) {
+            throw new IllegalStateException(statement.getId()
+                    + " has a second-level cache, which MyBatis would update when"
+                    + " the XA Try is prepared, before its outcome is known. Remove the cache from this mapper, or give"
+                    + " the branch a Confirm and a Cancel");
+        }
+        published.add(statement.getCache());
     }
 
     /** Before MyBatis unbinds its sessions. */
@@ -37,16 +60,52 @@ final class MyBatisCaches implements TransactionSynchronization {
     @Override
     public void beforeCommit(boolean isReadOnly) {
         // The collection also has placeholders for ambiguous short names.
-        published = TransactionSynchronizationManager.getResourceMap().keySet().stream()
-                .filter(SqlSessionFactory.class::isInstance)
+        TransactionSynchronizationManager.getResourceMap().keySet().stream().filter(SqlSessionFactory.class::isInstance)
                 .flatMap(sessions -> Stream.of(((SqlSessionFactory) sessions).getConfiguration().getCaches().toArray()))
-                .filter(Cache.class::isInstance).map(Cache.class::cast).toList();
+                .filter(Cache.class::isInstance).map(Cache.class::cast).forEach(published::add);
     }
 
     @Override
     public void afterCompletion(int status) {
         if (status != STATUS_COMMITTED) {
             published.forEach(Cache::clear);
+        }
+    }
+
+    /** Reports the writes of cached mappers to the transaction of their thread. */
+    static final class Installer implements BeanPostProcessor {
+
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+            // A mock has no configuration.
+            if (bean instanceof SqlSessionFactory sessions && sessions.getConfiguration() != null) {
+                sessions.getConfiguration().addInterceptor(new CachedWrites(sessions.getConfiguration()));
+            }
+            return bean;
+        }
+    }
+
+    @Intercepts(@Signature(type = Executor.class, method = "update", args = {MappedStatement.class, Object.class}))
+    private record CachedWrites(Configuration configuration) implements Interceptor {
+
+        @Override
+        public Object plugin(Object target) {
+            return configuration.isCacheEnabled() && !configuration.getCacheNames().isEmpty()
+                    ? Interceptor.super.plugin(target)
+                    : target;
+        }
+
+        @Override
+        public @Nullable Object intercept(Invocation invocation) throws Throwable {
+            MappedStatement statement = (MappedStatement) invocation.getArgs()[0];
+            if (statement.getCache() != null && TransactionSynchronizationManager.isSynchronizationActive()) {
+                for (TransactionSynchronization callback : TransactionSynchronizationManager.getSynchronizations()) {
+                    if (callback instanceof MyBatisCaches caches) {
+                        caches.beforeWrite(statement);
+                    }
+                }
+            }
+            return invocation.proceed();
         }
     }
 }

@@ -40,6 +40,11 @@ public class RoutingAutoConfiguration {
         }
 
         @Bean
+        static BeanPostProcessor holdfastMyBatisCaches() {
+            return new MyBatisCaches.Installer();
+        }
+
+        @Bean
         CachedQueryCheck holdfastCachedQueryCheck() {
             return new CachedQueryCheck();
         }

@@ -167,7 +167,7 @@ final class SpringCommits implements Commits {
         Part message = sender.write(connection, canDefer ? Phase.BODY : Phase.CALLBACK);
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             TransactionSynchronizationManager.registerSynchronization(new Submission(message, connection));
-            MyBatisCaches.register();
+            MyBatisCaches.register(false);
         } else {
             message.ended();
         }

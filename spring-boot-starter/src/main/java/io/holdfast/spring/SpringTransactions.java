@@ -109,7 +109,7 @@ final class SpringTransactions implements Transactions {
                 : Objects.requireNonNullElse(declared.manager(), manager);
         TransactionStatus transaction = chosen.getTransaction(definition(declared.attributes(), timeout));
         try (OtherDatabases closed = OtherDatabases.closed(database, others(), declared.requiresAtomicity())) {
-            MyBatisCaches.register();
+            MyBatisCaches.register(isPrepared);
             MyBatisBatches.register();
             Connection connection = DataSourceUtils.getConnection(database);
             T result;

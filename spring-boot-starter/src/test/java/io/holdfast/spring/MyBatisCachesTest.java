@@ -11,12 +11,16 @@ import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.annotations.Update;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
+import org.mybatis.spring.SqlSessionUtils;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 class MyBatisCachesTest {
 
@@ -60,5 +64,28 @@ class MyBatisCachesTest {
                             .hasMessageContaining("refused");
                     assertThat(mapper.free()).isEqualTo(5);
                 });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRollbackAfterAnEarlyPublicationAndAnXaTryLeaveNothingInTheCache(boolean isXa) throws Exception {
+        DataSource database = Databases.fresh();
+        new Warehouse(database);
+        SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
+        factory.setDataSource(database);
+        SqlSessionFactory sessions = Objects.requireNonNull(factory.getObject());
+        new MyBatisCaches.Installer().postProcessAfterInitialization(sessions, "sessions");
+        sessions.getConfiguration().addMapper(StockMapper.class);
+        StockMapper mapper = new SqlSessionTemplate(sessions).getMapper(StockMapper.class);
+        assertThatThrownBy(() -> new TransactionTemplate(new DataSourceTransactionManager(database))
+                .executeWithoutResult(status -> {
+                    MyBatisCaches.register(isXa);
+                    mapper.take();
+                    assertThat(mapper.free()).isEqualTo(4);
+                    // As MyBatis-Plus does before a batch.
+                    SqlSessionUtils.getSqlSession(sessions).commit(false);
+                    throw new IllegalStateException("rejected");
+                })).hasStackTraceContaining(isXa ? "second-level cache" : "rejected");
+        assertThat(mapper.free()).isEqualTo(5);
     }
 }

@@ -26,6 +26,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -54,6 +55,10 @@ class WorkflowsTest {
 
     private static final ConcurrentLinkedQueue<String> UNDOS = new ConcurrentLinkedQueue<>();
     private static final ConcurrentLinkedQueue<String> REFUSALS = new ConcurrentLinkedQueue<>();
+
+    static final class Elsewhere {
+        static final Optional<AtomicInteger> COUNTER = Optional.of(new AtomicInteger());
+    }
 
     static final class Progress {
         String ticket = "";
@@ -203,6 +208,22 @@ class WorkflowsTest {
                         }
                     }
                 }
+                case "a loop over open work" -> {
+                    for (String seller : STEPS.incrementAndGet() == 1
+                            ? List.of("ann", "bob", "cy")
+                            : List.of("bob", "cy")) {
+                        refused(() -> step("pay", () -> {
+                            UNDOS.add(seller);
+                        }));
+                        if (STEPS.get() == 1) {
+                            throw new OngoingException(Duration.ofMillis(1));
+                        }
+                    }
+                }
+                case "state that is held elsewhere" -> {
+                    AtomicInteger counter = Elsewhere.COUNTER.get();
+                    step("count", () -> counter.incrementAndGet());
+                }
                 case "an undo with another amount" -> {
                     int amount = STEPS.incrementAndGet();
                     refused(() -> step("pay", () -> UNDOS.add("pay " + amount), () -> UNDOS.add("refund " + amount)));
@@ -345,7 +366,7 @@ class WorkflowsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a loop in another order, has already run, ann",
+    @CsvSource({"a loop in another order, has already run, ann", "a loop over open work, the loop around, ann",
             "an undo with another amount, has other values, pay 1"})
     void aReplayWithOtherValuesIsRefused(String detour, String refusal, String effect) {
         REFUSALS.clear();
@@ -359,10 +380,13 @@ class WorkflowsTest {
         UNDOS.clear();
     }
 
-    @Test
-    void aStepCanChangeTheStateOfItsParticipant() {
-        run("steps", test -> assertThat(test.holdfast().saga().then(test.detours()::take, "shared state").run())
-                .isInstanceOf(Outcome.Confirmed.class));
+    @ParameterizedTest
+    @CsvSource({"shared state", "state that is held elsewhere"})
+    void aStepCanChangeStateThatOutlivesItsRun(String detour) {
+        run("steps", test -> {
+            String gid = test.holdfast().saga().then(test.detours()::take, detour).start();
+            await(() -> test.holdfast().ask(gid) instanceof Outcome.Confirmed);
+        });
     }
 
     @Test

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -165,6 +166,30 @@ class CallerTest {
 
     private static void finish(Holdfast holdfast, String gid, Runnable body) {
         holdfast.held(gid).run(() -> body.run()).get();
+    }
+
+    @Branch("coupon")
+    interface Coupon {
+        @Try
+        @Nullable
+        String take(String code);
+
+        @Confirm
+        void use(String discount);
+
+        @Cancel
+        void release(String code);
+    }
+
+    @Test
+    void aLambdaOfAPlanCannotUseTheResultOfATry(Holdfast holdfast) {
+        Coupon coupon = holdfast.branch(Coupon.class);
+        assertThatThrownBy(() -> holdfast.tcc().and((String code) -> {
+            if (coupon.take(code) != null) {
+                stock.reserve("tea");
+            }
+        }, "free")).hasMessageContaining("uses the result");
+        assertThat(holdfast.tcc().and((String code) -> coupon.take(code), "free")).isNotNull();
     }
 
     @Test
