@@ -84,16 +84,21 @@ final class BranchRouting {
             return;
         }
         TenantRoute known = new TenantRoute(tenant, route);
-        if (reachable.contains(known)) {
-            return;
+        if (!reachable.contains(known)) {
+            if (!route.equals(tenants.asCoordinator(tenant, routes::current))) {
+                throw new IllegalStateException(
+                        "this thread has selected a database that calls from the coordinator cannot"
+                                + " reach, so a Confirm or Cancel would miss it. Declare a TenantSource bean that implements callAs,"
+                                + " or use a bean of Spring's AbstractRoutingDataSource that lists its targets");
+            }
+            if (reachable.size() < MAX_REMEMBERED) {
+                reachable.add(known);
+            }
         }
-        if (!route.equals(tenants.asCoordinator(tenant, routes::current))) {
-            throw new IllegalStateException("this thread has selected a database that calls from the coordinator cannot"
-                    + " reach, so a Confirm or Cancel would miss it. Declare a TenantSource bean that implements callAs,"
-                    + " or use a bean of Spring's AbstractRoutingDataSource");
-        }
-        if (reachable.size() < MAX_REMEMBERED) {
-            reachable.add(known);
+        if (routes.isAmbiguous(route) && !tenants.areRestorable()) {
+            throw new IllegalStateException(
+                    "the data source leads to several databases with one name and one fence id, so a"
+                            + " Confirm or Cancel could reach another one. Declare a TenantSource bean that implements callAs");
         }
     }
 

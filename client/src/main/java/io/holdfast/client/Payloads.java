@@ -95,7 +95,7 @@ final class Payloads {
             throw new IllegalArgumentException("a payload does not survive serialization to JSON: "
                     + type.getRawClass().getSimpleName() + difference.path() + " " + difference.problem()
                     + ". Pass a record that declares the exact type of each field, without @JsonIgnore or read-only"
-                    + " properties");
+                    + " properties. With Lombok, do not begin the name of a boolean field with \"is\"");
         }
         return snapshot;
     }

@@ -56,6 +56,10 @@ final class Tenants {
         }
     }
 
+    boolean areRestorable() {
+        return restores;
+    }
+
     boolean areConfigured() {
         return source != null;
     }

@@ -54,6 +54,7 @@ final class WorkflowStep<T extends @Nullable Object> {
             requireUnchanged(variables);
             throw recorded;
         }
+        steps.flush();
         requireUnchanged(variables);
         try {
             return new String(Payloads.snapshot(result, type).json(), StandardCharsets.UTF_8);

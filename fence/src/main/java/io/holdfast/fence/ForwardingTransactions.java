@@ -47,4 +47,9 @@ abstract class ForwardingTransactions implements Transactions {
     public final Runnable rejectWrites() {
         return delegate.rejectWrites();
     }
+
+    @Override
+    public final void flush() {
+        delegate.flush();
+    }
 }

@@ -112,6 +112,11 @@ public final class RecordedSteps {
         return last + 1;
     }
 
+    /** Runs what the current step has queued, so that its result has the keys that the database generates. */
+    public void flush() {
+        log.transactions().flush();
+    }
+
     /** When to call again if something else has to end first: soon, and less often the longer the next step takes. */
     public Duration askAgain() {
         long waitedMillis = last == 0 ? 0 : System.currentTimeMillis() - recordedAtMillis;

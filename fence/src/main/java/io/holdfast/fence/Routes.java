@@ -7,6 +7,7 @@ import java.sql.Savepoint;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +31,8 @@ public final class Routes {
     private final RoutingTargets targets;
     /** Without a router. */
     private final Map<Location, String> locatedIds = new ConcurrentHashMap<>();
+    /** Without a router: the writable databases that have been seen on each route. */
+    private final Map<String, Set<String>> servers = new ConcurrentHashMap<>();
 
     Routes(FenceDatabase<?> database, Transactions transactions) {
         this.database = database;
@@ -38,6 +41,9 @@ public final class Routes {
         router = database.source() instanceof RoutingDataSource routing && !transactions.selectsDatabase()
                 ? routing
                 : null;
+        if (router != null) {
+            router.beforeFirstUse(targets);
+        }
     }
 
     /** Null if all calls reach the same database. */
@@ -78,7 +84,9 @@ public final class Routes {
             throw e;
         }
         String id = locatedIds.get(location);
-        return id != null ? route(id, location) : remember(location, database.idIn(session()));
+        return id != null
+                ? route(id, location)
+                : remember(location, database.idIn(session()), session().run(RoutingTargets::isReadOnly));
     }
 
     /** Deletes one batch of finished rows in the database of the calling thread. */
@@ -90,8 +98,12 @@ public final class Routes {
         return transactions.selectsDatabase() ? this::onSelectedDatabase : database::alone;
     }
 
-    private String remember(Location location, String id) {
+    private String remember(Location location, String id, boolean isReadOnly) {
         if (locatedIds.size() < MAX_LOCATIONS) {
+            if (!isReadOnly) {
+                servers.computeIfAbsent(route(id, location), route -> ConcurrentHashMap.newKeySet())
+                        .add(location.url().replaceFirst("[?;].*", ""));
+            }
             locatedIds.put(location, id);
         }
         return route(id, location);
@@ -145,7 +157,7 @@ public final class Routes {
         try {
             String id = FenceIds.find(database.layoutOf(transaction), transaction);
             if (id != null) {
-                return remember(location, id);
+                return remember(location, id, RoutingTargets.isReadOnly(transaction));
             }
         } catch (SQLException e) {
             if (!SqlErrors.isMissingTable(e)) {
@@ -153,7 +165,9 @@ public final class Routes {
             }
             transaction.rollback(before);
         }
-        return location.equals(session().run(Location::of)) ? remember(location, database.idIn(session())) : null;
+        return location.equals(session().run(Location::of))
+                ? remember(location, database.idIn(session()), false)
+                : null;
     }
 
     private String route(DataSource target) throws SQLException {
@@ -168,6 +182,11 @@ public final class Routes {
 
     private static String hash(String name) {
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString().substring(0, HASH_CHARS);
+    }
+
+    /** Whether a route is known to stand for several databases: copies with one name and one id. */
+    public boolean isAmbiguous(String route) {
+        return servers.getOrDefault(route, Set.of()).size() > 1;
     }
 
     /** Whether {@link #select} can choose among the databases. Otherwise only the application can. */

@@ -2,6 +2,7 @@ package io.holdfast.fence;
 
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,10 @@ public interface RoutingDataSource {
 
     /** Whether the lookup key of the calling thread names no target. */
     boolean hasUnknownRoutingKey();
+
+    /** Adds a listener, unless it is there, that sees each target before the application gets its first connection from it. */
+    default void beforeFirstUse(Consumer<DataSource> listener) {
+    }
 
     /** Runs work whose connections come from a target, unless the work itself selects another one. */
     <T extends @Nullable Object> T withRoutingTarget(DataSource target, Callable<T> work) throws Exception;

@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * What is known about the targets of a routing data source, each of which leads to one database. It is shared by all users of a fence, because
  * a sender of a message that had to ask a target would need a second connection. Thread-safe.
  */
-final class RoutingTargets {
+final class RoutingTargets implements Consumer<DataSource> {
 
     private static final long READ_ONLY_NANOS = 1_000_000_000;
 
@@ -47,6 +48,17 @@ final class RoutingTargets {
 
     RoutingTargets(FenceDatabase<?> database) {
         this.database = database;
+    }
+
+    /** Asks a target before the application holds any of its connections. */
+    @Override
+    public void accept(DataSource target) {
+        try {
+            describe(target);
+            findIdOf(target);
+        } catch (SQLException | RuntimeException e) {
+            // It may have nothing to do with branches. Otherwise the first call reports the failure.
+        }
     }
 
     /** Empty if the data source is no router. */
@@ -137,7 +149,7 @@ final class RoutingTargets {
         }
     }
 
-    private static boolean isReadOnly(Connection connection) throws SQLException {
+    static boolean isReadOnly(Connection connection) throws SQLException {
         String query = switch (Dialect.of(connection)) {
             case POSTGRESQL -> "select pg_is_in_recovery()";
             case MARIADB -> "select @@read_only";

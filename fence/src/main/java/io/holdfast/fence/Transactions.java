@@ -72,6 +72,10 @@ public interface Transactions {
         return false;
     }
 
+    /** Runs the statements that the open transaction has queued, which assigns generated keys. */
+    default void flush() {
+    }
+
     /** Rejects writes of the calling thread between the steps of a workflow, until the result is run. */
     default Runnable rejectWrites() {
         return () -> {

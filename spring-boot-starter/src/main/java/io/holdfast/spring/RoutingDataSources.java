@@ -9,6 +9,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultIntroductionAdvisor;
 import org.springframework.aop.support.DelegatingIntroductionInterceptor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 /**
  * Lets Holdfast select the target of a routing data source, so that a Confirm reaches the database of its Try although the application's
@@ -30,8 +31,14 @@ final class RoutingDataSources implements BeanPostProcessor {
         factory.addAdvisor(new DefaultIntroductionAdvisor(new DelegatingIntroductionInterceptor(router),
                 RoutingDataSource.class));
         factory.addAdvice((MethodInterceptor) invocation -> {
-            DataSource selected = invocation.getMethod().getName().equals("getConnection")
-                    && invocation.getArguments().length == 0 ? router.selected() : null;
+            if (!invocation.getMethod().getName().equals("getConnection") || invocation.getArguments().length > 0) {
+                return invocation.proceed();
+            }
+            // A lazy proxy takes no connection yet, and its target may still change.
+            if (!(bean instanceof LazyConnectionDataSourceProxy)) {
+                router.beforeConnection();
+            }
+            DataSource selected = router.selected();
             return selected == null ? invocation.proceed() : selected.getConnection();
         });
         return factory.getProxy(bean.getClass().getClassLoader());

@@ -4,11 +4,15 @@ import io.holdfast.fence.CleanThread;
 import io.holdfast.fence.RoutingDataSource;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +37,8 @@ final class TargetRouter implements RoutingDataSource {
     private final Supplier<@Nullable Object> targets;
     private final Supplier<@Nullable Object> target;
     private final Supplier<@Nullable Object> key;
+    /** For each listener, the targets that it has seen. */
+    private final Map<Consumer<DataSource>, Set<DataSource>> listeners = new ConcurrentHashMap<>();
     private volatile @Nullable Optional<Object> defaultKey;
 
     private TargetRouter(Object router, String targets, String target, Supplier<@Nullable Object> key) {
@@ -100,6 +106,27 @@ final class TargetRouter implements RoutingDataSource {
     public @Nullable DataSource currentRoutingTarget() {
         DataSource selected = selected();
         return selected != null ? selected : (DataSource) target.get();
+    }
+
+    @Override
+    public void beforeFirstUse(Consumer<DataSource> listener) {
+        listeners.putIfAbsent(listener, ConcurrentHashMap.newKeySet());
+    }
+
+    /** Threads that arrive together all call the listeners, so that none of them takes a connection before they know the target. */
+    void beforeConnection() {
+        DataSource current = listeners.isEmpty() ? null : currentRoutingTarget();
+        if (current != null) {
+            listeners.forEach((listener, seen) -> {
+                if (!seen.contains(current)) {
+                    listener.accept(current);
+                    Collection<DataSource> known = routingTargets().values();
+                    // Targets come and go with tenants. The default one may have no key, and is then asked again.
+                    seen.retainAll(known);
+                    seen.add(current);
+                }
+            });
+        }
     }
 
     /** The target that Holdfast has selected; null if there is none, or the application has selected another one since. */

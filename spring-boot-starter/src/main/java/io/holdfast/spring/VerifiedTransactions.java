@@ -196,6 +196,14 @@ final class VerifiedTransactions implements Transactions {
     }
 
     @Override
+    public void flush() {
+        MyBatisBatches.runQueued();
+        if (HAS_JPA) {
+            flushEntities();
+        }
+    }
+
+    @Override
     public Runnable rejectWrites() {
         return transactions.rejectWrites();
     }

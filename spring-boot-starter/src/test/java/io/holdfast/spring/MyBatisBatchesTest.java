@@ -3,12 +3,15 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.client.Workflow;
 import io.holdfast.spring.MessagePhasesTest.Sender;
 import io.holdfast.spring.MessagesTest.Post;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Insert;
+import org.apache.ibatis.annotations.Options;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSessionFactory;
@@ -28,8 +31,16 @@ import org.springframework.transaction.support.TransactionTemplate;
 class MyBatisBatchesTest {
 
     interface Ledger {
-        @Insert("insert into ledger values (#{what})")
+        @Insert("insert into ledger (what) values (#{what})")
         void add(String what);
+
+        @Insert("insert into ledger (what) values ('entry')")
+        @Options(useGeneratedKeys = true, keyProperty = "id", keyColumn = "id")
+        void open(Entry entry);
+    }
+
+    static final class Entry {
+        public int id;
     }
 
     private final DataSource database = Databases.fresh();
@@ -39,7 +50,7 @@ class MyBatisBatchesTest {
     private final Post post = new Post();
 
     private ApplicationContextRunner application() {
-        db.execute("create table ledger (what varchar(20))");
+        db.execute("create table ledger (id int auto_increment primary key, what varchar(20))");
         return Applications.with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class)
                 .withPropertyValues("holdfast.server=embedded").withBean(DataSource.class, () -> database)
                 .withBean(PlatformTransactionManager.class, () -> manager).withBean(Post.class, () -> post)
@@ -93,5 +104,26 @@ class MyBatisBatchesTest {
             })).hasMessageContaining("batch executor");
             assertThat(entries()).isEmpty();
         });
+    }
+
+    @Test
+    void theResultOfAStepHasItsGeneratedKey() {
+        CompletableFuture<Ledger> ledger = new CompletableFuture<>();
+        CompletableFuture<Integer> key = new CompletableFuture<>();
+        application().withPropertyValues("holdfast.branches.payment.fence=steps")
+                .withBean(Banks.Till.class, () -> new Banks.Till(database) {
+                    @Override
+                    public void pay(int amount) {
+                        key.complete(Workflow.step("open", Entry.class, () -> {
+                            Entry entry = new Entry();
+                            ledger.join().open(entry);
+                            return entry;
+                        }).id);
+                    }
+                }).run(context -> {
+                    ledger.complete(ledger(context));
+                    Banks.pay(context, 1).get();
+                    assertThat(key.join()).isEqualTo(1);
+                });
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.BranchAddress;
@@ -25,10 +26,12 @@ import io.holdfast.fence.Fence;
 import io.holdfast.fence.Routes;
 import io.holdfast.test.TestCoordinator;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,6 +45,7 @@ import org.aspectj.lang.annotation.Aspect;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -56,6 +60,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -342,6 +347,57 @@ class RoutingTest {
         assertThat(Fence.local(acme).id()).isNotEqualTo(id);
         new JdbcTemplate(acme).update("update holdfast_fence set state = concat('m', substr(state, 2)) where gid = ''");
         assertThat(Fence.local(acme).id()).isEqualTo(id);
+    }
+
+    @Test
+    void theFirstMessageOfATenantNeedsNoSecondConnection() throws Exception {
+        Fence.local(acme).id();
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setDataSource(acme);
+            pool.setMaximumPoolSize(1);
+            pool.setConnectionTimeout(5_000);
+            Router router = new Router();
+            router.setTargetDataSources(Map.of("usual", usual));
+            router.setDefaultTargetDataSource(usual);
+            router.afterPropertiesSet();
+            application(router).withBean(MessagePhasesTest.Sender.class).run(context -> {
+                router.setTargetDataSources(Map.of("usual", usual, "acme", pool));
+                router.afterPropertiesSet();
+                KEY.set("acme");
+                new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
+                        .executeWithoutResult(status -> context.getBean(Messages.class)
+                                .then(context.getBean(Payment.class)::pay, "tea").send());
+                settle(context);
+                assertThat(entries(acme)).containsExactly("pay");
+            });
+        }
+    }
+
+    @Test
+    void copiesWithOneNameBehindAnUnknownDataSourceAreRefused(@TempDir Path folder) throws Exception {
+        Map<String, DataSource> copies = new HashMap<>();
+        for (String server : List.of("eu", "us")) {
+            copies.put(server, new DriverManagerDataSource("jdbc:h2:" + folder.resolve(server).resolve("app")));
+            Fence.local(Objects.requireNonNull(copies.get(server))).id();
+            new JdbcTemplate(Objects.requireNonNull(copies.get(server)))
+                    .update("update holdfast_fence set state = '0123456789abcdef'");
+        }
+        application(new AbstractDataSource() {
+            @Override
+            public Connection getConnection(String user, String password) throws SQLException {
+                return getConnection();
+            }
+
+            @Override
+            public Connection getConnection() throws SQLException {
+                return Objects.requireNonNull(copies.get(Objects.requireNonNullElse(KEY.get(), "eu"))).getConnection();
+            }
+        }).run(context -> {
+            KEY.set("us");
+            assertThatThrownBy(() -> context.getBean(Holdfast.class).saga()
+                    .then(context.getBean(Payment.class)::pay, "tea").start())
+                    .hasMessageContaining("one name and one fence id");
+        });
     }
 
     /** As clones do whose id an earlier release has created. */
