@@ -175,8 +175,11 @@ final class CapturedState {
     }
 
     private static boolean isBean(Class<?> type) {
-        return Proxies.isProxy(type) || Stream.of(type.getAnnotations())
-                .anyMatch(annotation -> BEAN_ANNOTATIONS.contains(annotation.annotationType().getSimpleName()));
+        List<String> annotations = Stream.of(type.getAnnotations()).map(one -> one.annotationType().getSimpleName())
+                .toList();
+        // A prototype may belong to one run.
+        return Proxies.isProxy(type)
+                || annotations.stream().anyMatch(BEAN_ANNOTATIONS::contains) && !annotations.contains("Scope");
     }
 
     private static List<@Nullable Object> contentOf(Object value) {

@@ -299,9 +299,22 @@ public final class Client implements Holdfast {
         if (outcome instanceof Outcome.Confirmed) {
             surroundings.afterBranches();
         } else if (outcome instanceof Outcome.Cancelled) {
+            if (!outcome.gid().isEmpty() && surroundings.cachesRows()) {
+                awaitUndone(outcome.gid());
+            }
             surroundings.afterCancel();
         }
         return outcome;
+    }
+
+    /** A reload before the Cancels or compensations would cache the very values that they revert. */
+    private void awaitUndone(String gid) {
+        try {
+            surroundings.beforeWaiting();
+            link.await(gid, Link.Until.FINISHED, settings.waiting());
+        } catch (RefusedException | NoAnswerException e) {
+            // The outcome is known. A transaction without branches has not even begun.
+        }
     }
 
     /** Waits for the decision of a transaction. */

@@ -21,6 +21,11 @@ public interface Surroundings {
         return transaction.get();
     }
 
+    /** Whether the caller has loaded rows that {@link #afterBranches} and {@link #afterCancel} reload. */
+    default boolean cachesRows() {
+        return false;
+    }
+
     /** Called when the caller learns that branches have written: what the caller has cached may be stale. */
     default void afterBranches() {
     }

@@ -94,6 +94,13 @@ record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
                             + " fence.",
                     "Write plain @Transactional, or none. Each call already runs in a new transaction.");
         }
+        if (definition.style() == FenceStyle.STEPS && ParticipantDefinition.isAction(operation)
+                && !attribute.isReadOnly()
+                && attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_SUPPORTS) {
+            throw definition.refusal(chain.targetClass(), operation,
+                    "is a workflow and @Transactional, but each of its steps has a transaction of its own.",
+                    "Remove @Transactional from the method and its class.");
+        }
         if (attribute instanceof RuleBasedTransactionAttribute rules) {
             for (RollbackRuleAttribute rule : rules.getRollbackRules()) {
                 if (rule instanceof NoRollbackRuleAttribute

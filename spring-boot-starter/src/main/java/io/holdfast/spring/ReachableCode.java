@@ -4,6 +4,7 @@ import io.holdfast.client.Client;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.security.CodeSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -135,7 +136,17 @@ final class ReachableCode {
     private boolean isApplicationCode(Call call) {
         return !isLibrary(call.type()) && !isBranchCall(call) && !DataSource.class.isAssignableFrom(call.type())
                 && (call.receiver() != null || call.type().getName().startsWith(rootPackage)
+                        || isBesideParticipant(call.type())
                         || beanNamesOf(call.type()).length > 0);
+    }
+
+    /** In the same jar, or in a folder of class files. */
+    private boolean isBesideParticipant(Class<?> type) {
+        CodeSource source = type.getProtectionDomain().getCodeSource();
+        return source != null && source.getLocation() != null
+                && (source.equals(ClassUtils.getUserClass(participant).getProtectionDomain().getCodeSource())
+                        || source.getLocation().getProtocol().equals("file")
+                                && source.getLocation().getPath().endsWith("/"));
     }
 
     /** A participant may be injected by its class. */

@@ -108,6 +108,12 @@ final class SpringSurroundings implements Surroundings {
     }
 
     @Override
+    public boolean cachesRows() {
+        return HAS_HIBERNATE && !TransactionSynchronizationManager.isActualTransactionActive()
+                && StaleEntities.arePossible(TransactionSynchronizationManager.getResourceMap().values());
+    }
+
+    @Override
     public void afterCancel() {
         if (HAS_HIBERNATE && !TransactionSynchronizationManager.isActualTransactionActive()) {
             StaleEntities.discardChanges(TransactionSynchronizationManager.getResourceMap().values());

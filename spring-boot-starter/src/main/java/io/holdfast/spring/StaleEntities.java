@@ -46,6 +46,12 @@ final class StaleEntities {
         sessions(resources).forEach(manager -> reload(manager, false));
     }
 
+    /** Whether a session has loaded entities. */
+    static boolean arePossible(Collection<Object> resources) {
+        return sessions(resources).stream().anyMatch(manager -> manager.getDelegate() instanceof Session session
+                && session.getStatistics().getEntityCount() > 0);
+    }
+
     private static List<EntityManager> sessions(Collection<Object> resources) {
         return resources.stream().filter(EntityManagerHolder.class::isInstance)
                 .map(holder -> ((EntityManagerHolder) holder).getEntityManager()).filter(EntityManager::isOpen)

@@ -73,7 +73,8 @@ class OpenInViewTest {
 
     private ApplicationContextRunner application() {
         pool.setDataSource(Databases.fresh());
-        return Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=embedded")
+        return Applications.with(HoldfastAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=embedded", "holdfast.wait=30s")
                 .withBean(DataSource.class, () -> pool).withBean(Warehouse.class);
     }
 
@@ -97,6 +98,15 @@ class OpenInViewTest {
             shelf.amounts.free = 100;
             context.getBean(Stock.class).reserve("caviar");
         }))).startsWith("5 0 ");
+    }
+
+    @Test
+    void aCancelledCallerReloadsWhatTheCancelsHaveRestored() {
+        afterRequest((context, shelf) -> {
+            Stock stock = context.getBean(Stock.class);
+            context.getBean(Holdfast.class).tcc().and(stock::reserve, "tea").then(stock::reserve, "caviar").run();
+            assertThat(shelf.amounts.free).isEqualTo(5);
+        });
     }
 
     @Test
