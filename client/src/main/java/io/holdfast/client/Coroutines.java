@@ -119,6 +119,8 @@ final class Coroutines {
     static boolean isWrittenIn(String coroutine, MethodName frame) {
         String method = frame.method();
         String function = method.equals("invokeSuspend") ? "" : method.replaceFirst("[$-].*", "") + "$";
-        return coroutine.startsWith(frame.type() + "$" + function);
+        MethodName around = MethodName.around(frame.type());
+        return coroutine.startsWith(frame.type() + "$" + function)
+                || around != null && around.equals(MethodName.around(coroutine));
     }
 }

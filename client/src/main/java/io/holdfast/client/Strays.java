@@ -71,7 +71,8 @@ final class Strays {
         }
 
         boolean isIn(String otherType, String otherMethod) {
-            return type.equals(otherType) && (method == null || method.equals(enclosing(otherMethod)));
+            return type.equals(otherType) && (method == null || method.equals(enclosing(otherMethod)))
+                    || method != null && new MethodName(type, method).equals(MethodName.around(otherType));
         }
     }
 
@@ -264,6 +265,10 @@ final class Strays {
         RUNS_NO_TASKS.set(!isTask);
         String lambda = stack.get(entry).getClassName();
         int end = lambda.indexOf(LAMBDA_CLASS);
+        MethodName around = isTask && end < 0 ? MethodName.around(lambda) : null;
+        if (around != null) {
+            return new Source(around.type(), around.method());
+        }
         if (!isTask || end < 0 || entry == 0 || lambda.startsWith(Strays.class.getPackageName() + ".")) {
             return null;
         }

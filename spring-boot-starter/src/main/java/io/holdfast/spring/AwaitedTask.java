@@ -25,9 +25,6 @@ record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
         List<AwaitedTask> tasks = new ArrayList<>();
         for (Lambdas lambdas : all) {
             Handoff handoff = handoff(lambdas, helpers);
-            if (handoff == null && changesDispatcherInside(lambdas)) {
-                handoff = Handoff.COROUTINE;
-            }
             if (handoff != null && (!handoff.isAsynchronous() || waits(lambdas) || waitsInHelper(lambdas, all))) {
                 tasks.add(new AwaitedTask(lambdas.path(), handoff, lambdas.calls().get()));
             }
@@ -52,6 +49,9 @@ record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
 
     private static @Nullable Handoff handoff(Lambdas lambdas, Map<String, Handoff> helpers) {
         ClassCode.Task task = lambdas.task();
+        if (task.handoff() == null && changesDispatcherInside(lambdas)) {
+            return Handoff.COROUTINE;
+        }
         return task.handoff() != null || ReachableCode.isLibrary(task.callee().owner())
                 ? task.handoff()
                 : helpers.get(withoutSuffix(task.callee().name()));

@@ -34,10 +34,23 @@ class MyBatisPlusTest {
         RoutingTest.KEY.remove();
     }
 
+    /** The suffix applies to the next statement only. */
+    static final class Once {
+        static InnerInterceptor plugin() {
+            return new DynamicTableNameInnerInterceptor((sql, table) -> {
+                String suffix = RoutingTest.KEY.get();
+                RoutingTest.KEY.remove();
+                return table.equals("stock") ? table + "_" + suffix : table;
+            });
+        }
+    }
+
     private static ApplicationContextRunner application(String plugin) {
-        InnerInterceptor inner = plugin.equals("tenant")
-                ? new TenantLineInnerInterceptor(() -> new StringValue(String.valueOf(RoutingTest.KEY.get())))
-                : new DynamicTableNameInnerInterceptor((sql, table) -> table + "_" + RoutingTest.KEY.get());
+        InnerInterceptor inner = plugin.equals("once")
+                ? Once.plugin()
+                : plugin.equals("tenant")
+                        ? new TenantLineInnerInterceptor(() -> new StringValue(String.valueOf(RoutingTest.KEY.get())))
+                        : new DynamicTableNameInnerInterceptor((sql, table) -> table + "_" + RoutingTest.KEY.get());
         MybatisPlusInterceptor interceptor = new MybatisPlusInterceptor();
         interceptor.addInnerInterceptor(inner);
         return Applications.with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class)
@@ -51,7 +64,7 @@ class MyBatisPlusTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"tenant", "table"})
+    @ValueSource(strings = {"tenant", "table", "once"})
     void aValueThatPhaseTwoWouldLackIsRefusedBeforeTheTry(String plugin) {
         application(plugin).run(context -> {
             assertThatThrownBy(orderAsTenant(context)::get).hasMessageContaining("MyBatis-Plus")
