@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /** Recognizes data sources whose connections always lead to the same database. Any other one may route. */
 final class FixedDataSources {
@@ -18,6 +19,9 @@ final class FixedDataSources {
     private static final Set<String> WRAPPERS = Set.of("org.springframework.jdbc.datasource.DelegatingDataSource",
             "org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy",
             "org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy");
+    /** Wrappers of libraries that do not route. */
+    private static final List<String> TRANSPARENT = List.of("com.baomidou.dynamic.datasource.ds.ItemDataSource",
+            "com.p6spy.", "net.ttddyy.", "org.apache.shardingsphere.");
     private static final Set<String> URL_GETTERS = Set.of("getJdbcUrl", "getUrl");
 
     private FixedDataSources() {
@@ -25,16 +29,47 @@ final class FixedDataSources {
 
     static boolean isFixed(DataSource db) {
         try {
-            String provider = db.getClass().getMethod("getConnection").getDeclaringClass().getName();
-            if (WRAPPERS.contains(provider)) {
-                Method target = Class.forName(provider, false, db.getClass().getClassLoader())
-                        .getMethod("getTargetDataSource");
-                return target.invoke(db) instanceof DataSource wrapped && isFixed(wrapped);
-            }
-            return POOLS.stream().anyMatch(provider::startsWith) && !isSharded(db);
+            Object pool = pool(db);
+            return pool instanceof DataSource plain && !isSharded(plain);
         } catch (ReflectiveOperationException e) {
             return false;
         }
+    }
+
+    /** Whether a data source may choose a database or schema by the calling thread, other than by a hint of ShardingSphere. */
+    static boolean mayRoute(DataSource db) {
+        try {
+            return pool(db) == null && TRANSPARENT.stream().noneMatch(db.getClass().getName()::startsWith);
+        } catch (ReflectiveOperationException e) {
+            return true;
+        }
+    }
+
+    /** The one pool or driver behind a data source; null if there may be several. */
+    private static @Nullable Object pool(DataSource db) throws ReflectiveOperationException {
+        if (hasChangingTarget(db)) {
+            return null;
+        }
+        String provider = db.getClass().getMethod("getConnection").getDeclaringClass().getName();
+        if (!WRAPPERS.contains(provider)) {
+            return POOLS.stream().anyMatch(provider::startsWith) ? db : null;
+        }
+        Method target = db.getClass().getMethod("getTargetDataSource");
+        return WRAPPERS.contains(target.getDeclaringClass().getName())
+                && target.invoke(db) instanceof DataSource wrapped
+                        ? pool(wrapped)
+                        : null;
+    }
+
+    /** As a scoped proxy of Spring has. Its class is in the package of the pool. */
+    private static boolean hasChangingTarget(DataSource db) throws ReflectiveOperationException {
+        for (Class<?> role : db.getClass().getInterfaces()) {
+            if (role.getName().equals("org.springframework.aop.framework.Advised")) {
+                Method source = role.getMethod("getTargetSource");
+                return !(Boolean) source.getReturnType().getMethod("isStatic").invoke(source.invoke(db));
+            }
+        }
+        return false;
     }
 
     /** A hint of the calling thread can send a pooled connection of ShardingSphere's driver to any shard. */

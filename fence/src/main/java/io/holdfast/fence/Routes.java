@@ -46,6 +46,11 @@ public final class Routes {
         }
     }
 
+    /** Whether a target of a router may itself choose among databases or schemas, so that its lookup key is no route. */
+    public static boolean mayRoute(DataSource target) {
+        return FixedDataSources.mayRoute(target);
+    }
+
     /** Null if all calls reach the same database. */
     public static @Nullable Routes of(Fence fence) {
         return fence instanceof Routed routed ? routed.routes() : null;

@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import io.holdfast.fence.CleanThread;
+import io.holdfast.fence.Routes;
 import io.holdfast.fence.RoutingDataSource;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
@@ -14,6 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -82,8 +84,13 @@ final class TargetRouter implements RoutingDataSource {
         };
     }
 
-    /** Whether the router chooses among its listed targets only. A subclass that creates them on demand does not. */
+    /** Whether the router chooses among its listed targets only, each one database. A subclass that creates them on demand does not. */
     boolean listsItsTargets() {
+        Stream<DataSource> all = Stream.concat(routingTargets().values().stream(), Stream.ofNullable(
+                router instanceof AbstractRoutingDataSource spring ? spring.getResolvedDefaultDataSource() : null));
+        if (all.anyMatch(Routes::mayRoute)) {
+            return false;
+        }
         return !(router instanceof AbstractRoutingDataSource) || isInherited("determineTargetDataSource")
                 && isInherited("getConnection");
     }

@@ -37,11 +37,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aspectj.lang.ProceedingJoinPoint;
 import org.aspectj.lang.annotation.Around;
 import org.aspectj.lang.annotation.Aspect;
+import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.TargetSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -287,10 +290,13 @@ class RoutingTest {
     void anActionFromAReplicaRunsOnItsOwnPrimaryAndNotOnAClone() throws Exception {
         shareAnId();
         Router router = new Router();
-        router.setTargetDataSources(Map.of("acme", acme, "acme-replica", readOnly(acme), "usual", usual));
+        router.setTargetDataSources(Map.of("acme", acme, "usual", usual));
         router.setDefaultTargetDataSource(usual);
         router.afterPropertiesSet();
         application(router).run(context -> {
+            // Added later, because start-up cannot tell that this wrapper leads to one database.
+            router.setTargetDataSources(Map.of("acme", acme, "acme-replica", readOnly(acme), "usual", usual));
+            router.afterPropertiesSet();
             KEY.set("acme-replica");
             context.getBean(Holdfast.class).saga().then(context.getBean(Payment.class)::pay, "tea").start();
             settle(context);
@@ -397,6 +403,51 @@ class RoutingTest {
             assertThatThrownBy(() -> context.getBean(Holdfast.class).saga()
                     .then(context.getBean(Payment.class)::pay, "tea").start())
                     .hasMessageContaining("one name and one fence id");
+        });
+    }
+
+    private DataSource hiddenRouter(String kind) {
+        Supplier<DataSource> ofTenant = () -> "acme".equals(KEY.get()) ? acme : usual;
+        if (kind.equals("delegating")) {
+            return new DelegatingDataSource(usual) {
+                @Override
+                public DataSource getTargetDataSource() {
+                    return ofTenant.get();
+                }
+            };
+        }
+        if (kind.equals("scoped")) {
+            ProxyFactory proxy = new ProxyFactory();
+            proxy.setProxyTargetClass(true);
+            proxy.setTargetSource(new TargetSource() {
+                @Override
+                public Class<?> getTargetClass() {
+                    return DriverManagerDataSource.class;
+                }
+
+                @Override
+                public Object getTarget() {
+                    return new DriverManagerDataSource(((JdbcDataSource) ofTenant.get()).getURL());
+                }
+            });
+            return (DataSource) proxy.getProxy();
+        }
+        Router outer = new Router();
+        outer.setTargetDataSources(Map.of());
+        outer.setDefaultTargetDataSource(router(true));
+        outer.afterPropertiesSet();
+        return outer;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"delegating", "scoped", "nested"})
+    void aDataSourceThatOnlyLooksLikeOneDatabaseNeedsARestoredTenant(String kind) {
+        application(hiddenRouter(kind)).run(context -> assertThatThrownBy(() -> cancelAndConfirm(context, "acme"))
+                .hasStackTraceContaining("calls from the coordinator cannot reach"));
+        KEY.remove();
+        application(hiddenRouter(kind)).withBean(RestoringTenants.class).run(context -> {
+            cancelAndConfirm(context, "acme");
+            assertOnlyAcmeHasOrdered();
         });
     }
 
