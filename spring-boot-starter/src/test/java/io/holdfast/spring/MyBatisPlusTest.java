@@ -31,15 +31,15 @@ class MyBatisPlusTest {
 
     @AfterEach
     void clearKey() {
-        RoutingTest.KEY.remove();
+        TwoTenants.KEY.remove();
     }
 
     /** The suffix applies to the next statement only. */
     static final class Once {
         static InnerInterceptor plugin() {
             return new DynamicTableNameInnerInterceptor((sql, table) -> {
-                String suffix = RoutingTest.KEY.get();
-                RoutingTest.KEY.remove();
+                String suffix = TwoTenants.KEY.get();
+                TwoTenants.KEY.remove();
                 return table.equals("stock") ? table + "_" + suffix : table;
             });
         }
@@ -49,8 +49,8 @@ class MyBatisPlusTest {
         InnerInterceptor inner = plugin.equals("once")
                 ? Once.plugin()
                 : plugin.equals("tenant")
-                        ? new TenantLineInnerInterceptor(() -> new StringValue(String.valueOf(RoutingTest.KEY.get())))
-                        : new DynamicTableNameInnerInterceptor((sql, table) -> table + "_" + RoutingTest.KEY.get());
+                        ? new TenantLineInnerInterceptor(() -> new StringValue(String.valueOf(TwoTenants.KEY.get())))
+                        : new DynamicTableNameInnerInterceptor((sql, table) -> table + "_" + TwoTenants.KEY.get());
         MybatisPlusInterceptor interceptor = new MybatisPlusInterceptor();
         interceptor.addInnerInterceptor(inner);
         return Applications.with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class)
@@ -59,7 +59,7 @@ class MyBatisPlusTest {
     }
 
     private static Outcome<Void> orderAsTenant(ApplicationContext context) {
-        RoutingTest.KEY.set("acme");
+        TwoTenants.KEY.set("acme");
         return context.getBean(Holdfast.class).tcc().and(context.getBean(Stock.class)::reserve, "tea").run();
     }
 
@@ -77,14 +77,14 @@ class MyBatisPlusTest {
     @ParameterizedTest
     @ValueSource(strings = {"tenant", "table"})
     void aValueThatTheTenantSourceRestoresIsAccepted(String plugin) {
-        application(plugin).withBean(RoutingTest.RestoringTenants.class)
+        application(plugin).withBean(TwoTenants.RestoringTenants.class)
                 .run(context -> assertThat(orderAsTenant(context)).isInstanceOf(Outcome.Confirmed.class));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"tenant", "table"})
     void aPluginThatTheCallerHasSwitchedOffIsRefused(String plugin) {
-        application(plugin).withBean(RoutingTest.RestoringTenants.class).run(context -> {
+        application(plugin).withBean(TwoTenants.RestoringTenants.class).run(context -> {
             InterceptorIgnoreHelper.handle(IgnoreStrategy.builder().tenantLine(true).dynamicTableName(true).build());
             try {
                 assertThatThrownBy(orderAsTenant(context)::get).hasMessageContaining("MyBatis-Plus");
@@ -105,7 +105,7 @@ class MyBatisPlusTest {
 
             @Override
             public boolean ignoreTable(String table) {
-                return RoutingTest.KEY.get() != null;
+                return TwoTenants.KEY.get() != null;
             }
         }));
         Configuration configuration = new Configuration();
