@@ -5,17 +5,22 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.util.AbstractCollection;
+import java.util.AbstractMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.ConcurrentModificationException;
+import java.util.Date;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -153,7 +158,8 @@ final class CapturedState {
 
     private static boolean isValue(Object value) {
         return value instanceof Comparable && value.getClass().getName().startsWith("java.")
-                && !(value instanceof StringBuilder) || value instanceof Enum;
+                && !(value instanceof StringBuilder || value instanceof Date || value instanceof Calendar)
+                || value instanceof Enum;
     }
 
     private Map<Object, List<@Nullable Object>> reachableFrom(List<Object> roots, boolean entersServices) {
@@ -196,7 +202,14 @@ final class CapturedState {
         }
         boolean isOpaque = LIBRARIES.stream().anyMatch(type.getName()::startsWith)
                 || type.getPackageName().startsWith(CapturedState.class.getPackageName());
-        return isOpaque ? List.of() : Fingerprint.fields(value, CapturedState::isContent);
+        if (isOpaque) {
+            return List.of();
+        }
+        List<@Nullable Object> content = new ArrayList<>(Fingerprint.fields(value, CapturedState::isContent));
+        if (value instanceof AbstractMap || value instanceof AbstractCollection) {
+            content.addAll(contentOfPlatformObject(value));
+        }
+        return content;
     }
 
     /** Hibernate adds fields of its own to entities. */
@@ -219,6 +232,18 @@ final class CapturedState {
         if (value instanceof Iterator) {
             // Its position is hidden, so it never counts as unchanged.
             return List.of(new Object());
+        }
+        if (value instanceof Map.Entry<?, ?> entry) {
+            return Arrays.<@Nullable Object>asList(entry.getKey(), entry.getValue());
+        }
+        if (value instanceof Optional<?> optional) {
+            return Collections.singletonList(optional.orElse(null));
+        }
+        if (value instanceof Date date) {
+            return List.of(date.getTime());
+        }
+        if (value instanceof Calendar calendar) {
+            return List.of(calendar.getTimeInMillis());
         }
         if (value instanceof AtomicReference<?> reference) {
             return Collections.singletonList(reference.get());

@@ -32,7 +32,7 @@ public sealed interface Outcome<T extends @Nullable Object> {
         boolean done();
     }
 
-    /** Cancelled: nothing stays. */
+    /** Decided to cancel. The Cancels or compensations may still be pending. */
     non-sealed interface Cancelled<T extends @Nullable Object> extends Outcome<T> {
 
         /** For people. */

@@ -99,10 +99,12 @@ final class PayloadComparison {
             return CHANGED;
         }
         if (left instanceof Map<?, ?> map && right instanceof Map<?, ?> other) {
-            return compareMaps(map, other);
+            Difference found = compareMaps(map, other);
+            return found == null ? compareOwnFields(map, other) : found;
         }
         if (left instanceof Collection<?> items && right instanceof Collection<?> other) {
-            return compareCollections(items, other);
+            Difference found = compareCollections(items, other);
+            return found == null ? compareOwnFields(items, other) : found;
         }
         if (left instanceof Date date && right instanceof Date other) {
             return millis(date) == millis(other) ? null : CHANGED;
@@ -118,6 +120,23 @@ final class PayloadComparison {
             return isSamePlatformValue(left, right) ? null : CHANGED;
         }
         return compareFields(left, right);
+    }
+
+    /** JSON holds only the elements of a subclass of a list or map. If the copy has another class, the declared type has asked for no more. */
+    private @Nullable Difference compareOwnFields(Object container, Object copy) {
+        Class<?> type = container.getClass();
+        return type == copy.getClass() && !isPlatformClass(type) && isPlatformSubclass(type)
+                ? compareFields(container, copy)
+                : null;
+    }
+
+    /** As opposed to a collection of a library, whose fields hold its elements. */
+    private static boolean isPlatformSubclass(Class<?> type) {
+        Class<?> base = type;
+        while (!isPlatformClass(base)) {
+            base = base.getSuperclass();
+        }
+        return base != Object.class && !Modifier.isAbstract(base.getModifiers());
     }
 
     private static boolean isEmpty(@Nullable Object value) {

@@ -97,6 +97,19 @@ class PayloadSnapshotTest {
         assertRefused(cart, Cart.class, "Cart.total is lost");
     }
 
+    static final class Lines extends ArrayList<Integer> {
+        public int discount;
+    }
+
+    @Test
+    void aFieldOfASubclassOfAListIsNotDropped() {
+        Lines lines = new Lines();
+        lines.add(100);
+        assertThat(Payloads.snapshot(lines, Lines.class).value()).isEqualTo(List.of(100));
+        lines.discount = 30;
+        assertRefused(lines, Lines.class, "Lines.discount");
+    }
+
     record Wallets(Set<String> names) {}
 
     record Ranked(SortedSet<String> names) {}

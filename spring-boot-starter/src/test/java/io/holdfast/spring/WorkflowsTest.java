@@ -22,6 +22,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Calendar;
+import java.util.GregorianCalendar;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +61,10 @@ class WorkflowsTest {
     private static final ConcurrentLinkedQueue<String> UNDOS = new ConcurrentLinkedQueue<>();
     private static final ConcurrentLinkedQueue<String> REFUSALS = new ConcurrentLinkedQueue<>();
 
+    static final class Notes extends HashMap<String, String> {}
+
     static final class Elsewhere {
-        static final Optional<AtomicInteger> COUNTER = Optional.of(new AtomicInteger());
+        static final AtomicInteger COUNTER = new AtomicInteger();
     }
 
     @Component
@@ -197,6 +202,22 @@ class WorkflowsTest {
                     Progress progress = new Progress();
                     refused(() -> step("note", () -> progress.ticket = "7"));
                 }
+                case "an optional" -> {
+                    Optional<Progress> progress = Optional.of(new Progress());
+                    refused(() -> step("note", () -> progress.ifPresent(one -> one.ticket = "7")));
+                }
+                case "an entry" -> {
+                    Map.Entry<String, Progress> entry = Map.entry("ann", new Progress());
+                    refused(() -> step("note", () -> entry.getValue().ticket = "7"));
+                }
+                case "its own map" -> {
+                    Notes notes = new Notes();
+                    refused(() -> step("note", () -> notes.put("ticket", "7")));
+                }
+                case "a calendar" -> {
+                    Calendar due = new GregorianCalendar();
+                    refused(() -> step("extend", () -> due.add(Calendar.YEAR, 1)));
+                }
                 case "its own field" -> refused(new Progress()::issue);
                 case "an iterator" -> {
                     Iterator<String> tickets = Arrays.asList("7").iterator();
@@ -225,7 +246,7 @@ class WorkflowsTest {
                     }
                 }
                 case "state that is held elsewhere" -> {
-                    AtomicInteger counter = Elsewhere.COUNTER.get();
+                    AtomicInteger counter = Elsewhere.COUNTER;
                     step("count", () -> counter.incrementAndGet());
                 }
                 case "an undo with another amount" -> {
@@ -359,7 +380,8 @@ class WorkflowsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a variable, LongRef", "a list, ArrayList", "an object, Progress", "its own field, Progress",
+    @CsvSource({"a variable, LongRef", "a list, ArrayList", "an object, Progress", "an optional, Progress",
+            "an entry, Progress", "its own map, Notes", "a calendar, GregorianCalendar", "its own field, Progress",
             "an iterator, ArrayItr"})
     void aStepCannotChangeWhatBelongsToOneRun(String detour, String type) {
         REFUSALS.clear();
