@@ -1,9 +1,13 @@
 package io.holdfast.fence;
 
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /** A connection whose commit prepares its transaction instead. Belongs to the thread of its branch. */
@@ -11,6 +15,7 @@ final class PreparingConnection implements InvocationHandler {
     private final Connection guarded;
     private final XaTry transaction;
     private boolean closed;
+    private @Nullable SQLException lost;
 
     private PreparingConnection(Connection guarded, XaTry transaction) {
         this.guarded = guarded;
@@ -66,6 +71,30 @@ final class PreparingConnection implements InvocationHandler {
             throw new SQLException("the transaction of this branch has ended; its method must not roll back or close"
                     + " the connection", "25000");
         }
-        return TimedConnection.call(guarded, method, arguments);
+        Object result = inSession(guarded, method, arguments);
+        return result instanceof Statement && method.getReturnType().isInterface()
+                ? Proxy.newProxyInstance(PreparingConnection.class.getClassLoader(),
+                        new Class<?>[]{method.getReturnType()},
+                        (statement, called, values) -> called.getName().equals("equals")
+                                ? statement == values[0]
+                                : inSession(result, called, values))
+                : result;
+    }
+
+    /** A driver for failover continues in a new session, which has no XA transaction and would commit each statement. */
+    private @Nullable Object inSession(Object target, Method method, Object @Nullable [] arguments) throws Throwable {
+        if (lost != null && method.getName().startsWith("execute")) {
+            throw new SQLException("the XA transaction of this branch was lost with its database session", "25000",
+                    lost);
+        }
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof SQLException failure && (failure instanceof SQLTransientConnectionException
+                    || String.valueOf(failure.getSQLState()).matches("08...|25S03"))) {
+                lost = failure;
+            }
+            throw e.getCause() == null ? e : e.getCause();
+        }
     }
 }
