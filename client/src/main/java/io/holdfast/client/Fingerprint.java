@@ -30,6 +30,7 @@ public final class Fingerprint {
     private static final int MAX_DEPTH = 10;
     private static final int MAX_NESTING = 4;
     private static final Set<String> ENTITY_ANNOTATIONS = Set.of("Entity", "Table", "TableName", "Document");
+    private static final Set<String> ID_ANNOTATIONS = Set.of("Id", "EmbeddedId", "TableId");
     private static final Set<String> DATA_PACKAGES = Set.of("java.lang", "java.math", "java.time", "java.util",
             "kotlin");
 
@@ -78,6 +79,13 @@ public final class Fingerprint {
         if (value instanceof Set<?> set) {
             return describeAll(set, depth).sorted().toList().toString();
         }
+        // The values of a map have no stable order. Concurrent queues are shared state.
+        if (value instanceof Collection<?> items && !type.getName().startsWith("java.util.concurrent.")) {
+            return describeAll(items, depth).sorted().toList().toString();
+        }
+        if (type.getName().startsWith("kotlin.sequences.")) {
+            return describe(fields(value), depth);
+        }
         if (value instanceof Map<?, ?> map) {
             return describeAll(
                     map.entrySet().stream().map(entry -> Arrays.asList(entry.getKey(), entry.getValue())).toList(),
@@ -97,12 +105,17 @@ public final class Fingerprint {
             return String.valueOf(date.getTime());
         }
         if (type.isHidden() || type.isAnonymousClass()) {
-            // The object in which a lambda is written is a service, unless it says otherwise.
-            return describe(fields(value).stream().filter(captured -> captured == null
-                    || !type.getNestHost().isInstance(captured) || hasEquals(captured.getClass())).toList(), depth);
+            // The object in which a lambda is written is a service, unless it says otherwise. A local lazy value counts by its inputs.
+            return describe(fields(value).stream()
+                    .filter(captured -> captured == null || !type.getNestHost().isInstance(captured)
+                            || hasEquals(captured.getClass()))
+                    .<@Nullable Object>map(captured -> captured != null && isLazy(captured.getClass())
+                            ? fields(captured, field -> !field.getName().equals("lock"))
+                            : captured)
+                    .toList(), depth);
         }
-        if (type.getPackageName().equals("kotlin") && type.getSimpleName().contains("Lazy")) {
-            // It is derived from other fields, and changes when it is first read.
+        if (isLazy(type)) {
+            // A property is derived from other fields, and changes when it is first read.
             return "";
         }
         if (type.getName().startsWith("java.")) {
@@ -128,13 +141,26 @@ public final class Fingerprint {
 
     /** Empty if it has none. */
     static String idOf(Object value, int depth) {
-        try {
-            Method getter = value.getClass().getMethod(value.getClass().isRecord() ? "id" : "getId");
-            getter.trySetAccessible();
-            return describe(getter.invoke(value), depth + 1);
-        } catch (ReflectiveOperationException withoutId) {
-            return "";
+        // Kotlin adds a suffix to the getter of a value class.
+        String name = value.getClass().isRecord() ? "id" : "getId";
+        for (Method getter : value.getClass().getMethods()) {
+            if (getter.getParameterCount() == 0
+                    && (getter.getName().equals(name) || getter.getName().startsWith(name + "-"))) {
+                try {
+                    getter.trySetAccessible();
+                    return describe(getter.invoke(value), depth + 1);
+                } catch (ReflectiveOperationException unreadable) {
+                    return "";
+                }
+            }
         }
+        List<@Nullable Object> key = fields(value, field -> Stream.of(field.getAnnotations())
+                .anyMatch(annotation -> ID_ANNOTATIONS.contains(annotation.annotationType().getSimpleName())));
+        return key.isEmpty() ? "" : describe(key, depth + 1);
+    }
+
+    private static boolean isLazy(Class<?> type) {
+        return type.getPackageName().equals("kotlin") && type.getSimpleName().contains("Lazy");
     }
 
     private static Stream<Class<?>> hierarchy(Class<?> type) {

@@ -68,7 +68,8 @@ final class WorkflowStep<T extends @Nullable Object> {
         if (changed != null) {
             throw new IllegalStateException("step \"" + name
                     + "\" or its undo changes a variable or object of its workflow ("
-                    + changed.getClass().getSimpleName() + "). A later run skips the step, and would not see the"
+                    + changed.getClass().getName().replaceFirst(".*[.$](?=\\p{L})", "")
+                    + "). A later run skips the step, and would not see the"
                     + " change. Load or create the object in the step, and return what later steps need");
         }
     }

@@ -2,9 +2,13 @@ package io.holdfast.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.time.Duration;
 import java.util.Currency;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
@@ -76,5 +80,28 @@ class FingerprintTest {
         String first = Fingerprint.of(body);
         assertThat(body.getAsInt()).isOne();
         assertThat(Fingerprint.of(body)).isEqualTo(first);
+    }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Id {
+    }
+
+    static final class Article {
+        @Id
+        final String sku;
+        final Runnable service = () -> {
+        };
+
+        Article(String sku) {
+            this.sku = sku;
+        }
+    }
+
+    @Test
+    void theValuesOfAMapAndAnIdWithAnotherNameCount() {
+        assertThat(Fingerprint.of(new HashMap<>(Map.of("a", 20)).values()))
+                .isNotEqualTo(Fingerprint.of(new HashMap<>(Map.of("a", 50)).values()));
+        assertThat(Fingerprint.of(new Article("tea"))).isEqualTo(Fingerprint.of(new Article("tea")))
+                .isNotEqualTo(Fingerprint.of(new Article("milk")));
     }
 }
