@@ -9,7 +9,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultIntroductionAdvisor;
 import org.springframework.aop.support.DelegatingIntroductionInterceptor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
 /**
  * Lets Holdfast select the target of a routing data source, so that a Confirm reaches the database of its Try although the application's
@@ -34,11 +34,11 @@ final class RoutingDataSources implements BeanPostProcessor {
             if (!invocation.getMethod().getName().equals("getConnection") || invocation.getArguments().length > 0) {
                 return invocation.proceed();
             }
-            // A lazy proxy takes no connection yet, and its target may still change.
-            if (!(bean instanceof LazyConnectionDataSourceProxy)) {
-                router.beforeConnection();
-            }
-            DataSource selected = router.selected();
+            // A router is asked once for each connection, because its choice may rotate. Other beans do more than choose.
+            DataSource announced = bean instanceof AbstractRoutingDataSource && !AopUtils.isAopProxy(bean)
+                    ? router.announcedTarget()
+                    : null;
+            DataSource selected = announced == null ? router.selected() : announced;
             return selected == null ? invocation.proceed() : selected.getConnection();
         });
         return factory.getProxy(bean.getClass().getClassLoader());

@@ -120,8 +120,12 @@ final class TargetRouter implements RoutingDataSource {
         listeners.putIfAbsent(listener, ConcurrentHashMap.newKeySet());
     }
 
-    /** Threads that arrive together all call the listeners, so that none of them takes a connection before they know the target. */
-    void beforeConnection() {
+    /**
+     * The target for a connection, once the listeners have seen it; null if there is none or nobody listens. Threads that arrive together all
+     * call the listeners, so that none of them takes a connection before they know the target.
+     */
+    @Nullable
+    DataSource announcedTarget() {
         DataSource current = listeners.isEmpty() ? null : currentRoutingTarget();
         if (current != null) {
             listeners.forEach((listener, seen) -> {
@@ -134,6 +138,7 @@ final class TargetRouter implements RoutingDataSource {
                 }
             });
         }
+        return current;
     }
 
     /** The target that Holdfast has selected; null if there is none, or the application has selected another one since. */

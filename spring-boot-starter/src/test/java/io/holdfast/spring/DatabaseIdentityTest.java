@@ -22,10 +22,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.h2.jdbcx.JdbcDataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -265,6 +267,28 @@ class DatabaseIdentityTest extends TwoTenants {
                 }
                 assertThat(entries(usual)).isEmpty();
             });
+        });
+    }
+
+    @Test
+    void aRouterIsAskedOnceForEachConnection() {
+        Thread application = Thread.currentThread();
+        AtomicInteger lookups = new AtomicInteger();
+        Router router = new Router() {
+            @Override
+            protected @Nullable Object determineCurrentLookupKey() {
+                lookups.addAndGet(Thread.currentThread().equals(application) ? 1 : 0);
+                return super.determineCurrentLookupKey();
+            }
+        };
+        router.setTargetDataSources(Map.of("acme", acme));
+        router.setDefaultTargetDataSource(usual);
+        router.afterPropertiesSet();
+        application(router).run(context -> {
+            cancelAndConfirm(context, "acme");
+            lookups.set(0);
+            context.getBean(DataSource.class).getConnection().close();
+            assertThat(lookups).hasValue(1);
         });
     }
 }
