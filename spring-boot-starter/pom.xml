@@ -133,4 +133,38 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <!-- mvn -Pkotlin: also compiles, lints and runs the tests in src/test/kotlin. -->
+      <id>kotlin</id>
+      <dependencies>
+        <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-reflect</artifactId><version>2.3.21</version><scope>test</scope></dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-maven-plugin</artifactId><version>2.3.21</version>
+            <executions>
+              <execution>
+                <phase>process-test-classes</phase>
+                <goals><goal>test-compile</goal></goals>
+                <configuration>
+                  <sourceDirs><sourceDir>src/test/kotlin</sourceDir></sourceDirs>
+                  <jvmTarget>17</jvmTarget>
+                  <compilerPlugins><plugin>spring</plugin></compilerPlugins>
+                </configuration>
+              </execution>
+            </executions>
+            <dependencies>
+              <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-maven-allopen</artifactId><version>2.3.21</version></dependency>
+            </dependencies>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId>
+            <configuration><kotlin><ktlint/></kotlin></configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -22,7 +22,8 @@ public record BranchMethod(String branch, Operation operation, boolean isXa) {
         RuntimeException last = null;
         for (Object probe : PROBES) {
             try {
-                Capture.Call call = Capture.of(() -> ((Consumer<Object>) reference).accept(probe), null);
+                Capture.Call call = Capture.of(() -> ((Consumer<Object>) reference).accept(probe),
+                        contract -> Selection.NONE);
                 return new BranchMethod(call.contract().name(), operationOf(call), call.contract().isXa());
             } catch (NullPointerException | ClassCastException e) {
                 last = e;

@@ -72,6 +72,28 @@ final class BranchRouting {
         }
     }
 
+    /** The route of the target that this thread has selected on a router; null for none, and if it cannot be reached. */
+    @Nullable
+    String selectedRoute() {
+        try {
+            return routes.isSelectable() && routes.hasSelection() ? routes.currentPrimary() : null;
+        } catch (SQLException e) {
+            // The call itself reports it, unless the participant selects a database of its own.
+            return null;
+        }
+    }
+
+    /** @param route an earlier value of {@link #selectedRoute} */
+    boolean isStillSelected(@Nullable String route) {
+        String now = selectedRoute();
+        try {
+            return Objects.equals(route, now) || (route == null || now == null)
+                    && Objects.equals(route == null ? now : route, CleanThread.call(routes::current));
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
     /** The address of a branch whose row is written in an open transaction. */
     BranchAddress within(BranchAddress address, Connection transaction) throws SQLException {
         String route = routes.routeOf(transaction);

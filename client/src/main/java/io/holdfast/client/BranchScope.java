@@ -7,14 +7,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +24,11 @@ final class BranchScope extends Scope {
 
     private final BranchRequest request;
     private final Part part;
-    private final Supplier<@Nullable Object> participant;
+    private final @Nullable Offer offer;
     private final long beganNanos = System.nanoTime();
     private final Set<String> sent = ConcurrentHashMap.newKeySet(0);
     private final AtomicInteger begun = new AtomicInteger();
-    private final Queue<BooleanSupplier> sagas = new ConcurrentLinkedQueue<>();
+    private final BranchSagas sagas = new BranchSagas();
     private @Nullable StepInputs stepInputs;
     /** The only thread that may write; null if any may. */
     private volatile @Nullable Thread writer;
@@ -54,23 +52,29 @@ final class BranchScope extends Scope {
     }
 
     BranchScope(BranchRequest request) {
-        this(request, () -> null);
+        this(request, null);
     }
 
-    BranchScope(BranchRequest request, Supplier<@Nullable Object> participant) {
-        this(request, Part.METHOD, participant);
+    /** @param offer null if the library itself implements the operation */
+    BranchScope(BranchRequest request, @Nullable Offer offer) {
+        this(request, Part.METHOD, offer);
     }
 
-    private BranchScope(BranchRequest request, Part part, Supplier<@Nullable Object> participant) {
+    private BranchScope(BranchRequest request, Part part, @Nullable Offer offer) {
         this.request = request;
         this.part = part;
-        this.participant = participant;
+        this.offer = offer;
     }
 
     /** The object whose method runs, without its advice; null if the library itself implements the operation. */
     @Nullable
     Object participant() {
-        return participant.get();
+        return offer == null ? null : offer.target();
+    }
+
+    /** See {@link ParticipantAdvice#threadLocals}. */
+    List<ThreadLocal<?>> threadLocals() {
+        return offer == null ? List.of() : offer.threadLocals();
     }
 
     /** Of the workflow that runs in this scope, on one thread. */
@@ -99,7 +103,7 @@ final class BranchScope extends Scope {
     private BranchScope ofStep(int number, Part stepPart) {
         return new BranchScope(new BranchRequest(request.gid(), request.branchId() + "." + number,
                 stepPart == Part.STEP ? Operation.ACTION : Operation.COMPENSATE,
-                request.address(), request.payload(), request.timeout()), stepPart, participant);
+                request.address(), request.payload(), request.timeout()), stepPart, offer);
     }
 
     @Override
@@ -151,21 +155,23 @@ final class BranchScope extends Scope {
     /**
      * Called before a Saga is submitted, which no rollback reverts.
      *
-     * @param isConfirmed queries its outcome
+     * @param outcome queries it
      */
-    void startingSaga(BooleanSupplier isConfirmed) {
+    void startingSaga(Supplier<Outcome<Void>> outcome) {
         if (part == Part.EMPTY_UNDO) {
             throw new NothingToUndoException();
         }
-        sagas.add(isConfirmed);
+        sagas.starting(outcome);
     }
 
-    boolean hasStartedSaga() {
-        return !sagas.isEmpty();
+    BranchSagas sagas() {
+        return sagas;
     }
 
-    boolean areSagasConfirmed() {
-        return sagas.stream().allMatch(BooleanSupplier::getAsBoolean);
+    /** In an undo, the gid that the first Saga of its step has if it names none; otherwise null. */
+    @Nullable
+    String firstGidOfStep() {
+        return part == Part.UNDO ? new DerivedGid(gidPrefix(), "", true, 1).unqualified() : null;
     }
 
     /** Notes a message that is sent with the branch's own database transaction. */

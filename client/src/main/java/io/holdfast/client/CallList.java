@@ -50,8 +50,12 @@ abstract class CallList<P> implements Calls<P> {
     }
 
     private P add(boolean newStage, Runnable reference) {
-        Capture.Call call = Capture.of(reference, client.tenants().restorable());
+        if (hasRun) {
+            throw new IllegalStateException("this plan has begun, so the call would never be made. Make a new one");
+        }
+        Capture.Call call = Capture.of(reference, contract -> Selection.current(client, contract));
         check(call);
+        client.requireRestorableState(call.contract());
         if (newStage || stages.isEmpty()) {
             stages.add(new ArrayList<>());
         }

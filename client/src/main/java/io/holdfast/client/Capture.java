@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +17,8 @@ final class Capture {
      * A call that was noted.
      *
      * @param payload the argument as it was at the call
-     * @param tenant  that the application had made current; null for none
      */
-    record Call(Contract contract, Method method, Payloads.Snapshot payload, @Nullable String tenant) {
+    record Call(Contract contract, Method method, Payloads.Snapshot payload, Selection selection) {
 
         /** A copy of the argument; null for nothing. */
         @Nullable
@@ -43,7 +43,7 @@ final class Capture {
     }
 
     /** @throws IllegalArgumentException if {@code reference} does not call exactly one branch */
-    static Call of(Runnable reference, @Nullable String tenant) {
+    static Call of(Runnable reference, Function<Contract, Selection> selection) {
         Capture capture = run(reference, false);
         Call call = capture.call;
         if (call == null) {
@@ -55,7 +55,7 @@ final class Capture {
                     "this calls several branches, or uses the result of one, which a plan does"
                             + " not have yet. Pass one method, for example stock::reserve, or call them in the body of run");
         }
-        return new Call(call.contract(), call.method(), call.payload(), tenant);
+        return new Call(call.contract(), call.method(), call.payload(), selection.apply(call.contract()));
     }
 
     private static Capture run(Runnable reference, boolean returnsSample) {
@@ -124,7 +124,8 @@ final class Capture {
             return false;
         }
         capture.call = new Call(contract, method,
-                Payloads.snapshot(input, input == null ? Void.class : method.getGenericParameterTypes()[0]), null);
+                Payloads.snapshot(input, input == null ? Void.class : method.getGenericParameterTypes()[0]),
+                Selection.NONE);
         capture.calls++;
         capture.isResultVisible = method.getReturnType() != void.class && isCalledByLambda();
         return true;

@@ -22,8 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +40,23 @@ final class CapturedState {
     private static final int MAX_DEPTH = 4;
     private static final int MAX_OBJECTS = 10_000;
     private static final Set<String> BEAN_ANNOTATIONS = Set.of("Component", "Service", "Repository");
-    private static final List<String> LIBRARIES = List.of("java.", "javax.", "jakarta.", "jdk.", "sun.", "com.sun.",
-            "org.springframework.", "org.hibernate.", "org.apache.", "org.mybatis.", "com.baomidou.", "org.jooq.",
-            "com.zaxxer.", "org.slf4j.", "ch.qos.", "io.micrometer.", "io.holdfast.fence.", "kotlinx.");
+    /** Clients and builders, whose internal state changes when they are used. The objects of other libraries are compared. */
+    private static final Pattern INFRASTRUCTURE = Pattern.compile("(javax|jakarta|jdk|sun|com\\.sun|com\\.zaxxer"
+            + "|org\\.(hibernate|mybatis|slf4j)|ch\\.qos|io\\.(micrometer|holdfast\\.(fence|client))"
+            + "|org\\.apache\\.(ibatis|logging|kafka|hc|http|shardingsphere|commons\\.logging)"
+            + "|com\\.baomidou\\.(dynamic|mybatisplus\\.\\w+\\.conditions)|org\\.jooq\\.impl"
+            + "|org\\.springframework(?!\\.util\\.\\w*Map|\\.jdbc\\.support\\.GeneratedKeyHolder"
+            + "|\\.jdbc\\.core\\.namedparam\\.MapSql))\\..*"
+            + "|kotlinx\\..*(Coroutine|Scope|Job|Dispatcher|Scheduler|EventLoop)\\w*");
+    /** Containers of the JDK whose text shows their content. */
+    private static final Pattern DESCRIBED = Pattern.compile("java\\.(nio\\.\\w+Buffer|io\\.(String|CharArray)Writer"
+            + "|io\\.ByteArrayOutputStream|util\\.(BitSet|StringJoiner|\\w+Statistics|concurrent\\.atomic\\.\\w+))");
+    private static final ClassValue<Boolean> IS_OPAQUE = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return INFRASTRUCTURE.matcher(type.getName()).matches();
+        }
+    };
 
     private static final int MAX_REFUSED = 1_000;
     private static final Deque<Refusal> REFUSED = new ArrayDeque<>();
@@ -99,13 +114,20 @@ final class CapturedState {
                 if (!isSame(object.getValue(), contentOf(object.getKey()))) {
                     shared = shared == null ? sharedState() : shared;
                     if (!shared.contains(object.getKey()) && !shared.contains(captured.getKey())
-                            && !hasOutlivedARun(object.getKey())) {
+                            && !outlived(captured.getKey(), object.getKey())) {
                         return object.getKey();
                     }
                 }
             }
         }
         return null;
+    }
+
+    /** What a long-lived object leads to is long-lived too, although it may be another object in each run. */
+    @SuppressWarnings("ReferenceEquality") // this very instance
+    private boolean outlived(Object captured, Object changed) {
+        boolean isOld = hasOutlivedARun(changed);
+        return captured != changed && hasOutlivedARun(captured) || isOld;
     }
 
     /** An object that was refused before belongs to no single run, wherever it is held. Remembers it otherwise. */
@@ -200,9 +222,7 @@ final class CapturedState {
         if (type.getName().startsWith("java.")) {
             return contentOfPlatformObject(value);
         }
-        boolean isOpaque = LIBRARIES.stream().anyMatch(type.getName()::startsWith)
-                || type.getPackageName().startsWith(CapturedState.class.getPackageName());
-        if (isOpaque) {
+        if (IS_OPAQUE.get(type)) {
             return List.of();
         }
         List<@Nullable Object> content = new ArrayList<>(Fingerprint.fields(value, CapturedState::isContent));
@@ -248,8 +268,12 @@ final class CapturedState {
         if (value instanceof AtomicReference<?> reference) {
             return Collections.singletonList(reference.get());
         }
-        return value instanceof Number || value instanceof CharSequence || value instanceof AtomicBoolean
-                ? List.of(value.toString())
-                : List.of();
+        if (value instanceof Future<?> future) {
+            return List.of(future.isDone());
+        }
+        return value instanceof Number || value instanceof CharSequence
+                || DESCRIBED.matcher(value.getClass().getName()).matches()
+                        ? List.of(value.toString())
+                        : List.of();
     }
 }

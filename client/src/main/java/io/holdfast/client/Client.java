@@ -197,12 +197,17 @@ public final class Client implements Holdfast {
         if (url != null) {
             return url;
         }
-        if (offer != null) {
-            callerStates.forEach(state -> state.requireRestorable(contract.name(), tenants));
-        }
+        requireRestorableState(contract);
         return (offer == null
                 ? new BranchAddress(contract.name(), "")
                 : offer.access().addressFromCaller(contract.isSaga())).toString();
+    }
+
+    /** @throws IllegalStateException if a participant of this process would write other rows for the coordinator than for this thread */
+    void requireRestorableState(Contract contract) {
+        if (offer(contract) != null) {
+            callerStates.forEach(state -> state.requireRestorable(contract.name(), tenants));
+        }
     }
 
     /** The participant of this process; null if another service does the branch. */
@@ -274,6 +279,9 @@ public final class Client implements Holdfast {
     }
 
     private Outcome<Void> learned(Outcome<Void> outcome) {
+        if (Scope.current() instanceof BranchScope branch) {
+            branch.sagas().asked(outcome);
+        }
         if (!(outcome instanceof Outcome.Pending)) {
             surroundings.afterBranches();
         }

@@ -109,7 +109,9 @@ final class FenceAccess {
         return routes;
     }
 
-    private @Nullable BranchRouting routing() {
+    /** Null if the fence has one database only. */
+    @Nullable
+    BranchRouting routing() {
         Optional<BranchRouting> known = routing;
         if (known == null) {
             known = Optional.ofNullable(BranchRouting.of(fence, link, tenants));

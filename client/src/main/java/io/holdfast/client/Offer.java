@@ -16,6 +16,7 @@ import io.holdfast.fence.Passage;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,14 @@ final class Offer implements Participant {
         return contract.timeout();
     }
 
+    Object target() {
+        return advice.target(participant);
+    }
+
+    List<ThreadLocal<?>> threadLocals() {
+        return advice.threadLocals();
+    }
+
     /** For messages. */
     String participantName() {
         return participant.getClass().getName();
@@ -142,7 +151,7 @@ final class Offer implements Participant {
         Delivery delivery = new Delivery(
                 new BranchCall(request.gid(), request.branchId(), request.operation()), request.timeout(),
                 undoing(request));
-        BranchScope scope = new BranchScope(request, () -> advice.target(participant));
+        BranchScope scope = new BranchScope(request, this);
         FencedInvocation.Attempt attempt = (Callable<@Nullable Object> method) -> access.onRoute(request, scope,
                 () -> fence.pass(delivery, () -> definite(scope, () -> runMethod(request, scope, method))));
         return access.inScope(scope, () -> deliveries.deliver(request,
@@ -197,7 +206,7 @@ final class Offer implements Participant {
     private Callable<?> undoing(BranchRequest request, Operation opposite) {
         BranchRequest undo = new BranchRequest(request.gid(), request.branchId(), opposite, request.address(),
                 request.payload(), request.timeout());
-        return () -> Scope.call(new BranchScope(undo, () -> advice.target(participant)),
+        return () -> Scope.call(new BranchScope(undo, this),
                 () -> invoke(undo, Callable::call));
     }
 }

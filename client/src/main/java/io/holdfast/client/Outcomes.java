@@ -36,6 +36,9 @@ final class Outcomes {
 
         @Override
         public T get() {
+            if (Scope.current() instanceof BranchScope branch) {
+                branch.sagas().reportedPending(gid);
+            }
             throw new UnknownOutcomeException(gid, why + ": ask for " + gid + " later", null);
         }
     }

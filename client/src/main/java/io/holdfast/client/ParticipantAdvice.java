@@ -1,6 +1,7 @@
 package io.holdfast.client;
 
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -39,5 +40,10 @@ public interface ParticipantAdvice {
     /** The object that implements the operations, without proxies. */
     default Object target(Object participant) {
         return participant;
+    }
+
+    /** Those of the application's own code that the steps of a workflow use. */
+    default List<ThreadLocal<?>> threadLocals() {
+        return List.of();
     }
 }

@@ -37,7 +37,7 @@ final class Steps {
     static List<NewBranch> of(Client client, List<List<Capture.Call>> stages, List<String> first) {
         Tenants tenants = client.tenants();
         String ofTransaction = tenants.ofCaller();
-        return of(stages, first, (call, id) -> tenants.planning(call, stages,
+        return of(stages, first, (call, id) -> Selection.planning(client, call, stages,
                 () -> new Place(tenants.branchId(id, ofTransaction), client.address(call.contract()))));
     }
 

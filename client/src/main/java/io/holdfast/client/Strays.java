@@ -21,13 +21,7 @@ final class Strays {
 
     private static final StackWalker WALKER = StackWalker.getInstance(Option.SHOW_HIDDEN_FRAMES);
     private static final String LAMBDA_CLASS = "$$Lambda";
-    private static final String STREAMS = "java.util.stream.";
     private static final String LAMBDA_METHOD = "lambda$";
-    private static final List<String> WAITS = List.of("java.util.concurrent.CompletableFuture",
-            "java.util.concurrent.FutureTask", "java.util.concurrent.ForkJoinTask");
-    /** These wait for a response, not for a task. */
-    private static final List<String> CLIENTS = List.of("io.holdfast.client.", "io.holdfast.embedded.",
-            "org.springframework.http.", "jdk.internal.net.");
     /** These stand between a method and the task that it submits. */
     private static final List<String> EXECUTORS = List.of("java.", "io.holdfast.client.",
             "io.holdfast.spring.JoinedTasks",
@@ -81,6 +75,7 @@ final class Strays {
 
     /** This thread runs a body until {@link #exit}, which takes the returned value. */
     static @Nullable OpenTransaction enter(OpenTransaction transaction) {
+        SpawnedThreads.watch();
         return BODIES.put(Thread.currentThread(), transaction);
     }
 
@@ -107,6 +102,10 @@ final class Strays {
         if (!mayBeStray()) {
             return null;
         }
+        OpenTransaction creator = SpawnedThreads.origin();
+        if (creator != null) {
+            return creator;
+        }
         Source source = source();
         if (source == null) {
             return originOfCoroutine();
@@ -126,10 +125,10 @@ final class Strays {
         for (int sample = 0; sample < SAMPLES; sample++) {
             boolean hasCandidate = false;
             for (Map.Entry<Thread, OpenTransaction> body : BODIES.entrySet()) {
-                List<StackTraceElement> stack = framesOfBody(body.getKey());
-                int start = indexOf(source, stack);
-                if (start >= 0 && waitsForTask(stack, start)) {
-                    if (stack.subList(0, start).stream().anyMatch(frame -> frame.getClassName().startsWith(STREAMS))) {
+                BodyStack stack = BodyStack.of(body.getKey());
+                int start = stack.outermost(frame -> source.isIn(frame.getClassName(), frame.getMethodName()));
+                if (start >= 0 && waitsIn(stack, start, source)) {
+                    if (stack.isInStream(start)) {
                         PARALLEL.put(source, new Sibling(body.getValue(), System.nanoTime()));
                     }
                     return body.getValue();
@@ -151,28 +150,10 @@ final class Strays {
         return null;
     }
 
-    /** Without the frames of its caller, which may be a task from the same source. */
-    private static List<StackTraceElement> framesOfBody(Thread thread) {
-        List<StackTraceElement> stack = Arrays.asList(thread.getStackTrace());
-        for (int i = 0; i < stack.size(); i++) {
-            StackTraceElement frame = stack.get(i);
-            if (frame.getClassName().equals(TccPlan.class.getName()) && frame.getMethodName().equals("asBody")
-                    || frame.getClassName().equals(Incoming.class.getName())
-                            && frame.getMethodName().equals("handle")) {
-                return stack.subList(0, i);
-            }
-        }
-        return List.of();
-    }
-
-    private static boolean waitsForTask(List<StackTraceElement> stack, int caller) {
-        for (int i = caller - 1; i >= 0; i--) {
-            String type = stack.get(i).getClassName();
-            if (WAITS.contains(type) || CLIENTS.stream().anyMatch(type::startsWith)) {
-                return WAITS.contains(type);
-            }
-        }
-        return false;
+    /** A lambda that waits for a latch may be a concurrent task of the same method. */
+    private static boolean waitsIn(BodyStack stack, int caller, Source source) {
+        return stack.waitsForTask(caller) || stack.frames().get(caller).getMethodName().equals(source.method())
+                && stack.waitsForLatch(caller);
     }
 
     private static boolean mayBeStray() {
@@ -186,7 +167,8 @@ final class Strays {
     /** Whether {@link #origin} may find one. Cheap. */
     static boolean isPossible() {
         return mayBeStray()
-                && (!RUNS_NO_TASKS.get() || Thread.currentThread().getClass().getName().startsWith("kotlinx."));
+                && (!RUNS_NO_TASKS.get() || SpawnedThreads.isPossible()
+                        || Thread.currentThread().getClass().getName().startsWith("kotlinx."));
     }
 
     /** The calling method gives a task to an executor that carries the transaction. So its tasks without one come from calls without one. */
@@ -204,7 +186,7 @@ final class Strays {
         }
         for (Map.Entry<Thread, OpenTransaction> body : BODIES.entrySet()) {
             boolean isWaiting = false;
-            for (StackTraceElement frame : framesOfBody(body.getKey())) {
+            for (StackTraceElement frame : BodyStack.of(body.getKey()).frames()) {
                 isWaiting |= frame.getMethodName().startsWith("runBlocking");
                 if (isWaiting && Coroutines.isWrittenIn(coroutine,
                         new MethodName(frame.getClassName(), frame.getMethodName()))) {
@@ -239,16 +221,6 @@ final class Strays {
         return FUTURES.values().stream()
                 .filter(expected -> expected.methods().stream().anyMatch(hasWrittenTask))
                 .map(Expected::transaction).findAny().orElse(null);
-    }
-
-    /** The outermost frame of the method; -1 for none. */
-    private static int indexOf(Source source, List<StackTraceElement> stack) {
-        for (int i = stack.size() - 1; i >= 0; i--) {
-            if (source.isIn(stack.get(i).getClassName(), stack.get(i).getMethodName())) {
-                return i;
-            }
-        }
-        return -1;
     }
 
     /** Null unless an executor of the JDK has called a lambda of the application on this thread. */

@@ -191,7 +191,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
     /** Gives the branches of the plan their ids, and returns all of them. */
     private List<Planned> plan(OpenTransaction transaction) {
         planned = stages.stream().map(stage -> stage.stream()
-                .map(call -> client.tenants().planning(call, stages,
+                .map(call -> Selection.planning(client, call, stages,
                         () -> transaction.plan(call.contract(), call.input())))
                 .toList()).toList();
         List<Planned> all = new ArrayList<>();

@@ -143,8 +143,9 @@ final class Tenants {
 
     /** Plans a call for the tenant that was current when it was added. A plan that was built without any belongs to the tenant that runs it. */
     <T> T planning(Capture.Call call, List<List<Capture.Call>> stages, Supplier<T> plan) {
-        String tenant = call.tenant();
-        if (!restores || stages.stream().flatMap(List::stream).map(Capture.Call::tenant).allMatch(this::isDefault)) {
+        String tenant = call.selection().tenant();
+        if (!restores || stages.stream().flatMap(List::stream).map(one -> one.selection().tenant())
+                .allMatch(this::isDefault)) {
             return plan.get();
         }
         if (tenant == null && !isDefault(ofApplication())) {

@@ -47,13 +47,25 @@ final class WorkflowStep<T extends @Nullable Object> {
     /** Returns the result as JSON. A result that a later run could not restore is refused in this one. */
     private String run() throws Exception {
         CapturedState variables = new CapturedState(work, workflow.participant(), steps);
+        ThreadLocalValues threadLocals = new ThreadLocalValues(workflow.threadLocals());
         T result;
         try {
             result = callWork();
-        } catch (RejectedException | OngoingException recorded) {
+        } catch (RejectedException recorded) {
+            requireUnchanged(threadLocals);
             requireUnchanged(variables);
+            requireNoHiddenWait();
+            requireNoSaga(recorded);
             throw recorded;
+        } catch (Exception e) {
+            threadLocals.revert();
+            if (e instanceof OngoingException) {
+                requireUnchanged(variables);
+            }
+            throw e;
         }
+        requireUnchanged(threadLocals);
+        requireNoHiddenWait();
         steps.flush();
         requireUnchanged(variables);
         try {
@@ -71,6 +83,30 @@ final class WorkflowStep<T extends @Nullable Object> {
                     + changed.getClass().getName().replaceFirst(".*[.$](?=\\p{L})", "")
                     + "). A later run skips the step, and would not see the"
                     + " change. Load or create the object in the step, and return what later steps need");
+        }
+    }
+
+    private void requireUnchanged(ThreadLocalValues threadLocals) {
+        if (threadLocals.revert()) {
+            throw new IllegalStateException("step \"" + name + "\" leaves a thread-local changed. A later run skips the"
+                    + " step, and would not see the change. Restore it in a finally block, and return what later steps"
+                    + " need. If none needs it, set holdfast.branches.NAME.thread-locals=ignore");
+        }
+    }
+
+    /** The step runs again, until the outcome is known. */
+    private void requireNoHiddenWait() {
+        String gid = scope.sagas().pending();
+        if (gid != null) {
+            throw new IllegalStateException("step \"" + name + "\" has caught the UnknownOutcomeException of " + gid
+                    + ", which may still be confirmed. Let that exception leave the step, so that it waits");
+        }
+    }
+
+    private void requireNoSaga(RejectedException rejection) {
+        if (!scope.sagas().areCancelled()) {
+            throw new IllegalStateException("step \"" + name + "\" rejects after it has started a Saga, which its"
+                    + " rollback does not revert. Start the Saga in a step of its own", rejection);
         }
     }
 
@@ -145,12 +181,12 @@ final class WorkflowStep<T extends @Nullable Object> {
 
             @Override
             public boolean hasStartedTransaction() {
-                return scope.hasStartedSaga();
+                return scope.sagas().hasStarted();
             }
 
             @Override
             public boolean awaitsOwnTransaction() {
-                return !scope.areSagasConfirmed();
+                return !scope.sagas().areConfirmed();
             }
         };
     }

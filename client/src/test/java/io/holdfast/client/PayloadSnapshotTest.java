@@ -167,7 +167,7 @@ class PayloadSnapshotTest {
     @Test
     void aPlanKeepsTheValueOfTheCall() {
         List<String> lines = new ArrayList<>(List.of("pay ann"));
-        Capture.Call call = Capture.of(() -> StandIn.of(Mail.class).send(lines), null);
+        Capture.Call call = Capture.of(() -> StandIn.of(Mail.class).send(lines), contract -> Selection.NONE);
         lines.clear();
 
         assertThat(call.input()).isEqualTo(List.of("pay ann"));

@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import io.holdfast.client.ParticipantAdvice;
 import java.lang.reflect.Method;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final Object bean;
     private final Object proxy;
     private volatile @Nullable Instance instance;
+    private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
 
     /**
      * @param bean  the participant with its advice
@@ -61,6 +63,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
         if (known == null) {
             new SelfCallCheck(definition, chain.targetClass()).verifyAnnotatedMethods();
             CollaboratorCheck.verify(definition, chain.target());
+            threadLocals = WorkflowThreadLocals.of(definition, chain.target());
         }
         Instance created = new Instance(chain, chain.hasFixedTarget(), chain.exposesProxy(), operations);
         instance = created;
@@ -87,6 +90,11 @@ final class AdvisedParticipant implements ParticipantAdvice {
     public Object target(Object participant) {
         Instance known = instance;
         return known == null ? participant : known.chain().target();
+    }
+
+    @Override
+    public List<ThreadLocal<?>> threadLocals() {
+        return threadLocals.read();
     }
 
     /** Sets {@link AopContext#currentProxy}, which has no public setter, and returns its previous value. */

@@ -55,6 +55,9 @@ final class AwaitedTaskCheck {
                 if (task.handoff() == Handoff.COROUTINE && !carriesCoroutines && mayReserve(call)) {
                     throw refusal(task, call, WITHOUT_TRANSACTION, "Write runBlocking(TransactionElement.current())");
                 }
+                if (task.handoff() == Handoff.COROUTINE_IN_OTHER_SCOPE && mayReserve(call)) {
+                    throw refusal(task, call, WITHOUT_TRANSACTION, "Write async(TransactionElement.current())");
+                }
                 if (task.handoff() == Handoff.THREAD && !carriesThreads && mayReserve(call)) {
                     throw refusal(task, call, WITHOUT_TRANSACTION, "Wrap its task in TransactionContext.propagating");
                 }

@@ -223,7 +223,8 @@ final class ClassCode {
                     body.guarded().add(callee);
                 }
                 body.obtained().add(Type.getReturnType(descriptor).getClassName());
-                Handoff handoff = handoffs.onCall(className(owner), name);
+                Handoff handoff = handoffs.onCall(className(owner), name,
+                        Type.getReturnType(descriptor).getClassName());
                 // Other calls may compute the remaining arguments, such as the executor.
                 if (Handoff.takesFunction(descriptor) || handoff == Handoff.THREAD) {
                     body.tasks().add(new Task(callee, handoff, pending));
@@ -235,7 +236,7 @@ final class ClassCode {
 
         /** A suspending function first creates its own continuation, which is no task. */
         private void skipContinuationBefore(Type value) {
-            if (Handoff.isDispatcher(value.getClassName())) {
+            if (CoroutineBuilders.isArgument(value.getClassName())) {
                 pending = Body.empty("");
             }
         }
@@ -256,7 +257,7 @@ final class ClassCode {
         public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
             body.fields().add(new Member(className(owner), name,
                     opcode == Opcodes.GETSTATIC || opcode == Opcodes.PUTSTATIC));
-            handoffs.onField(Type.getType(descriptor).getClassName());
+            handoffs.onField(name, Type.getType(descriptor).getClassName());
             skipContinuationBefore(Type.getType(descriptor));
             if (!name.startsWith("this$")) {
                 body.obtained().add(Type.getType(descriptor).getClassName());

@@ -48,6 +48,9 @@ final class CollaboratorCheck {
     private static void verify(ParticipantDefinition definition, Method operation, List<Call> calls) {
         boolean hasNoUser = !operation.isAnnotationPresent(Try.class) && !DeclarationChecks.areOff(definition.beans())
                 && calls.stream().noneMatch(CollaboratorCheck::setsAuthentication);
+        if (definition.requiresAtomicity() || definition.style() == FenceStyle.STEPS) {
+            OwnConnectionCheck.verify(definition, calls);
+        }
         for (Call call : calls) {
             if (definition.requiresAtomicity()) {
                 NonTransactionalClientCheck.verifyCall(definition.branch(), definition.fenceKind(), call);

@@ -22,6 +22,7 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
 
     private final LoadedClasses classes;
     private final boolean checksSelfCalls;
+    private final boolean checksPlans;
     private final @Nullable KotlinFunctionCheck functions;
     private boolean hasFailed;
 
@@ -29,6 +30,7 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
     DeclarationChecks(String off) {
         classes = new LoadedClasses(off);
         checksSelfCalls = !off.contains(KotlinSelfCallCheck.CODE);
+        checksPlans = !off.contains(DroppedPlanCheck.CODE);
         functions = off.contains(KotlinFunctionCheck.CODE) ? null : new KotlinFunctionCheck();
     }
 
@@ -72,6 +74,9 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
             List<String> mistakes = classes.check(type);
             if (mistakes.isEmpty() && functions != null) {
                 mistakes = functions.mistakes(type);
+            }
+            if (mistakes.isEmpty() && checksPlans) {
+                mistakes = DroppedPlanCheck.mistakes(type);
             }
             return mistakes.isEmpty() && checksSelfCalls
                     ? Stream.concat(KotlinSelfCallCheck.mistakes(type).stream(),

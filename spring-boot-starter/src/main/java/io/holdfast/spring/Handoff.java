@@ -12,8 +12,12 @@ enum Handoff {
     THREAD("a thread"),
     /** With a shared dispatcher, and a builder whose result the caller awaits. */
     COROUTINE("a coroutine on another dispatcher"),
-    /** With a dispatcher from a field, which may carry the transaction. */
-    COROUTINE_ON_OWN_DISPATCHER("a coroutine on another dispatcher");
+    /** With a context of the application, which may carry the transaction. */
+    COROUTINE_ON_OWN_DISPATCHER("a coroutine on another dispatcher"),
+    /** It inherits nothing from the coroutine that starts it. */
+    COROUTINE_IN_OTHER_SCOPE("a coroutine in another scope"),
+    /** As {@link #COROUTINE_IN_OTHER_SCOPE}, with the context of its caller. */
+    CARRYING_COROUTINE_IN_OTHER_SCOPE("a coroutine in another scope");
 
     private static final Pattern FUNCTION = Pattern.compile("\\(.*L(java/util/function/|java/lang/Runnable"
             + "|java/util/concurrent/Callable|kotlin/jvm/functions/|java/util/stream/Collector|[\\w/]*Callback).*\\).*");
@@ -38,18 +42,18 @@ enum Handoff {
         return takesFunction("(L" + type.replace('.', '/') + ";)V");
     }
 
-    static boolean isDispatcher(String type) {
-        return type.startsWith("kotlinx.coroutines.") && type.endsWith("CoroutineDispatcher");
-    }
-
     /** Whether the caller continues, unless it calls a method that {@link #isWait} recognises. */
     boolean isAsynchronous() {
-        return this == TASK || this == THREAD;
+        return this == TASK || this == THREAD || this == COROUTINE_IN_OTHER_SCOPE
+                || this == CARRYING_COROUTINE_IN_OTHER_SCOPE;
     }
 
     static boolean isWait(ClassCode.Member call) {
+        if (call.owner().startsWith("kotlinx.coroutines.")) {
+            return call.name().matches("(await|join)(All)?");
+        }
         return (call.owner().matches("java\\.util\\.concurrent\\.\\w*(Future|Task|Latch|Executor\\w*)")
-                || call.owner().equals("java.lang.Thread") || call.owner().equals("kotlinx.coroutines.future.FutureKt"))
+                || call.owner().equals("java.lang.Thread"))
                 && WAITS.contains(call.name());
     }
 
@@ -62,15 +66,15 @@ enum Handoff {
                 "findAny", "findFirst", "sequential");
 
         private boolean isInParallelStream;
-        private @Nullable Handoff dispatcher;
-        private boolean hasOtherScope;
+        private final CoroutineBuilders coroutines = new CoroutineBuilders();
 
         /** The handoff of the lambdas that a call takes; null if they stay on this thread. */
         @Nullable
-        Handoff onCall(String owner, String method) {
+        Handoff onCall(String owner, String method, String resultType) {
             if (owner.startsWith("kotlinx.coroutines.")) {
-                return onCoroutineCall(method.replace("$default", ""));
+                return coroutines.onCall(method.replace("$default", ""));
             }
+            coroutines.onValue(method, resultType);
             boolean isOfStream = owner.startsWith("java.util.stream.") && owner.endsWith("Stream");
             if (method.equals("parallelStream") || isOfStream && method.equals("parallel")) {
                 isInParallelStream = true;
@@ -88,29 +92,8 @@ enum Handoff {
                             : null;
         }
 
-        private @Nullable Handoff onCoroutineCall(String method) {
-            switch (method) {
-                case "getIO", "getDefault" -> dispatcher = COROUTINE;
-                case "CoroutineScope" -> hasOtherScope = true;
-                case "withContext", "runBlocking", "runBlockingK", "async", "launch" -> {
-                    // Nobody waits for what is launched in another scope, and a field may hold such a scope.
-                    Handoff handoff = method.equals("launch") && hasOtherScope ? null : dispatcher;
-                    dispatcher = null;
-                    hasOtherScope = false;
-                    return handoff;
-                }
-                default -> {
-                }
-            }
-            return null;
-        }
-
-        void onField(String type) {
-            if (isDispatcher(type)) {
-                dispatcher = COROUTINE_ON_OWN_DISPATCHER;
-            }
-            hasOtherScope |= type.equals("kotlinx.coroutines.GlobalScope")
-                    || type.equals("kotlinx.coroutines.CoroutineScope");
+        void onField(String name, String type) {
+            coroutines.onValue(name, type);
         }
     }
 }

@@ -95,10 +95,8 @@ final class ReachableCode {
 
     /** The lambdas in all code that an operation reaches. */
     List<Lambdas> lambdasOf(Method operation) {
-        List<Call> callers = new ArrayList<>(List.of(entry(operation)));
-        from(operation).stream().filter(this::isApplicationCode).forEach(callers::add);
         List<Lambdas> found = new ArrayList<>();
-        for (Call caller : callers) {
+        for (Call caller : applicationCodeOf(operation)) {
             List<ClassCode.Body> bodies = code.closure(caller.type(), List.of(caller.signature()));
             for (ClassCode.Body body : bodies) {
                 for (ClassCode.Task task : body.tasks()) {
@@ -109,6 +107,32 @@ final class ReachableCode {
             }
         }
         return found;
+    }
+
+    /** A field that reachable code uses, and the object that has it; null if it is static. */
+    record UsedField(Field field, @Nullable Object owner) {}
+
+    /** The fields of a type in all code that an operation reaches. */
+    List<UsedField> fieldsOf(Method operation, Class<?> type) {
+        List<UsedField> found = new ArrayList<>();
+        for (Call caller : applicationCodeOf(operation)) {
+            Object self = self(caller);
+            code.closure(caller.type(), List.of(caller.signature())).stream().flatMap(body -> body.fields().stream())
+                    .distinct().forEach(member -> {
+                        Class<?> owner = isLibrary(member.owner()) ? null : code.load(member.owner());
+                        Field field = owner == null ? null : ReflectionUtils.findField(owner, member.signature());
+                        if (field != null && type.isAssignableFrom(field.getType())
+                                && (member.isStatic() || field.getDeclaringClass().isInstance(self))) {
+                            found.add(new UsedField(field, member.isStatic() ? null : self));
+                        }
+                    });
+        }
+        return found;
+    }
+
+    private List<Call> applicationCodeOf(Method operation) {
+        return Stream.concat(Stream.of(entry(operation)), from(operation).stream().filter(this::isApplicationCode))
+                .toList();
     }
 
     private Call entry(Method operation) {

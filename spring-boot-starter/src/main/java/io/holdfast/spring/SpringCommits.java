@@ -48,7 +48,7 @@ final class SpringCommits implements Commits {
         if (!TransactionSynchronizationManager.isActualTransactionActive()
                 && !(progress == TransactionProgress.COMPLETED && isBoundByManager())) {
             throw new IllegalStateException("no database transaction is open, so nothing could decide whether to send."
-                    + " Write @Transactional on the method that sends, and call it from another bean"
+                    + " Write @Transactional on the method that sends, and call it from another bean. It must not suspend"
                     + (DynamicTransactions.isOpen() ? ". @DSTransactional does not count" : ""));
         }
         if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
@@ -184,6 +184,12 @@ final class SpringCommits implements Commits {
         if (hasJpaEnded && TransactionProgress.isInScopeOfCallback()) {
             throw new IllegalStateException("this method has joined a JPA transaction that has already ended, so the"
                     + " message would be delivered and its entities never saved. Use @Transactional(propagation ="
+                    + " REQUIRES_NEW) on the method that the listener calls");
+        }
+        if (!connection.getAutoCommit() && !TransactionSynchronizationManager.isSynchronizationActive()
+                && TransactionProgress.isInScopeOfCallback()) {
+            throw new IllegalStateException("this method is nested in a transaction that has already ended, so nothing"
+                    + " would commit its writes together with the message. Use @Transactional(propagation ="
                     + " REQUIRES_NEW) on the method that the listener calls");
         }
         if (!connection.getAutoCommit() && !hasJpaEnded && TransactionSynchronizationManager.isSynchronizationActive()

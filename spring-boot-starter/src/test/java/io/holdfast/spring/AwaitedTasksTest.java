@@ -174,6 +174,19 @@ class AwaitedTasksTest {
         }
     }
 
+    static class WritesOnItsOwnConnection extends Base implements Refills {
+        final DataSource database = Databases.fresh();
+
+        @Override
+        public void refill(String item) {
+            try (Connection connection = database.getConnection(); Statement sql = connection.createStatement()) {
+                sql.executeUpdate(WRITE);
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
     private static ApplicationContextRunner application(Class<?> bean) {
         DataSource database = Databases.fresh();
         return Applications.with(HoldfastAutoConfiguration.class, JoiningAutoConfiguration.class)
@@ -202,5 +215,13 @@ class AwaitedTasksTest {
     void aBodyCannotWriteOnAConnectionOfItsOwn() {
         application(BodyWithAConnection.class)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T13]"));
+    }
+
+    @Test
+    void neitherCanAnOperation() {
+        application(WritesOnItsOwnConnection.class)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast P10]"));
+        application(WritesOnItsOwnConnection.class).withPropertyValues("holdfast.checks=P10")
+                .run(context -> assertThat(context).hasNotFailed());
     }
 }

@@ -19,8 +19,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -200,6 +206,57 @@ class BodyWritesTest {
             assertThatThrownBy(inBody(context, () -> writeOnTheCommonPool(db))::get)
                     .hasStackTraceContaining("[holdfast T13]");
             assertThat(free()).isEqualTo(5);
+        });
+    }
+
+    @Test
+    void aThreadOrPoolOfItsOwnForWhichABodyWaitsCannotWrite() {
+        application().run(context -> {
+            JdbcTemplate db = context.getBean(JdbcTemplate.class);
+            List<Callable<Object>> bodies = List.of(() -> joinThread(db), () -> awaitLatch(db), () -> awaitPool(db));
+            for (Callable<Object> body : bodies) {
+                Object refusal = context.getBean(Holdfast.class).tcc().call(body).get();
+                assertThat(refusal).asString().contains("[holdfast T13]");
+                assertThat(free()).isEqualTo(5);
+            }
+        });
+    }
+
+    private static String joinThread(JdbcTemplate db) throws InterruptedException {
+        AtomicReference<Throwable> refusal = new AtomicReference<>();
+        Thread writer = new Thread(() -> refusal.set(catchThrowable(() -> db.update(WRITE))));
+        writer.start();
+        writer.join();
+        return String.valueOf(refusal);
+    }
+
+    private static String awaitLatch(JdbcTemplate db) throws InterruptedException {
+        AtomicReference<Throwable> refusal = new AtomicReference<>();
+        CountDownLatch done = new CountDownLatch(1);
+        ForkJoinPool.commonPool().execute(() -> {
+            refusal.set(catchThrowable(() -> db.update(WRITE)));
+            done.countDown();
+        });
+        done.await();
+        return String.valueOf(refusal);
+    }
+
+    private static String awaitPool(JdbcTemplate db) throws InterruptedException {
+        AtomicReference<Throwable> refusal = new AtomicReference<>();
+        ExecutorService pool = Executors.newSingleThreadExecutor();
+        pool.execute(() -> refusal.set(catchThrowable(() -> db.update(WRITE))));
+        pool.shutdown();
+        assertThat(pool.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+        return String.valueOf(refusal);
+    }
+
+    @Test
+    void aThreadThatOutlivesItsBodyCanWrite() {
+        application().run(context -> {
+            JdbcTemplate db = context.getBean(JdbcTemplate.class);
+            CompletableFuture<Integer> written = new CompletableFuture<>();
+            inBody(context, () -> new Thread(() -> written.complete(db.update(WRITE))).start()).get();
+            assertThat(written.get(1, TimeUnit.MINUTES)).isEqualTo(1);
         });
     }
 

@@ -9,6 +9,10 @@ import io.holdfast.api.Compensate;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.api.Operation;
 import io.holdfast.client.Client;
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.Message;
+import io.holdfast.client.Messages;
+import io.holdfast.client.Saga;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Participant;
 import java.nio.charset.StandardCharsets;
@@ -139,5 +143,34 @@ class KotlinClassFilesTest {
                             .then(context.getBean(Purchases.class)::buy, new Purchase(Points.INSTANCE)).run().get();
                     assertThat(checkout.paid).singleElement().isSameAs(Points.INSTANCE);
                 });
+    }
+
+    @Metadata
+    @SuppressWarnings({"holdfast:K05", "CheckReturnValue"})
+    record Sender(Messages messages, Holdfast holdfast, Plans plans) {
+
+        void dropsAMessage(Plan plan) {
+            messages.then(plans::buy, plan);
+            messages.then(plans::buy, plan).send();
+        }
+
+        void dropsASaga(Plan plan) {
+            holdfast.saga().then(plans::buy, plan).then(plans::buy, new Plan("ann", 1));
+        }
+
+        void extendsItsPlans(Plan plan) {
+            Message message = messages.then(plans::buy, plan);
+            message.then(plans::buy, plan);
+            message.send();
+            Saga saga = holdfast.saga();
+            saga.then(plans::buy, plan);
+            saga.start();
+        }
+    }
+
+    @Test
+    void aPlanThatAStatementDropsIsRefused() {
+        assertThat(DroppedPlanCheck.mistakes(Sender.class)).map(mistake -> mistake.split(" ", 4)[2])
+                .containsExactly("dropsAMessage", "dropsASaga");
     }
 }

@@ -2,9 +2,11 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.client.Holdfast;
+import io.holdfast.client.Message;
 import io.holdfast.client.Messages;
 import io.holdfast.spring.MessagesTest.Mail;
 import io.holdfast.spring.MessagesTest.Post;
@@ -199,6 +201,37 @@ class MessagePhasesTest {
                         .isSubsetOf("never_tried");
             });
         }
+    }
+
+    @Test
+    void aScopeThatIsNestedInAnEndedTransactionCannotSend() {
+        try (HikariDataSource pool = pool(3, true)) {
+            PlatformTransactionManager manager = new DataSourceTransactionManager(pool);
+            TransactionTemplate transaction = new TransactionTemplate(manager);
+            transaction.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+            List<Throwable> refusals = new ArrayList<>();
+            run(pool, manager, context -> transaction.executeWithoutResult(outer -> TransactionSynchronizationManager
+                    .registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCompletion(int status) {
+                            refusals.add(catchThrowable(
+                                    () -> transaction.execute(inner -> context.getBean(Sender.class).send("late"))));
+                        }
+                    })));
+            assertThat(refusals).singleElement().asString().contains("REQUIRES_NEW");
+        }
+    }
+
+    @Test
+    void aMessageThatIsSentTakesNoFurtherCall() {
+        DataSource database = Databases.fresh();
+        PlatformTransactionManager manager = new DataSourceTransactionManager(database);
+        run(database, manager, context -> new TransactionTemplate(manager).executeWithoutResult(status -> {
+            Mail mail = context.getBean(Mail.class);
+            Message message = context.getBean(Messages.class).then(mail::send, "first");
+            message.send();
+            assertThatThrownBy(() -> message.then(mail::send, "second")).hasMessageContaining("never be made");
+        }));
     }
 
     @Test

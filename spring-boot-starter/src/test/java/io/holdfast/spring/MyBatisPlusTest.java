@@ -67,7 +67,7 @@ class MyBatisPlusTest {
     @ValueSource(strings = {"tenant", "table", "once"})
     void aValueThatPhaseTwoWouldLackIsRefusedBeforeTheTry(String plugin) {
         application(plugin).run(context -> {
-            assertThatThrownBy(orderAsTenant(context)::get).hasMessageContaining("MyBatis-Plus")
+            assertThatThrownBy(() -> orderAsTenant(context)).hasMessageContaining("MyBatis-Plus")
                     .hasMessageContaining("callAs");
             assertThat(new JdbcTemplate(context.getBean(DataSource.class)).queryForObject("select free from stock",
                     Integer.class)).isEqualTo(5);
@@ -87,7 +87,7 @@ class MyBatisPlusTest {
         application(plugin).withBean(TwoTenants.RestoringTenants.class).run(context -> {
             InterceptorIgnoreHelper.handle(IgnoreStrategy.builder().tenantLine(true).dynamicTableName(true).build());
             try {
-                assertThatThrownBy(orderAsTenant(context)::get).hasMessageContaining("MyBatis-Plus");
+                assertThatThrownBy(() -> orderAsTenant(context)).hasMessageContaining("MyBatis-Plus");
             } finally {
                 InterceptorIgnoreHelper.clearIgnoreStrategy();
             }
@@ -114,13 +114,23 @@ class MyBatisPlusTest {
                 .withPropertyValues("holdfast.server=test").withBean(DataSource.class, Databases::fresh)
                 .withBean(SqlSessionFactory.class, () -> new DefaultSqlSessionFactory(configuration))
                 .withBean(Warehouse.class)
-                .run(context -> assertThatThrownBy(orderAsTenant(context)::get).hasMessageContaining("MyBatis-Plus"));
+                .run(context -> assertThatThrownBy(() -> orderAsTenant(context)).hasMessageContaining("MyBatis-Plus"));
+    }
+
+    @Test
+    void aValueThatABodyHasIsRefusedToo() {
+        application("tenant").run(context -> {
+            TwoTenants.KEY.set("acme");
+            assertThatThrownBy(
+                    context.getBean(Holdfast.class).tcc().run(() -> context.getBean(Stock.class).reserve("tea"))::get)
+                    .hasMessageContaining("MyBatis-Plus");
+        });
     }
 
     @Test
     void onlyItsOwnSettingSwitchesTheCheckOff() {
         application("tenant").withPropertyValues("holdfast.branches.stock.fence=local")
-                .run(context -> assertThat(orderAsTenant(context)).isInstanceOf(Outcome.Cancelled.class));
+                .run(context -> assertThatThrownBy(() -> orderAsTenant(context)).hasMessageContaining("callAs"));
         application("tenant").withPropertyValues("holdfast.branches.stock.thread-locals=ignore")
                 .run(context -> assertThat(orderAsTenant(context)).isInstanceOf(Outcome.Confirmed.class));
     }

@@ -114,6 +114,19 @@ class RoutingTest extends TwoTenants {
     }
 
     @Test
+    void aPlanThatWasBuiltForAnotherDatabaseIsRefused() {
+        application(router(true)).run(context -> {
+            KEY.set("acme");
+            Saga saga = context.getBean(Holdfast.class).saga().then(context.getBean(Payment.class)::pay, "tea");
+            Tcc tcc = context.getBean(Holdfast.class).tcc().then(context.getBean(Stock.class)::reserve, "tea");
+            KEY.remove();
+            assertThatThrownBy(saga::start).hasMessageContaining("another database");
+            assertThatThrownBy(() -> tcc.run().get()).hasMessageContaining("another database");
+            assertThat(List.of(entries(acme), entries(usual))).containsOnly(List.of());
+        });
+    }
+
+    @Test
     void aPlanWithOneCallKeepsItsTenantToo() {
         application(router(true)).withBean(RestoringTenants.class).run(context -> {
             KEY.set("acme");

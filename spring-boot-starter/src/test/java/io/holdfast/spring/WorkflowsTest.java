@@ -3,7 +3,10 @@ package io.holdfast.spring;
 import static io.holdfast.client.Workflow.step;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.baomidou.mybatisplus.core.conditions.query.QueryWrapper;
+import com.baomidou.mybatisplus.extension.plugins.pagination.Page;
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
@@ -41,6 +44,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import kotlin.jvm.internal.Ref;
+import kotlinx.coroutines.flow.MutableStateFlow;
+import kotlinx.coroutines.flow.StateFlowKt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,6 +55,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Scope;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.support.GeneratedKeyHolder;
+import org.springframework.jdbc.support.KeyHolder;
 import org.springframework.stereotype.Component;
 import org.springframework.test.util.AopTestUtils;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -61,10 +68,15 @@ class WorkflowsTest {
     private static final ConcurrentLinkedQueue<String> UNDOS = new ConcurrentLinkedQueue<>();
     private static final ConcurrentLinkedQueue<String> REFUSALS = new ConcurrentLinkedQueue<>();
 
+    private static final String SLOW = "slow";
+    private static final String INVALID = "invalid";
+
     static final class Notes extends HashMap<String, String> {}
 
     static final class Elsewhere {
         static final AtomicInteger COUNTER = new AtomicInteger();
+        static final ThreadLocal<String> SHOP = new ThreadLocal<>();
+        static final ThreadLocal<Map<String, String>> CONTEXT = ThreadLocal.withInitial(HashMap::new);
     }
 
     @Component
@@ -218,6 +230,41 @@ class WorkflowsTest {
                     Calendar due = new GregorianCalendar();
                     refused(() -> step("extend", () -> due.add(Calendar.YEAR, 1)));
                 }
+                case "a page" -> {
+                    Page<String> page = new Page<>(1, 10);
+                    refused(() -> step("load", () -> page.setRecords(List.of("7"))));
+                }
+                case "a generated key" -> {
+                    KeyHolder keys = new GeneratedKeyHolder();
+                    refused(() -> step("insert", () -> keys.getKeyList().add(Map.of("id", 7))));
+                }
+                case "a future" -> {
+                    CompletableFuture<String> ticket = new CompletableFuture<>();
+                    refused(() -> step("issue", () -> ticket.complete("7")));
+                }
+                case "a state flow" -> {
+                    MutableStateFlow<String> state = StateFlowKt.MutableStateFlow("new");
+                    refused(() -> step("pay", () -> state.setValue("paid")));
+                }
+                case "a query" -> {
+                    QueryWrapper<String> query = new QueryWrapper<String>().eq("buyer", "ann");
+                    step("load", String.class, query::getSqlSegment);
+                }
+                case "a hidden wait" -> {
+                    String gid = step("pay", String.class, () -> holdfast.saga().then(mail::send, SLOW).start());
+                    step("paid", Boolean.class, () -> catchThrowable(() -> holdfast.ask(gid).get()) == null);
+                }
+                case "a refund without a debit" -> {
+                    String gid = step("pay", String.class, () -> holdfast.saga().then(mail::send, INVALID).start(),
+                            debit -> refused(() -> holdfast.saga().then(mail::send, "refund").start()));
+                    step("paid", () -> holdfast.ask(gid).get());
+                }
+                case "a refund after a look at the debit" -> {
+                    String gid = step("pay", String.class, () -> holdfast.saga().then(mail::send, INVALID).start(),
+                            debit -> holdfast.saga()
+                                    .then(mail::send, holdfast.ask(debit).getClass().getSimpleName()).start());
+                    step("paid", () -> holdfast.ask(gid).get());
+                }
                 case "its own field" -> refused(new Progress()::issue);
                 case "an iterator" -> {
                     Iterator<String> tickets = Arrays.asList("7").iterator();
@@ -258,6 +305,16 @@ class WorkflowsTest {
                     AtomicInteger counter = STEPS;
                     step("count", () -> counter.incrementAndGet());
                 }
+                case "a thread-local" -> step("select", () -> Elsewhere.SHOP.set("acme"));
+                case "a context" -> step("select", () -> Elsewhere.CONTEXT.get().put("shop", "acme"));
+                case "a restored thread-local" -> step("select", () -> {
+                    Elsewhere.SHOP.set("acme");
+                    Elsewhere.SHOP.remove();
+                });
+                case "a Saga before a rejection" -> step("notify", () -> {
+                    holdfast.saga().then(mail::send, "hello").start();
+                    throw new RejectedException("too late");
+                });
                 case "a secret" -> step("secret", Secret.class, () -> new Secret("x", 1));
                 case "a nested transaction" -> holdfast.saga().then(mail::send, "hello").start();
                 case "a TCC" -> step("tcc", () -> holdfast.tcc().run().get());
@@ -308,6 +365,12 @@ class WorkflowsTest {
             return new Mail() {
                 @Override
                 public void send(String text) {
+                    if (text.equals(SLOW)) {
+                        throw new OngoingException(Duration.ofHours(1));
+                    }
+                    if (text.equals(INVALID)) {
+                        throw new RejectedException("no such address");
+                    }
                     sent.add(text);
                 }
 
@@ -382,7 +445,8 @@ class WorkflowsTest {
     @ParameterizedTest
     @CsvSource({"a variable, LongRef", "a list, ArrayList", "an object, Progress", "an optional, Progress",
             "an entry, Progress", "its own map, Notes", "a calendar, GregorianCalendar", "its own field, Progress",
-            "an iterator, ArrayItr"})
+            "an iterator, ArrayItr", "a page, Page", "a generated key, ArrayList", "a future, CompletableFuture",
+            "a state flow, StateFlowImpl"})
     void aStepCannotChangeWhatBelongsToOneRun(String detour, String type) {
         REFUSALS.clear();
         run("steps", test -> {
@@ -407,11 +471,23 @@ class WorkflowsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"shared state", "state that is held elsewhere"})
+    @CsvSource({"shared state", "state that is held elsewhere", "a restored thread-local", "a query"})
     void aStepCanChangeStateThatOutlivesItsRun(String detour) {
         run("steps", test -> {
             String gid = test.holdfast().saga().then(test.detours()::take, detour).start();
             await(() -> test.holdfast().ask(gid) instanceof Outcome.Confirmed);
+        });
+    }
+
+    @Test
+    void anUndoCannotRevertASagaThatWasCancelled() {
+        REFUSALS.clear();
+        run("steps", test -> {
+            test.holdfast().saga().then(test.detours()::take, "a refund without a debit").start();
+            await(() -> REFUSALS.stream().anyMatch(text -> text.contains("nothing to revert")));
+            test.holdfast().saga().then(test.detours()::take, "a refund after a look at the debit").start();
+            await(() -> test.sent().contains("Cancelled"));
+            assertThat(test.sent().contains("refund")).isFalse();
         });
     }
 
@@ -453,6 +529,11 @@ class WorkflowsTest {
             assertThat(problem(test, "a nested transaction")).contains("between the steps").contains("start()");
             assertThat(problem(test, "a TCC")).contains("cannot begin in a workflow");
             assertThat(problem(test, "a write")).contains("between the steps").contains("readOnly");
+            assertThat(problem(test, "a Saga before a rejection")).contains("step of its own");
+            for (String way : List.of("a thread-local", "a thread-local", "a context", "a context")) {
+                assertThat(problem(test, way)).contains("leaves a thread-local changed");
+            }
+            assertThat(problem(test, "a hidden wait")).contains("has caught the UnknownOutcomeException");
             assertThat(problem(test, "a thread")).contains("another thread");
         });
         run("local", test -> assertThat(problem(test, "")).contains("holdfast.branches.NAME.fence=steps"));

@@ -1,0 +1,76 @@
+package io.holdfast.spring;
+
+import org.jspecify.annotations.Nullable;
+
+/** Tells where a coroutine runs from the values that its method has read before the call of the builder. For one method. */
+final class CoroutineBuilders {
+
+    private static final String CONTEXT = "kotlin.coroutines.CoroutineContext";
+
+    private @Nullable Handoff dispatcher;
+    private boolean hasOtherScope;
+    private boolean hasCallersContext;
+    /** An element that selects no thread. */
+    private boolean hasElement;
+
+    /** Whether a value of this type may be an argument of a builder. */
+    static boolean isArgument(String type) {
+        return isDispatcher(type) || isScope(type);
+    }
+
+    private static boolean isDispatcher(String type) {
+        return type.startsWith("kotlinx.coroutines.") && type.endsWith("CoroutineDispatcher");
+    }
+
+    private static boolean isScope(String type) {
+        return type.equals("kotlinx.coroutines.GlobalScope") || type.equals("kotlinx.coroutines.CoroutineScope");
+    }
+
+    /** @param name of the field or method that provides the value */
+    void onValue(String name, String type) {
+        boolean isCallers = type.endsWith(".TransactionElement") || name.equals("getContext") && type.equals(CONTEXT);
+        hasCallersContext |= isCallers;
+        hasElement |= isCallers || type.equals("kotlinx.coroutines.NonCancellable");
+        if (dispatcher == null && (isDispatcher(type) || type.equals(CONTEXT) && name.matches("(access\\$)?get.*")
+                && !isCallers)) {
+            dispatcher = Handoff.COROUTINE_ON_OWN_DISPATCHER;
+        }
+        // A nested lambda keeps the scope of its own coroutine in such a field.
+        hasOtherScope |= isScope(type) && !name.startsWith("$");
+    }
+
+    /** For a function of the coroutine library; null unless it runs its lambda on another thread. */
+    @Nullable
+    Handoff onCall(String function) {
+        switch (function) {
+            case "getIO", "getDefault" -> dispatcher = Handoff.COROUTINE;
+            case "getCoroutineContext" -> onValue("getContext", CONTEXT);
+            case "CoroutineScope" -> hasOtherScope = true;
+            case "withContext" -> {
+                // The context may be a parameter or a variable.
+                return built(dispatcher != null || hasElement ? dispatcher : Handoff.COROUTINE_ON_OWN_DISPATCHER);
+            }
+            case "runBlocking", "runBlockingK" -> {
+                return built(dispatcher);
+            }
+            case "async", "launch", "future" -> {
+                return built(!hasOtherScope
+                        ? dispatcher
+                        : hasCallersContext
+                                ? Handoff.CARRYING_COROUTINE_IN_OTHER_SCOPE
+                                : Handoff.COROUTINE_IN_OTHER_SCOPE);
+            }
+            default -> {
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Handoff built(@Nullable Handoff handoff) {
+        dispatcher = null;
+        hasOtherScope = false;
+        hasCallersContext = false;
+        hasElement = false;
+        return handoff;
+    }
+}

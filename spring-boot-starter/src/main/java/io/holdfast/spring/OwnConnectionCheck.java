@@ -1,0 +1,51 @@
+package io.holdfast.spring;
+
+import io.holdfast.spring.ReachableCode.Call;
+import java.sql.DriverManager;
+import java.util.List;
+import javax.sql.DataSource;
+
+/** Check P10 at start-up: an operation writes only on a connection or in a JPA transaction that it opens itself, beside that of its fence. */
+final class OwnConnectionCheck {
+
+    private static final String CODE = "P10";
+    private static final List<String> JOINING = List.of("TransactionAwareDataSourceProxy", "JoiningDataSource");
+
+    private OwnConnectionCheck() {
+    }
+
+    /** @throws WrongSetupException for the first such call */
+    static void verify(ParticipantDefinition definition, List<Call> calls) {
+        if (!DeclarationChecks.isOn(definition.beans(), CODE) || AwaitedTaskCheck.isIndependent(calls)
+                || calls.stream().anyMatch(OwnConnectionCheck::writesInTransaction)) {
+            return;
+        }
+        for (Call call : calls) {
+            if (beginsJpaTransaction(call) || opensConnection(call) && calls.stream()
+                    .anyMatch(other -> other.path().startsWith(call.path()) && WritingCalls.isPlainJdbc(other))) {
+                throw new WrongSetupException("[holdfast " + CODE + "] Branch " + definition.branch() + ": "
+                        + call.path() + " writes on a connection of its own. That would remain when the operation"
+                        + " fails, and be repeated by a retry.",
+                        "Use JdbcTemplate, DataSourceUtils.getConnection or the injected EntityManager. If the write is"
+                                + " meant to remain:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
+            }
+        }
+    }
+
+    /** Beside such a write, a separate connection is deliberate. */
+    private static boolean writesInTransaction(Call call) {
+        return call.type().getSimpleName().equals("DataSourceUtils")
+                || call.receiver() != null && WritingCalls.includes(call);
+    }
+
+    private static boolean beginsJpaTransaction(Call call) {
+        return call.type().getName().equals("jakarta.persistence.EntityTransaction")
+                && call.methodName().equals("begin");
+    }
+
+    /** A data source that start-up cannot see may join the transaction. */
+    private static boolean opensConnection(Call call) {
+        return call.methodName().equals("getConnection") && (call.type() == DriverManager.class
+                || call.receiver() instanceof DataSource && !JOINING.contains(call.type().getSimpleName()));
+    }
+}

@@ -1,0 +1,81 @@
+package shop
+
+import io.holdfast.api.GlobalTransaction
+import io.holdfast.client.Holdfast
+import io.holdfast.client.Messages
+import io.holdfast.spring.TransactionElement
+import kotlinx.coroutines.CoroutineScope
+import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.NonCancellable
+import kotlinx.coroutines.async
+import kotlinx.coroutines.awaitAll
+import kotlinx.coroutines.launch
+import kotlinx.coroutines.runBlocking
+import kotlinx.coroutines.withContext
+import org.springframework.stereotype.Service
+
+/** Beans that resemble the refused ones, and are correct. */
+sealed interface Accepted
+
+@Service
+class WritesOnItsThread :
+    Participant(),
+    Accepted {
+    override fun refill(item: String) {
+        blockingOnIo { db.queryForList("select 1") }
+        runBlocking {
+            listOf(item).map { async { write() } }.awaitAll()
+            withContext(NonCancellable) { write() }
+            launch { launch { write() }.join() }
+        }
+    }
+}
+
+@Service
+class DetachesAWrite :
+    Participant(),
+    Accepted {
+    val scope = CoroutineScope(Dispatchers.IO)
+
+    override fun refill(item: String) {
+        scope.launch { write() }
+    }
+}
+
+@Service
+class CarriesItsTransaction :
+    Caller(),
+    Accepted {
+    val scope = CoroutineScope(Dispatchers.IO)
+
+    @GlobalTransaction fun onADispatcher() = runBlocking(Dispatchers.IO + TransactionElement.current()) { bank.pay() }
+
+    @GlobalTransaction fun inAScope() = runBlocking { scope.async(TransactionElement.current()) { bank.pay() }.await() }
+
+    @GlobalTransaction fun onlyReads() = blockingOnIo { bank.get() }
+}
+
+@Service
+class RunsItsPlans : Accepted {
+    fun send(
+        messages: Messages,
+        refills: Refills,
+    ) {
+        messages.then(refills::refill, "tea").apply { then(refills::refill, "coffee") }.send()
+    }
+
+    fun start(
+        holdfast: Holdfast,
+        refills: Refills,
+        items: List<String>,
+    ) {
+        val saga = holdfast.saga()
+        items.forEach { saga.then(refills::refill, it) }
+        saga.start()
+        items.fold(holdfast.saga()) { plan, item -> plan.then(refills::refill, item) }.start()
+        with(holdfast.saga()) {
+            then(refills::refill, "tea")
+            start()
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package shop
+
+import io.holdfast.api.GlobalTransaction
+import io.holdfast.client.Messages
+import io.holdfast.spring.TransactionElement
+import kotlinx.coroutines.CoroutineDispatcher
+import kotlinx.coroutines.CoroutineScope
+import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.async
+import kotlinx.coroutines.flow.collect
+import kotlinx.coroutines.flow.flow
+import kotlinx.coroutines.flow.flowOn
+import kotlinx.coroutines.launch
+import kotlinx.coroutines.runBlocking
+import kotlinx.coroutines.withContext
+import org.springframework.stereotype.Service
+import kotlin.concurrent.thread
+import kotlin.coroutines.CoroutineContext
+
+/** Start-up refuses each of these beans with the code. */
+annotation class RefusedBy(
+    val code: String,
+)
+
+sealed interface Refused
+
+@Service
+@RefusedBy("T12")
+class RequestInAHelper :
+    Caller(),
+    Refused {
+    @GlobalTransaction fun order() = runBlocking { onIo { bank.pay() } }
+}
+
+@Service
+@RefusedBy("T12")
+class RequestInABlockingHelper :
+    Caller(),
+    Refused {
+    @GlobalTransaction fun order() = blockingOnIo { bank.pay() }
+}
+
+@Service
+@RefusedBy("T12")
+class RequestInAThread :
+    Caller(),
+    Refused {
+    @GlobalTransaction fun order() = thread { bank.pay() }.join()
+}
+
+@Service
+@RefusedBy("T12")
+class RequestInAFlow :
+    Caller(),
+    Refused {
+    @GlobalTransaction fun order() = runBlocking { flow { emit(bank.pay()) }.flowOn(Dispatchers.IO).collect() }
+}
+
+@Service
+@RefusedBy("T12")
+class RequestInAnotherScope :
+    Caller(),
+    Refused {
+    val scope = CoroutineScope(Dispatchers.IO)
+
+    suspend fun pay() = scope.async { bank.pay() }.await()
+
+    @GlobalTransaction fun order() = runBlocking(TransactionElement.current()) { pay() }
+}
+
+@Service
+@RefusedBy("T03")
+class TransactionInACompanion : Refused {
+    fun post() = order()
+
+    companion object {
+        @GlobalTransaction fun order() = Unit
+    }
+}
+
+@Service
+@RefusedBy("K05")
+class DroppedMessage : Refused {
+    fun order(
+        messages: Messages,
+        refills: Refills,
+    ) {
+        with(messages) {
+            then(refills::refill, "tea")
+            then(refills::refill, "coffee").send()
+        }
+    }
+}
+
+@Service
+@RefusedBy("T12")
+class WriteInAHelper :
+    Participant(),
+    Refused {
+    override fun refill(item: String) = runBlocking { onIo { write() } }
+}
+
+@Service
+@RefusedBy("T12")
+class WriteInParallel :
+    Participant(),
+    Refused {
+    override fun refill(item: String) {
+        listOf(item).parallelMap { write() }
+    }
+}
+
+@Service
+@RefusedBy("T12")
+class WriteOnAnInjectedDispatcher :
+    Participant(),
+    Refused {
+    val io: CoroutineDispatcher = Dispatchers.IO
+
+    override fun refill(item: String) = runBlocking { withContext(io) { write() } }
+}
+
+@Service
+@RefusedBy("T12")
+class WriteInAnInjectedContext :
+    Participant(),
+    Refused {
+    private val io: CoroutineContext = Dispatchers.IO
+
+    suspend fun save(context: CoroutineContext) = withContext(context) { write() }
+
+    override fun refill(item: String) = runBlocking { save(io) }
+}
+
+@Service
+@RefusedBy("T12")
+class WriteInAnAwaitedScope :
+    Participant(),
+    Refused {
+    val scope = CoroutineScope(Dispatchers.IO)
+
+    override fun refill(item: String) = runBlocking { scope.launch { write() }.join() }
+}

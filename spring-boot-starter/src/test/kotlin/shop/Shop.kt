@@ -1,0 +1,42 @@
+package shop
+
+import io.holdfast.api.Action
+import io.holdfast.api.Branch
+import io.holdfast.api.Compensate
+import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.async
+import kotlinx.coroutines.awaitAll
+import kotlinx.coroutines.runBlocking
+import kotlinx.coroutines.withContext
+import org.springframework.jdbc.core.JdbcTemplate
+import org.springframework.web.client.RestClient
+
+@Branch("refills")
+interface Refills {
+    @Action fun refill(item: String)
+
+    @Compensate fun revert(item: String)
+}
+
+abstract class Participant : Refills {
+    open val db = JdbcTemplate()
+
+    open fun write() {
+        db.update("update stock set free = 100")
+    }
+
+    override fun revert(item: String) = Unit
+}
+
+abstract class Caller {
+    open val bank = RestClient.create()
+}
+
+fun RestClient.pay() = post().uri("/pay").retrieve().body(String::class.java)
+
+suspend fun <T> onIo(work: () -> T) = withContext(Dispatchers.IO) { work() }
+
+fun <T> blockingOnIo(work: () -> T) = runBlocking(Dispatchers.IO) { work() }
+
+fun <A, B> List<A>.parallelMap(work: suspend (A) -> B) =
+    runBlocking { map { async(Dispatchers.IO) { work(it) } }.awaitAll() }
