@@ -1,9 +1,9 @@
 package io.holdfast.client;
 
 import java.lang.reflect.Method;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,7 @@ final class Capture {
 
     private static final ThreadLocal<@Nullable Capture> CURRENT = new ThreadLocal<>();
 
-    private static final List<String> SAMPLES = List.of("1", "{}", "[]");
+    private static final Map<Method, Optional<Object>> SAMPLES = new ConcurrentHashMap<>();
     private static final Map<Class<?>, Object> ZEROS = Map.of(long.class, 0L, int.class, 0, double.class, 0.0,
             float.class, 0f, short.class, (short) 0, byte.class, (byte) 0, char.class, '\0', boolean.class, false);
 
@@ -37,6 +37,7 @@ final class Capture {
     private @Nullable Call call;
     private int calls;
     private boolean isResultVisible;
+    private boolean lacksSample;
 
     private Capture(boolean returnsSample) {
         this.returnsSample = returnsSample;
@@ -72,7 +73,8 @@ final class Capture {
     /** A lambda may call another branch only if the result is present. */
     private static boolean dependsOnResult(Runnable reference) {
         try {
-            return run(reference, true).calls != 1;
+            Capture withResult = run(reference, true);
+            return withResult.calls != 1 || withResult.lacksSample;
         } catch (RuntimeException e) {
             return true;
         }
@@ -81,19 +83,15 @@ final class Capture {
     /** What the stand-in returns for a call that was noted. */
     static @Nullable Object result(Method method) {
         Capture capture = CURRENT.get();
-        if (capture != null && capture.returnsSample) {
+        if (capture != null && capture.returnsSample && method.getReturnType() != void.class) {
             // Kotlin's constructors refuse missing values, but the argument of a Try often has the type of its result.
             if (capture.call != null && method.getReturnType().isInstance(capture.call.input())) {
                 return capture.call.input();
             }
-            for (String sample : SAMPLES) {
-                try {
-                    return Payloads.read(sample.getBytes(StandardCharsets.UTF_8),
-                            Payloads.type(method.getGenericReturnType()));
-                } catch (IllegalArgumentException otherKind) {
-                    // The next sample may fit.
-                }
-            }
+            Object sample = SAMPLES.computeIfAbsent(method,
+                    missing -> Optional.ofNullable(Samples.of(method.getGenericReturnType()))).orElse(null);
+            capture.lacksSample = sample == null;
+            return sample;
         }
         return ZEROS.get(method.getReturnType());
     }
@@ -106,7 +104,7 @@ final class Capture {
                 .takeWhile(type -> type != Capture.class)
                 .anyMatch(type -> !Proxies.isProxy(type) && !type.getName().startsWith("org.springframework.")
                         && !type.getName().startsWith("java.")
-                        && !type.getPackageName().equals(Capture.class.getPackageName())));
+                        && type.getNestHost() != CallList.class && type != BranchMethod.class));
     }
 
     static boolean isRunning() {

@@ -2,6 +2,8 @@ package io.holdfast.client;
 
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -19,10 +21,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class StepInputs {
 
-    private static final String MARK = "#";
     private static final int HASH_CHARS = 8;
-    private static final int PREFIX_CHARS = MARK.length() + 6 * HASH_CHARS;
+    private static final int PREFIX_CHARS = 1 + 6 * HASH_CHARS;
     private static final int MAX_LAMBDAS = 12;
+    private static final int MAX_ITEMS = 200;
+
+    /** Whether a step had an undo. Its mark begins the stored text; no JSON value begins with one. */
+    enum Undoing {
+        UNKNOWN('#'), PRESENT('+'), ABSENT('~');
+
+        private final char mark;
+
+        Undoing(char mark) {
+            this.mark = mark;
+        }
+
+        /** Null for a step that an earlier release has recorded, or that has not finished. */
+        static @Nullable Undoing in(String stored) {
+            return Stream.of(values()).filter(one -> !stored.isEmpty() && stored.charAt(0) == one.mark).findFirst()
+                    .orElse(null);
+        }
+    }
 
     /** Hashes of the scalars that a lambda has captured. If their types differ, the code has changed, and the values cannot be compared. */
     private record Scalars(String types, String values) {
@@ -45,22 +64,23 @@ final class StepInputs {
     }
 
     /** @param step a hash of what the step has captured, with the fields of its objects */
-    record Input(String name, String step, Scalars ofStep, Scalars ofUndo) {
+    record Input(String name, Undoing undoing, String step, Scalars ofStep, Scalars ofUndo) {
 
         static Input of(String name, Object work, @Nullable Object undo) {
-            return new Input(name, hash(scalars(work, true, 0), 2 * HASH_CHARS), Scalars.of(work), Scalars.of(undo));
+            return new Input(name, undo == null ? Undoing.ABSENT : Undoing.PRESENT,
+                    hash(scalars(work, true, 0), 2 * HASH_CHARS), Scalars.of(work), Scalars.of(undo));
         }
 
         /** The text that is stored for a step. */
         String stored(String json) {
-            return MARK + step + ofStep.types() + ofStep.values() + ofUndo.types() + ofUndo.values() + json;
+            return undoing.mark + step + ofStep.types() + ofStep.values() + ofUndo.types() + ofUndo.values() + json;
         }
 
-        /** Null for a step that an earlier release has recorded, or that has not finished. */
         private static @Nullable Input in(String stored, String name) {
-            int scalarsAt = MARK.length() + 2 * HASH_CHARS;
-            return stored.startsWith(MARK)
-                    ? new Input(name, stored.substring(MARK.length(), scalarsAt), Scalars.at(stored, scalarsAt),
+            int scalarsAt = 1 + 2 * HASH_CHARS;
+            Undoing undoing = Undoing.in(stored);
+            return undoing != null
+                    ? new Input(name, undoing, stored.substring(1, scalarsAt), Scalars.at(stored, scalarsAt),
                             Scalars.at(stored, scalarsAt + 2 * HASH_CHARS))
                     : null;
         }
@@ -78,7 +98,7 @@ final class StepInputs {
     private final Set<String> passed = new HashSet<>();
 
     static String json(String stored) {
-        return stored.startsWith(MARK) ? stored.substring(PREFIX_CHARS) : stored;
+        return Undoing.in(stored) != null ? stored.substring(PREFIX_CHARS) : stored;
     }
 
     /** Called before a step runs. */
@@ -112,6 +132,18 @@ final class StepInputs {
         }
     }
 
+    /** Another release has recorded the step, which then did something else than this one would revert. */
+    static void requireSameUndoing(Input input, String stored) {
+        Undoing recorded = Undoing.in(stored);
+        if (recorded != null && recorded != Undoing.UNKNOWN && recorded != input.undoing()) {
+            throw new IllegalStateException("step \"" + input.name() + "\" had "
+                    + (recorded == Undoing.PRESENT
+                            ? "an undo when it ran, and has none"
+                            : "no undo when it ran, and has one")
+                    + " in this code. It waits for an instance with the former code. Give a changed workflow another branch");
+        }
+    }
+
     static void requireSameUndo(Input input, String stored) {
         Input recorded = Input.in(stored, input.name());
         if (recorded != null && recorded.ofUndo().contradicts(input.ofUndo())) {
@@ -120,7 +152,7 @@ final class StepInputs {
     }
 
     /**
-     * The texts, numbers and constants that a lambda has captured, and the ids of other objects.
+     * The texts, numbers and constants that a lambda has captured, also in collections, and the ids of other objects.
      *
      * @param entersObjects whether an object counts by its own scalar fields instead
      */
@@ -135,6 +167,14 @@ final class StepInputs {
         if (value instanceof Map.Entry<?, ?> entry) {
             return Stream.concat(scalars(entry.getKey(), entersObjects, depth + 1),
                     scalars(entry.getValue(), entersObjects, depth + 1));
+        }
+        // Concurrent containers are shared state.
+        Object items = value instanceof Map<?, ?> map ? map.entrySet() : value;
+        if (items instanceof Collection<?> all && type.getPackageName().equals("java.util")) {
+            return all.size() > MAX_ITEMS
+                    ? Stream.empty()
+                    : Stream.of(all.toArray()).flatMap(item -> scalars(item, entersObjects, depth + 1))
+                            .sorted(Comparator.comparing(StepInputs::text));
         }
         if (type.isHidden() || type.isAnonymousClass()) {
             return Fingerprint.fields(value).stream().flatMap(captured -> scalars(captured, entersObjects, depth + 1));

@@ -40,8 +40,16 @@ final class WorkflowStep<T extends @Nullable Object> {
             inputs.requireNotRecorded(input);
             return input.stored(run());
         }, undo == null ? null : undoneBy(undo, input)));
-        inputs.replayed(input, stored);
-        return read(stored);
+        try {
+            if (steps.takesBack()) {
+                StepInputs.requireSameUndoing(input, stored);
+            }
+            inputs.replayed(input, stored);
+            return read(stored);
+        } catch (IllegalStateException e) {
+            steps.endWith(e);
+            throw e;
+        }
     }
 
     /** Returns the result as JSON. A result that a later run could not restore is refused in this one. */

@@ -112,6 +112,16 @@ public final class RecordedSteps {
         return last + 1;
     }
 
+    /** Whether this run compensates the workflow. */
+    public boolean takesBack() {
+        return takesBack;
+    }
+
+    /** Fails this run, even if the action catches the exception. */
+    public void endWith(RuntimeException failure) {
+        end = failure;
+    }
+
     /** Runs what the current step has queued, so that its result has the keys that the database generates. */
     public void flush() {
         log.transactions().flush();

@@ -18,8 +18,8 @@ interface Accounts {
 
     static IllegalStateException takenOver(String account) {
         return new IllegalStateException("another instance has taken over the account " + account
-                + ". Only one instance may change an account that is in a log (holdfast.redis.log); restart this one"
-                + " to take it back");
+                + ". Only one instance may change an account that is in a log (holdfast.redis.log); stop this one,"
+                + " or restart it to take the account back");
     }
 
     enum Kind {

@@ -292,10 +292,9 @@ final class SpringCommits implements Commits {
                 if (connection.isClosed() || connection.getAutoCommit()) {
                     return;
                 }
+                // A rollback would also erase what earlier callbacks have written. The marker shares the fate of all that.
                 if (isCommitted || status == STATUS_COMMITTED) {
                     commit();
-                } else {
-                    connection.rollback();
                 }
             } catch (SQLException | IllegalStateException e) {
                 LOG.error("Message {} was sent in a transaction callback, and its commit has failed. The coordinator"

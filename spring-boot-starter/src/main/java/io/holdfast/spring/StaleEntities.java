@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.hibernate.CacheMode;
+import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
@@ -83,15 +84,10 @@ final class StaleEntities {
                 manager.clear();
                 return;
             }
-            UnsavedChanges changes = hasChanges ? UnsavedChanges.watch(session) : null;
-            for (Loaded one : loaded) {
-                if (changes == null || !one.entry().getPersister().hasCascades()
-                        && !isChanged(one.entity(), one.entry(), session)) {
-                    refresh(one.entity(), manager);
-                } else if (!merge(one.entity(), one.entry(), session, changes)) {
-                    changes.refuseFlushIf(one.entry().getEntityName(),
-                            () -> manager.contains(one.entity()) && isChanged(one.entity(), one.entry(), session));
-                }
+            // From copies in another session, because Hibernate's own snapshot omits embedded values.
+            try (Session other = ((Session) session).sessionWithOptions().connection().openSession()) {
+                other.setCacheMode(CacheMode.IGNORE);
+                reload(loaded, manager, session, other, hasChanges ? UnsavedChanges.watch(session) : null);
             }
         } catch (RuntimeException e) {
             // The outcome is final, and has to reach the caller.
@@ -100,11 +96,62 @@ final class StaleEntities {
         }
     }
 
+    /** @param changes null if the session has none */
+    private static void reload(List<Loaded> loaded, EntityManager manager, SharedSessionContractImplementor session,
+            EntityManager other, @Nullable UnsavedChanges changes) {
+        ReplacedAttributes replaced = new ReplacedAttributes(session);
+        List<Object> stale = new ArrayList<>();
+        for (Loaded one : loaded) {
+            EntityPersister persister = one.entry().getPersister();
+            Object copy = Hibernate.unproxy(other.find(persister.getMappedClass(), one.entry().getId()));
+            if (changes == null || !persister.hasCascades() && !isChanged(one.entity(), one.entry(), session)) {
+                if (copy == null || !isSame(one.entity(), copy, persister, session)) {
+                    stale.add(one.entity());
+                }
+            } else if (copy != null && !merge(one.entity(), one.entry(), copy, session, changes)) {
+                changes.refuseFlushIf(one.entry().getEntityName(),
+                        () -> manager.contains(one.entity()) && isChanged(one.entity(), one.entry(), session));
+            }
+        }
+        if (!stale.isEmpty()) {
+            loaded.forEach(one -> replaced.note(one.entity(), one.entry().getPersister()));
+            stale.forEach(entity -> refresh(entity, manager));
+            replaced.watch();
+        }
+    }
+
+    private static boolean isSame(Object entity, Object copy, EntityPersister persister,
+            SharedSessionContractImplementor session) {
+        Object[] values = persister.getValues(entity);
+        Object[] stored = persister.getValues(copy);
+        Type[] types = persister.getPropertyTypes();
+        for (int i = 0; i < types.length; i++) {
+            if (types[i].isCollectionType()) {
+                if (!Hibernate.isInitialized(values[i])) {
+                    continue;
+                }
+                Hibernate.initialize(stored[i]);
+            }
+            if (!AttributeContent.of(types[i], values[i], session)
+                    .equals(AttributeContent.of(types[i], stored[i], session))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** A change to an element in place does not mark its collection. */
+    private static boolean isChanged(PersistentCollection<?> collection, SharedSessionContractImplementor session) {
+        return collection.isDirty() || collection.wasInitialized() && collection.getRole() != null
+                && collection.getStoredSnapshot() != null && !collection.equalsSnapshot(
+                        session.getFactory().getMappingMetamodel().getCollectionDescriptor(collection.getRole()));
+    }
+
     private static boolean isChanged(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
         Object[] values = entry.getPersister().getValues(entity);
         for (int i = 0; i < values.length; i++) {
             if (entry.getPersister().getPropertyTypes()[i].isCollectionType() && values[i] != null
-                    && !(values[i] instanceof PersistentCollection<?> collection && !collection.isDirty())) {
+                    && !(values[i] instanceof PersistentCollection<?> collection && !isChanged(collection, session))) {
                 return true;
             }
         }
@@ -125,23 +172,16 @@ final class StaleEntities {
      * Takes over the stored attributes that the request has not changed; a refresh would discard unsaved changes, also by cascade. Returns false
      * if an update of the entity would still overwrite a stored value. A versioned entity is left to its optimistic lock.
      */
-    private static boolean merge(Object entity, EntityEntry entry, SharedSessionContractImplementor session,
+    private static boolean merge(Object entity, EntityEntry entry, Object copy,
+            SharedSessionContractImplementor session,
             UnsavedChanges changes) {
         EntityPersister persister = entry.getPersister();
         if (persister.isVersioned()) {
             return true;
         }
-        // From a copy in another session, because Hibernate's own snapshot omits embedded values.
-        try (Session other = ((Session) session).sessionWithOptions().connection().openSession()) {
-            other.setCacheMode(CacheMode.IGNORE);
-            Object copy = ((EntityManager) other).find(persister.getMappedClass(), entry.getId());
-            if (copy == null) {
-                return true;
-            }
-            Object[] stored = persister.getValues(copy);
-            StaleLists.watch(entity, entry, stored, session, changes);
-            return merge(entity, entry, stored, session);
-        }
+        Object[] stored = persister.getValues(copy);
+        StaleLists.watch(entity, entry, stored, session, changes);
+        return merge(entity, entry, stored, session);
     }
 
     private static boolean merge(Object entity, EntityEntry entry, Object[] stored,

@@ -223,6 +223,34 @@ class MessagePhasesTest {
     }
 
     @Test
+    void aScopeThatJoinsAnEndedTransactionLosesNoWriteOfAnyCallback() {
+        try (HikariDataSource pool = pool(3, true)) {
+            PlatformTransactionManager manager = new DataSourceTransactionManager(pool);
+            TransactionTemplate transaction = new TransactionTemplate(manager);
+            JdbcTemplate db = new JdbcTemplate(pool);
+            db.execute("create table refunds (id int)");
+            run(pool, manager, context -> {
+                transaction.executeWithoutResult(outer -> {
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCompletion(int status) {
+                            db.update("insert into refunds values (1)");
+                            transaction.executeWithoutResult(inner -> {
+                                db.update("insert into refunds values (2)");
+                                context.getBean(Sender.class).send("refunded");
+                            });
+                        }
+                    });
+                    transaction.executeWithoutResult(TransactionStatus::setRollbackOnly);
+                    outer.setRollbackOnly();
+                });
+                assertDelivered("refunded");
+                assertThat(db.queryForList("select id from refunds", Integer.class)).containsExactly(1, 2);
+            });
+        }
+    }
+
+    @Test
     void aMessageThatIsSentTakesNoFurtherCall() {
         DataSource database = Databases.fresh();
         PlatformTransactionManager manager = new DataSourceTransactionManager(database);

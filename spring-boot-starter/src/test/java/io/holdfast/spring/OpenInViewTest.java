@@ -45,6 +45,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 class OpenInViewTest {
 
     private final HikariDataSource pool = new HikariDataSource();
+    /** Their free amounts after the request. */
+    private final List<Integer> boxes = new ArrayList<>();
 
     @Entity(name = "Shelf")
     @Table(name = "stock")
@@ -58,6 +60,9 @@ class OpenInViewTest {
         @CollectionTable(name = "history", joinColumns = @JoinColumn(name = "shelf"))
         @Column(name = "event")
         List<String> history = new ArrayList<>();
+        @ElementCollection
+        @CollectionTable(name = "boxes", joinColumns = @JoinColumn(name = "shelf"))
+        List<Amounts> boxes = new ArrayList<>();
     }
 
     @Embeddable
@@ -137,6 +142,36 @@ class OpenInViewTest {
         })).hasStackTraceContaining("would overwrite what a branch has written");
     }
 
+    @Test
+    void anUnsavedChangeToAnElementIsKept() {
+        afterRequest((context, shelf) -> {
+            shelf.boxes.get(0).free = 7;
+            order(context);
+        });
+        assertThat(boxes).containsExactly(7);
+    }
+
+    @Test
+    void referencesIntoAnEntityThatNoBranchHasChangedStayValid() {
+        assertThat(afterRequest((context, shelf) -> {
+            Amounts amounts = shelf.amounts;
+            Amounts box = shelf.boxes.get(0);
+            context.getBean(Holdfast.class).tcc().and(context.getBean(Stock.class)::reserve, "caviar").run();
+            amounts.free = 9;
+            box.free = 7;
+        })).startsWith("9 ");
+        assertThat(boxes).containsExactly(7);
+    }
+
+    @Test
+    void aChangeThroughAReferenceThatTheReloadHasReplacedIsRefused() {
+        assertThatThrownBy(() -> afterRequest((context, shelf) -> {
+            Amounts box = shelf.boxes.get(0);
+            order(context);
+            box.free = 7;
+        })).hasStackTraceContaining("Shelf.boxes through a reference");
+    }
+
     /** The row after a request that loads it, runs the handler, and counts a visit in a transaction. */
     private String afterRequest(BiConsumer<ApplicationContext, Shelf> handler) {
         JdbcTemplate db = new JdbcTemplate(pool);
@@ -144,6 +179,7 @@ class OpenInViewTest {
         application().run(context -> {
             db.execute("alter table stock add (id int default 1, visits int default 0)");
             db.execute("create table history (shelf int, event varchar(20))");
+            db.execute("create table boxes (shelf int, free int, held int); insert into boxes values (1, 0, 0)");
             LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
             jpa.setDataSource(pool);
             jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
@@ -162,6 +198,7 @@ class OpenInViewTest {
                     TransactionSynchronizationManager.unbindResource(factory);
                 }
             }
+            boxes.addAll(db.queryForList("select free from boxes", Integer.class));
             row.addAll(db.queryForList("select free || ' ' || held || ' ' || visits from stock", String.class));
         });
         return row.get(0);

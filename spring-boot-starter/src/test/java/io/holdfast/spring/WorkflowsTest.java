@@ -301,6 +301,19 @@ class WorkflowsTest {
                     refused(() -> step("pay", () -> UNDOS.add("pay " + amount), () -> UNDOS.add("refund " + amount)));
                     throw new RejectedException("undo it");
                 }
+                case "an undo with other ids" -> {
+                    List<Integer> ids = List.of(STEPS.incrementAndGet());
+                    refused(() -> step("add", () -> UNDOS.add("add " + ids), () -> UNDOS.add("delete " + ids)));
+                    throw new RejectedException("undo it");
+                }
+                case "an undo that another release lacks" -> {
+                    if (STEPS.incrementAndGet() == 1) {
+                        step("seat", () -> UNDOS.add("book"), () -> UNDOS.add("release"));
+                    } else {
+                        refused(() -> step("seat", () -> UNDOS.add("check")));
+                    }
+                    throw new RejectedException("undo it");
+                }
                 case "shared state" -> {
                     AtomicInteger counter = STEPS;
                     step("count", () -> counter.incrementAndGet());
@@ -457,7 +470,9 @@ class WorkflowsTest {
 
     @ParameterizedTest
     @CsvSource({"a loop in another order, has already run, ann", "a loop over open work, the loop around, ann",
-            "an undo with another amount, has other values, pay 1"})
+            "an undo with another amount, has other values, pay 1",
+            "an undo with other ids, has other values, add [1]",
+            "an undo that another release lacks, had an undo, book"})
     void aReplayWithOtherValuesIsRefused(String detour, String refusal, String effect) {
         REFUSALS.clear();
         UNDOS.clear();
