@@ -12,6 +12,7 @@ import kotlinx.coroutines.awaitAll
 import kotlinx.coroutines.launch
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withContext
+import org.springframework.beans.factory.BeanFactory
 import org.springframework.stereotype.Service
 
 /** Beans that resemble the refused ones, and are correct. */
@@ -78,4 +79,18 @@ class RunsItsPlans : Accepted {
             start()
         }
     }
+}
+
+@Service
+class CallsItsProxy(
+    val beans: BeanFactory,
+) : Accepted {
+    fun all(): Boolean {
+        val self = beans.getBean("self") as CallsItsProxy
+        return attempt { self.one() } != null && runCatching { self.one() }.isSuccess
+    }
+
+    @GlobalTransaction fun both() = attempt { (beans.getBean("self") as CallsItsProxy).one() } != null
+
+    @GlobalTransaction fun one() = Unit
 }

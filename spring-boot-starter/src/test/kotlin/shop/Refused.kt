@@ -141,3 +141,66 @@ class WriteInAnAwaitedScope :
 
     override fun refill(item: String) = runBlocking { scope.launch { write() }.join() }
 }
+
+@Service
+@RefusedBy("K05")
+class DroppedInOneArm : Refused {
+    fun order(
+        messages: Messages,
+        refills: Refills,
+        item: String,
+    ): Any {
+        if (item == "tea") messages.then(refills::refill, item) else messages.then(refills::refill, item).send()
+        return item
+    }
+}
+
+@Service
+@RefusedBy("K05")
+class DroppedInTheLastArm : Refused {
+    fun order(
+        messages: Messages,
+        refills: Refills,
+        item: String,
+    ): Any {
+        when (item) {
+            "tea" -> messages.then(refills::refill, item).send()
+            else -> messages.then(refills::refill, item)
+        }
+        return item
+    }
+}
+
+@Service
+@RefusedBy("T11")
+class SelfCallInRunCatching : Refused {
+    @GlobalTransaction fun all() = runCatching { one() }.isSuccess
+
+    @GlobalTransaction fun one() = Unit
+}
+
+@Service
+@RefusedBy("T11")
+class SelfCallInACaughtHelper : Refused {
+    @GlobalTransaction fun all() = runCatching { helper() }.isSuccess
+
+    private fun helper() = one()
+
+    @GlobalTransaction fun one() = Unit
+}
+
+@Service
+@RefusedBy("T11")
+class SelfCallInACaughtLambda : Refused {
+    @GlobalTransaction fun all() = attempt { one() } != null
+
+    @GlobalTransaction fun one() = Unit
+}
+
+@Service
+@RefusedBy("T11")
+class SelfCallWithoutATransaction : Refused {
+    fun all() = runCatching { one() }.isSuccess
+
+    @GlobalTransaction fun one() = Unit
+}

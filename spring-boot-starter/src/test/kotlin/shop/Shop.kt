@@ -40,3 +40,5 @@ fun <T> blockingOnIo(work: () -> T) = runBlocking(Dispatchers.IO) { work() }
 
 fun <A, B> List<A>.parallelMap(work: suspend (A) -> B) =
     runBlocking { map { async(Dispatchers.IO) { work(it) } }.awaitAll() }
+
+fun <T> attempt(work: () -> T) = runCatching { work() }.getOrNull()

@@ -31,6 +31,9 @@ public interface Commits {
 
         String gid();
 
+        /** @throws IllegalStateException if the marker has not survived until now, so that the transaction must roll back */
+        void requireMarker(Connection transaction);
+
         /** Submits the message to the coordinator, unless that has happened. If it throws, the transaction must roll back. */
         void submit();
 

@@ -146,7 +146,7 @@ final class MessagePlan extends CallList<Message> implements Message {
     private OutgoingMessage withUniqueGid(String id, Connection transaction) throws SQLException {
         NewTransaction saga = saga(id, "", transaction);
         commits.markers().write(id, transaction);
-        return new OutgoingMessage(client, commits, id, saga);
+        return OutgoingMessage.written(client, commits, id, saga);
     }
 
     /** A branch is retried until it succeeds, so an attempt that was rolled back must not block the next one. */
@@ -168,7 +168,7 @@ final class MessagePlan extends CallList<Message> implements Message {
             throws SQLException {
         NewTransaction saga = saga(id, digest, transaction);
         return switch (commits.markers().claim(id, digest, transaction)) {
-            case NEW -> new OutgoingMessage(client, commits, id, saga);
+            case NEW -> OutgoingMessage.written(client, commits, id, saga);
             case UNCHECKED -> new OutgoingMessage(client, commits, id, isSubmitted(id) ? null : saga);
             case SENT -> new OutgoingMessage(client, commits, id, null);
             case OTHER_CONTENT -> {

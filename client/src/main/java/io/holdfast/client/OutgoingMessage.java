@@ -7,6 +7,7 @@ import io.holdfast.api.UnavailableException;
 import io.holdfast.client.link.NewTransaction;
 import io.holdfast.client.link.NoAnswerException;
 import io.holdfast.client.link.RefusedException;
+import java.sql.Connection;
 import org.jspecify.annotations.Nullable;
 
 /** A message between the write of its marker and the end of its database transaction. For one thread. */
@@ -17,6 +18,7 @@ final class OutgoingMessage implements Commits.Part {
     private final String gid;
     private @Nullable NewTransaction unsubmitted;
     private boolean isOpen;
+    private boolean hasOwnMarker;
 
     /** @param saga null if the message was submitted before */
     OutgoingMessage(Client client, CommitCheck check, String gid, @Nullable NewTransaction saga) {
@@ -24,6 +26,20 @@ final class OutgoingMessage implements Commits.Part {
         this.check = check;
         this.gid = gid;
         this.unsubmitted = saga;
+    }
+
+    /** A message whose marker the open transaction has written. */
+    static OutgoingMessage written(Client client, CommitCheck check, String gid, NewTransaction saga) {
+        OutgoingMessage message = new OutgoingMessage(client, check, gid, saga);
+        message.hasOwnMarker = true;
+        return message;
+    }
+
+    @Override
+    public void requireMarker(Connection transaction) {
+        if (hasOwnMarker) {
+            check.markers().requireWritten(gid, transaction);
+        }
     }
 
     @Override

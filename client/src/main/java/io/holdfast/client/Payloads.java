@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
@@ -36,6 +38,9 @@ final class Payloads {
             .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
             .build();
+
+    private static final JsonMapper STRICT_JSON = JSON.rebuild()
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
     /** Ignores {@code @JsonInclude}, which can turn an empty value into null or a default. */
     private static final JsonMapper COMPLETE_JSON = JSON.rebuild()
@@ -130,10 +135,37 @@ final class Payloads {
             return null;
         }
         try {
-            return JSON.readValue(payload, type);
+            try {
+                return STRICT_JSON.readValue(payload, type);
+            } catch (UnrecognizedPropertyException ofAnotherRelease) {
+                return readKnownFields(payload, type);
+            }
         } catch (JacksonException e) {
             throw new IllegalArgumentException(
                     "a payload cannot be read as " + type.toCanonical() + ": " + e.getOriginalMessage(), e);
+        }
+    }
+
+    /** A record without any known field is of another type, such as the input of a Try that has since come to return a value. */
+    private static Object readKnownFields(byte[] payload, JavaType type) {
+        Object value = JSON.readValue(payload, type);
+        JsonNode sent = JSON.readTree(payload);
+        JsonNode known = COMPLETE_JSON.valueToTree(value);
+        if (type.isRecordType() && !known.isEmpty() && known.propertyNames().stream().noneMatch(sent::has)
+                && isDefault(value, type)) {
+            throw new IllegalArgumentException(
+                    "a payload with the fields " + sent.propertyNames() + " cannot be read as "
+                            + type.toCanonical() + ", which has none of them. Another release has written it");
+        }
+        return value;
+    }
+
+    /** Otherwise an alias has matched. */
+    private static boolean isDefault(Object value, JavaType type) {
+        try {
+            return value.equals(JSON.readValue("{}", type));
+        } catch (JacksonException needsValues) {
+            return false;
         }
     }
 }

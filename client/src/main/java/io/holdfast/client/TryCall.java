@@ -128,7 +128,10 @@ final class TryCall {
 
     private Held held(BranchRequest request, byte @Nullable [] result) {
         if (!planned.contract().returnsHold()) {
-            return Held.NOTHING;
+            // The participant may have a later contract, whose Confirm takes the result.
+            return result == null || result.length == 0 || HttpBranch.isUrl(request.address())
+                    ? Held.NOTHING
+                    : new Held(null, result);
         }
         if (result == null) {
             throw new CancelledException(gid, "the Try of branch " + request.branchId() + " has returned nothing",

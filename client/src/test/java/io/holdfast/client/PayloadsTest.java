@@ -1,7 +1,9 @@
 package io.holdfast.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import java.math.BigDecimal;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
@@ -43,5 +45,17 @@ class PayloadsTest {
                 Payloads.read(Payloads.write(new EarlierLine("tea")), Payloads.type(Line.class)));
         assertThat(later.pieces()).isZero();
         assertThat(later.size()).isNull();
+    }
+
+    private record Hold(long reservation) {}
+
+    private record Renamed(@JsonAlias("item") String article) {}
+
+    @Test
+    void aRecordWithoutAKnownFieldIsRefused() {
+        byte[] line = Payloads.write(new Line("tea", 2, BigDecimal.TEN, Size.SMALL));
+
+        assertThatThrownBy(() -> Payloads.read(line, Payloads.type(Hold.class))).hasMessageContaining("none of them");
+        assertThat(Payloads.read(line, Payloads.type(Renamed.class))).isEqualTo(new Renamed("tea"));
     }
 }

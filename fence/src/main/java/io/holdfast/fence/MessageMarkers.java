@@ -105,6 +105,21 @@ public final class MessageMarkers {
         }
     }
 
+    /** @throws IllegalStateException if the database has rolled back a marker that this transaction has written, or has aborted it */
+    public void requireWritten(String gid, Connection transaction) {
+        SQLException failure = null;
+        try {
+            if (!(fence instanceof InDatabase<?> local) || local.database.layoutOf(transaction).hasRow(transaction,
+                    new BranchCall(gid, BRANCH_ID, Operation.TRY))) {
+                return;
+            }
+        } catch (SQLException e) {
+            failure = e;
+        }
+        throw new IllegalStateException("the database has rolled back message " + gid + " with the writes before it."
+                + " Do not continue a transaction after an SQL error, and set savepoints through Spring", failure);
+    }
+
     /** @throws IllegalStateException if the marker and the data of the sender would be committed one after the other */
     public static void requireAtomic(String gid, Connection transaction) throws SQLException {
         ShardedConnections.requireAtomic(transaction, new BranchCall(gid, BRANCH_ID, Operation.TRY));

@@ -4,6 +4,7 @@ import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.ReturnedValues;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils;
@@ -34,9 +35,41 @@ final class CaughtSelfCallCheck {
     }
 
     private static boolean survivesFailure(ClassCode code, Class<?> type, Method caller, Method called) {
-        return code.closure(type, List.of(ClassCode.signature(caller))).stream()
-                .flatMap(body -> (ReturnedValues.mayReturnFailure(called) ? body.calls() : body.guarded()).stream()
-                        .filter(call -> code.isOwn(call, type) && !body.obtained().contains(call.owner())))
+        List<ClassCode.Body> bodies = code.closure(type, List.of(ClassCode.signature(caller)));
+        if (ReturnedValues.mayReturnFailure(called)) {
+            return calls(code, type, bodies, called);
+        }
+        for (ClassCode.Body body : bodies) {
+            List<ClassCode.Member> guarded = ownCalls(code, type, body, body.guarded());
+            if (guarded.stream().anyMatch(call -> KotlinSelfCallCheck.invokes(call, called)) || calls(code, type,
+                    code.closure(type, guarded.stream().map(ClassCode.Member::signature).toList()), called)) {
+                return true;
+            }
+            for (ClassCode.Task task : body.tasks()) {
+                if ((body.guarded().contains(task.callee()) || catchesFromFunction(code, task.callee()))
+                        && !body.obtained().contains(type.getName())
+                        && calls(code, type, code.closure(type, task), called)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean catchesFromFunction(ClassCode code, ClassCode.Member helper) {
+        Class<?> owner = ReachableCode.isLibrary(helper.owner()) ? null : code.load(helper.owner());
+        return owner != null && code.closure(owner, List.of(helper.signature())).stream()
+                .flatMap(body -> body.guarded().stream()).anyMatch(call -> Handoff.isFunction(call.owner()));
+    }
+
+    private static boolean calls(ClassCode code, Class<?> type, List<ClassCode.Body> bodies, Method called) {
+        return bodies.stream().flatMap(body -> ownCalls(code, type, body, body.calls()).stream())
                 .anyMatch(call -> KotlinSelfCallCheck.invokes(call, called));
+    }
+
+    private static List<ClassCode.Member> ownCalls(ClassCode code, Class<?> type, ClassCode.Body body,
+            Set<ClassCode.Member> calls) {
+        return calls.stream().filter(call -> code.isOwn(call, type) && !body.obtained().contains(call.owner()))
+                .toList();
     }
 }

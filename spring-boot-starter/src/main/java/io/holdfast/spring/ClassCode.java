@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,6 +48,17 @@ final class ClassCode {
      */
     record Body(String name, Set<Member> calls, Set<Member> fields, Set<String> created, Set<String> obtained,
             List<Task> tasks, Set<Member> guarded) {
+
+        Body with(Set<String> references) {
+            return new Body(name, calls, fields, created, references, tasks, guarded);
+        }
+
+        /** A static method may get whatever its caller has. */
+        Body calledBy(Body caller) {
+            Set<String> references = new HashSet<>(obtained);
+            references.addAll(caller.obtained);
+            return with(references);
+        }
 
         static Body empty(String name) {
             return new Body(name, new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>(),
@@ -128,7 +140,8 @@ final class ClassCode {
             bodies.add(body);
             for (Member call : body.calls()) {
                 if (isOwn(call, type) && seen.add(call.signature())) {
-                    open.addAll(implementations(type, call.signature()));
+                    implementations(type, call.signature())
+                            .forEach(called -> open.add(call.isStatic() ? called.calledBy(body) : called));
                 }
             }
             for (String created : body.created()) {
@@ -136,11 +149,8 @@ final class ClassCode {
                 if (inner != null && (inner.isAnonymousClass() || inner.isLocalClass())) {
                     // A function reference of Kotlin casts its receiver, which is whatever its creator has.
                     boolean isReference = inner.getSuperclass().getName().matches("kotlin\\..*FunctionReference.*");
-                    methods(inner).values().forEach(method -> open.add(isReference
-                            ? new Body(method.name(), method.calls(), method.fields(), method.created(),
-                                    body.obtained(),
-                                    method.tasks(), method.guarded())
-                            : method));
+                    methods(inner).values()
+                            .forEach(method -> open.add(isReference ? method.with(body.obtained()) : method));
                 }
             }
         }
@@ -170,8 +180,12 @@ final class ClassCode {
             public MethodVisitor visitMethod(int access, String name, String descriptor, String generics,
                     String[] exceptions) {
                 Body body = Body.empty(name);
+                boolean isStatic = (access & Opcodes.ACC_STATIC) != 0;
                 for (Type parameter : Type.getArgumentTypes(descriptor)) {
-                    body.obtained().add(parameter.getClassName());
+                    // Kotlin passes this to its lambdas and accessors.
+                    if (!isStatic || !parameter.getClassName().equals(type.getName())) {
+                        body.obtained().add(parameter.getClassName());
+                    }
                 }
                 methods.put(name + descriptor, body);
                 return new Instructions(body);
@@ -191,9 +205,23 @@ final class ClassCode {
         private final Map<Label, Integer> handlers = new HashMap<>();
         private int openHandlers;
 
+        /** The variables that hold {@code this}. Kotlin's inline functions copy and cast it. */
+        private final Set<Integer> aliases = new HashSet<>(Set.of(0));
+        private boolean isThisOnTop;
+
         Instructions(Body body) {
             super(SpringAsmInfo.ASM_VERSION);
             this.body = body;
+        }
+
+        @Override
+        public void visitVarInsn(int opcode, int variable) {
+            if (opcode == Opcodes.ASTORE && isThisOnTop) {
+                aliases.add(variable);
+            } else if (opcode == Opcodes.ASTORE) {
+                aliases.remove(variable);
+            }
+            isThisOnTop = opcode == Opcodes.ALOAD && aliases.contains(variable);
         }
 
         private static String className(String internalName) {
@@ -216,6 +244,7 @@ final class ClassCode {
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            isThisOnTop = false;
             if (!name.equals("<init>")) {
                 Member callee = new Member(className(owner), name + descriptor, opcode == Opcodes.INVOKESTATIC);
                 body.calls().add(callee);
@@ -259,7 +288,8 @@ final class ClassCode {
                     opcode == Opcodes.GETSTATIC || opcode == Opcodes.PUTSTATIC));
             handoffs.onField(name, Type.getType(descriptor).getClassName());
             skipContinuationBefore(Type.getType(descriptor));
-            if (!name.startsWith("this$")) {
+            isThisOnTop = name.startsWith("this$");
+            if (!isThisOnTop) {
                 body.obtained().add(Type.getType(descriptor).getClassName());
             }
         }
@@ -269,7 +299,7 @@ final class ClassCode {
             if (opcode == Opcodes.NEW) {
                 body.created().add(className(type));
                 pending.created().add(className(type));
-            } else if (opcode == Opcodes.CHECKCAST) {
+            } else if (opcode == Opcodes.CHECKCAST && !isThisOnTop) {
                 body.obtained().add(className(type));
             }
         }

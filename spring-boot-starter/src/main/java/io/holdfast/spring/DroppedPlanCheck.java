@@ -8,12 +8,14 @@ import io.holdfast.client.Plan;
 import io.holdfast.client.Saga;
 import io.holdfast.client.Tcc;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
+import org.springframework.asm.Label;
 import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
 import org.springframework.asm.SpringAsmInfo;
@@ -55,8 +57,11 @@ final class DroppedPlanCheck {
     private static final class Chains extends MethodVisitor {
 
         private final Runnable onDropped;
+        private final Set<Label> withPlan = new HashSet<>();
         private boolean isInChain;
         private boolean isPlanOnTop;
+        /** Kotlin checks a copy of the result of a Java method for null. */
+        private boolean isDuplicated;
 
         Chains(Runnable onDropped) {
             super(SpringAsmInfo.ASM_VERSION);
@@ -66,6 +71,13 @@ final class DroppedPlanCheck {
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
             Type result = Type.getReturnType(descriptor);
+            if (isDuplicated && name.startsWith("checkNotNull")) {
+                isInChain = true;
+                isPlanOnTop = true;
+                isDuplicated = false;
+                return;
+            }
+            isDuplicated = false;
             if (FACTORIES.contains(owner)) {
                 isInChain = result.getSort() == Type.OBJECT && PLANS.contains(result.getInternalName());
                 isPlanOnTop = isInChain;
@@ -83,7 +95,9 @@ final class DroppedPlanCheck {
             if (isPlanOnTop && opcode == Opcodes.POP) {
                 onDropped.run();
             }
+            boolean copiesPlan = isPlanOnTop && opcode == Opcodes.DUP;
             next(opcode == Opcodes.POP || opcode == Opcodes.DUP || opcode == Opcodes.ARETURN);
+            isDuplicated = copiesPlan;
         }
 
         @Override
@@ -101,7 +115,23 @@ final class DroppedPlanCheck {
             isPlanOnTop &= opcode == Opcodes.CHECKCAST;
         }
 
+        /** The arms of a conditional statement share the instruction that drops their value. */
+        @Override
+        public void visitJumpInsn(int opcode, Label target) {
+            if (isPlanOnTop && opcode == Opcodes.GOTO) {
+                withPlan.add(target);
+            }
+            next(true);
+        }
+
+        @Override
+        public void visitLabel(Label label) {
+            isPlanOnTop |= withPlan.contains(label);
+            isInChain |= isPlanOnTop;
+        }
+
         private void next(boolean takesTop) {
+            isDuplicated = false;
             isInChain &= !(isPlanOnTop && takesTop);
             isPlanOnTop = false;
         }

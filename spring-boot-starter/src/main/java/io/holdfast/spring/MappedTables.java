@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.apache.ibatis.builder.annotation.ProviderSqlSource;
 import org.apache.ibatis.mapping.MappedStatement;
 import org.apache.ibatis.mapping.SqlSource;
 import org.apache.ibatis.scripting.xmltags.SqlNode;
@@ -17,6 +18,11 @@ final class MappedTables {
 
     private static final Pattern TABLE = Pattern
             .compile("(?i)\\b(?:from|into|update|join)\\s+[`\"]?(?:\\w+[`\"]?\\.[`\"]?)?(\\w+)");
+
+    /** Stands for the names that a provider or a placeholder computes. */
+    static final String UNKNOWN = "${}";
+    private static final Pattern PLACEHOLDER = Pattern
+            .compile("(?i)\\b(?:from|into|update|join)\\s+[`\"]?\\w*\\$\\{");
 
     private MappedTables() {
     }
@@ -35,6 +41,11 @@ final class MappedTables {
     private static void add(@Nullable Object part, Set<String> tables) {
         if (part instanceof String text) {
             TABLE.matcher(text).results().forEach(found -> tables.add(found.group(1)));
+            if (PLACEHOLDER.matcher(text).find()) {
+                tables.add(UNKNOWN);
+            }
+        } else if (part instanceof ProviderSqlSource) {
+            tables.add(UNKNOWN);
         } else if (part instanceof Collection<?> parts) {
             parts.forEach(one -> add(one, tables));
         } else if (part instanceof SqlSource || part instanceof SqlNode) {

@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.jspecify.annotations.Nullable;
@@ -22,20 +21,19 @@ final class MyBatisPlusState implements Supplier<String> {
 
     private static final String PLUGINS = "com.baomidou.mybatisplus.extension.plugins.";
     private static final String INTERCEPTOR = PLUGINS + "MybatisPlusInterceptor";
-    /** The signature of a table name handler, or of its lambda. */
-    private static final String HANDLER = "(dynamicTableName|.*lambda.*)\\(.*(Ljava/lang/String;){2}\\)Ljava/lang/String;";
-    private static final int MAX_HELPERS = 2;
     private static final @Nullable ClassLoader LOADER = MyBatisPlusState.class.getClassLoader();
 
     private final List<Supplier<@Nullable Object>> values = new ArrayList<>();
 
     private final Set<String> tables = new TreeSet<>();
+    private final boolean hasUnknownTables;
 
     private MyBatisPlusState(List<Configuration> configurations) {
         Object entities = call(type("com.baomidou.mybatisplus.core.metadata.TableInfoHelper"), null, "getTableInfos");
         ((List<?>) Objects.requireNonNull(entities))
                 .forEach(table -> tables.add((String) property(table, "tableName")));
         configurations.forEach(configuration -> tables.addAll(MappedTables.of(configuration)));
+        hasUnknownTables = tables.remove(MappedTables.UNKNOWN);
         // A handler usually treats only certain tables. This name is for one that treats all.
         tables.add("holdfast");
     }
@@ -73,10 +71,14 @@ final class MyBatisPlusState implements Supplier<String> {
         } else if (is(plugin, "inner.DynamicTableNameInnerInterceptor")) {
             Object handler = property(plugin, "tableNameHandler");
             addSwitch("willIgnoreDynamicTableName");
-            if (clearsThreadLocal(handler)) {
+            TableNameHandlerCode code = new TableNameHandlerCode(handler);
+            if (code.clearsThreadLocal()) {
                 // Calling it would take the value from the caller's next statement. Its state is never the same on another thread.
                 values.add(() -> "a table name handler that clears its thread-local, on " + Thread.currentThread());
                 return;
+            }
+            if (hasUnknownTables) {
+                code.threadLocals().forEach(variable -> values.add(() -> content(variable.get())));
             }
             Class<?> handlerType = type(PLUGINS + "handler.TableNameHandler");
             for (String table : tables) {
@@ -85,24 +87,11 @@ final class MyBatisPlusState implements Supplier<String> {
         }
     }
 
-    private static boolean clearsThreadLocal(Object handler) {
-        Class<?> type = handler.getClass().isHidden() ? handler.getClass().getNestHost() : handler.getClass();
-        ClassCode code = new ClassCode(type.getClassLoader());
-        return Stream.of(handler.getClass().isHidden() ? type.getNestMembers() : new Class<?>[]{type})
-                .filter(host -> handler.getClass().getName()
-                        .startsWith(host.getName() + (handler.getClass().isHidden() ? "$$" : "")))
-                .anyMatch(host -> clearsThreadLocal(code, host, code.methods(host).keySet().stream()
-                        .filter(method -> method.matches(HANDLER)).toList(), MAX_HELPERS));
-    }
-
-    private static boolean clearsThreadLocal(ClassCode code, Class<?> type, List<String> methods, int depth) {
-        return code.closure(type, methods).stream().flatMap(body -> body.calls().stream()).anyMatch(call -> {
-            Class<?> owner = code.load(call.owner());
-            return owner != null && (ThreadLocal.class.isAssignableFrom(owner)
-                    ? call.name().equals("remove")
-                    : depth > 0 && !ReachableCode.isLibrary(owner)
-                            && clearsThreadLocal(code, owner, List.of(call.signature()), depth - 1));
-        });
+    /** An object without a text of its own differs on each thread. */
+    private static @Nullable Object content(@Nullable Object value) {
+        return value == null || value instanceof Enum || value.getClass().getName().startsWith("java.")
+                ? value
+                : value.getClass();
     }
 
     /** A thread can switch a plugin off for all its statements. */

@@ -250,6 +250,7 @@ final class SpringCommits implements Commits {
         public void beforeCommit(boolean isReadOnly) {
             if (!isRolledBack) {
                 requireAtomic();
+                message.requireMarker(connection);
                 message.submit();
             }
         }
@@ -308,8 +309,9 @@ final class SpringCommits implements Commits {
             try {
                 requireAtomic();
             } catch (IllegalStateException e) {
-                connection.rollback();
-                throw e;
+                // No caller would learn of a rollback, and Spring alone would commit these writes too.
+                LOG.error("Message {} was sent in a transaction callback, and is not atomic with its writes",
+                        message.gid(), e);
             }
             connection.commit();
         }

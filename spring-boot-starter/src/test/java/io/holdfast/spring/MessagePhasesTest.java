@@ -251,6 +251,23 @@ class MessagePhasesTest {
     }
 
     @Test
+    void aTransactionThatHasLostItsMessageDoesNotCommit() {
+        DataSource database = Databases.fresh();
+        JdbcTemplate db = new JdbcTemplate(database);
+        db.execute("create table orders (id int)");
+        PlatformTransactionManager manager = new DataSourceTransactionManager(database);
+        run(database, manager, context -> {
+            assertThatThrownBy(() -> new TransactionTemplate(manager).executeWithoutResult(status -> {
+                context.getBean(Sender.class).send("lost");
+                // As the database does for the victim of a deadlock.
+                db.execute("rollback");
+                db.update("insert into orders values (1)");
+            })).hasMessageContaining("has rolled back message");
+            assertThat(db.queryForList("select * from orders")).isEmpty();
+        });
+    }
+
+    @Test
     void aMessageThatIsSentTakesNoFurtherCall() {
         DataSource database = Databases.fresh();
         PlatformTransactionManager manager = new DataSourceTransactionManager(database);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.baomidou.mybatisplus.core.plugins.IgnoreStrategy;
 import com.baomidou.mybatisplus.core.plugins.InterceptorIgnoreHelper;
 import com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor;
+import com.baomidou.mybatisplus.extension.plugins.handler.TableNameHandler;
 import com.baomidou.mybatisplus.extension.plugins.handler.TenantLineHandler;
 import com.baomidou.mybatisplus.extension.plugins.inner.DynamicTableNameInnerInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.inner.InnerInterceptor;
@@ -15,6 +16,7 @@ import io.holdfast.client.Outcome;
 import javax.sql.DataSource;
 import net.sf.jsqlparser.expression.Expression;
 import net.sf.jsqlparser.expression.StringValue;
+import org.apache.ibatis.annotations.Update;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.apache.ibatis.session.defaults.DefaultSqlSessionFactory;
@@ -110,6 +112,32 @@ class MyBatisPlusTest {
         }));
         Configuration configuration = new Configuration();
         configuration.addInterceptor(interceptor);
+        Applications.with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=test").withBean(DataSource.class, Databases::fresh)
+                .withBean(SqlSessionFactory.class, () -> new DefaultSqlSessionFactory(configuration))
+                .withBean(Warehouse.class)
+                .run(context -> assertThatThrownBy(() -> orderAsTenant(context)).hasMessageContaining("MyBatis-Plus"));
+    }
+
+    interface AnyTable {
+        @Update("update ${table} set free = 0")
+        void clear(String table);
+    }
+
+    static final class OneTable implements TableNameHandler {
+        @Override
+        public String dynamicTableName(String sql, String table) {
+            return table.equals("orders") ? table + "_" + TwoTenants.KEY.get() : table;
+        }
+    }
+
+    @Test
+    void aHandlerForATableThatNoStatementNamesIsVerifiedByItsThreadLocals() {
+        MybatisPlusInterceptor interceptor = new MybatisPlusInterceptor();
+        interceptor.addInnerInterceptor(new DynamicTableNameInnerInterceptor(new OneTable()));
+        Configuration configuration = new Configuration();
+        configuration.addInterceptor(interceptor);
+        configuration.addMapper(AnyTable.class);
         Applications.with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class)
                 .withPropertyValues("holdfast.server=test").withBean(DataSource.class, Databases::fresh)
                 .withBean(SqlSessionFactory.class, () -> new DefaultSqlSessionFactory(configuration))
