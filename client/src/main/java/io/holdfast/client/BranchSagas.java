@@ -1,22 +1,27 @@
 package io.holdfast.client;
 
-import java.util.Queue;
-import java.util.Set;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.client.link.Link;
+import io.holdfast.client.link.NoAnswerException;
+import io.holdfast.client.link.RefusedException;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The Sagas that one run of an operation, step or undo has started or asked for. Thread-safe. */
 final class BranchSagas {
 
-    private final Queue<Supplier<Outcome<Void>>> started = new ConcurrentLinkedQueue<>();
-    private final Set<String> asked = ConcurrentHashMap.newKeySet(0);
+    private final Map<String, Supplier<Outcome<Void>>> started = new ConcurrentHashMap<>(0);
+    private final Map<String, Outcome<Void>> asked = new ConcurrentHashMap<>(0);
+    /** In an undo, the Sagas of its step that the workflow has not seen confirmed. */
+    private volatile List<String> unconfirmedOfStep = List.of();
     private volatile @Nullable String pending;
 
     /** @param outcome queries it */
-    void starting(Supplier<Outcome<Void>> outcome) {
-        started.add(outcome);
+    void starting(String gid, Supplier<Outcome<Void>> outcome) {
+        started.put(gid, outcome);
     }
 
     boolean hasStarted() {
@@ -25,22 +30,18 @@ final class BranchSagas {
 
     /** Whether all that it has started are. */
     boolean areConfirmed() {
-        return started.stream().map(Supplier::get).allMatch(Outcome.Confirmed.class::isInstance);
+        return started.values().stream().map(Supplier::get).allMatch(Outcome.Confirmed.class::isInstance);
     }
 
     boolean areCancelled() {
-        return started.stream().map(Supplier::get).allMatch(Outcome.Cancelled.class::isInstance);
+        return started.values().stream().map(Supplier::get).allMatch(Outcome.Cancelled.class::isInstance);
     }
 
     void asked(Outcome<Void> outcome) {
-        asked.add(outcome.gid());
+        asked.put(outcome.gid(), outcome);
         if (outcome.gid().equals(pending) && !(outcome instanceof Outcome.Pending)) {
             pending = null;
         }
-    }
-
-    boolean hasAsked(String gid) {
-        return asked.contains(gid);
     }
 
     void reportedPending(String gid) {
@@ -51,5 +52,50 @@ final class BranchSagas {
     @Nullable
     String pending() {
         return pending;
+    }
+
+    /** What a step records. */
+    StepSagas notes() {
+        return new StepSagas(started.keySet().stream().filter(gid -> !isDecided(gid)).toList(), asked.values().stream()
+                .filter(Outcome.Confirmed.class::isInstance).map(Outcome::gid).toList());
+    }
+
+    private boolean isDecided(String gid) {
+        return asked.containsKey(gid) && !(asked.get(gid) instanceof Outcome.Pending);
+    }
+
+    void undoing(List<String> unconfirmed) {
+        unconfirmedOfStep = unconfirmed;
+    }
+
+    /** An undo that starts a Saga or message without looking at the Sagas of its step assumes that they have taken effect. */
+    void requireSomethingToUndo(Link link) {
+        for (String gid : unconfirmedOfStep) {
+            Outcome<Void> outcome = isDecided(gid) ? null : find(link, gid);
+            if (outcome instanceof Outcome.Pending) {
+                // Unlike an OngoingException, this rolls back what the undo has written.
+                throw refusal(gid, "has not finished yet");
+            }
+            if (outcome instanceof Outcome.Cancelled) {
+                throw refusal(gid, "was cancelled and has left nothing to revert");
+            }
+        }
+    }
+
+    private static Outcome<Void> find(Link link, String gid) {
+        try {
+            return Outcomes.of(link.find(gid));
+        } catch (RefusedException e) {
+            throw e.code() == ErrorCode.NOT_FOUND
+                    ? refusal(gid, "is past the retention of the coordinator, and may have been cancelled")
+                    : OpenTransaction.refusedBegin(e);
+        } catch (NoAnswerException e) {
+            throw OutgoingMessage.unavailable(e);
+        }
+    }
+
+    private static IllegalStateException refusal(String gid, String problem) {
+        return new IllegalStateException("this undo starts a Saga or message, but Saga " + gid + " of its step "
+                + problem + ". Wait for that outcome in the step, or let the undo ask for it");
     }
 }

@@ -157,21 +157,15 @@ final class BranchScope extends Scope {
      *
      * @param outcome queries it
      */
-    void startingSaga(Supplier<Outcome<Void>> outcome) {
+    void startingSaga(String gid, Supplier<Outcome<Void>> outcome) {
         if (part == Part.EMPTY_UNDO) {
             throw new NothingToUndoException();
         }
-        sagas.starting(outcome);
+        sagas.starting(gid, outcome);
     }
 
     BranchSagas sagas() {
         return sagas;
-    }
-
-    /** In an undo, the gid that the first Saga of its step has if it names none; otherwise null. */
-    @Nullable
-    String firstGidOfStep() {
-        return part == Part.UNDO ? new DerivedGid(gidPrefix(), "", true, 1).unqualified() : null;
     }
 
     /** Notes a message that is sent with the branch's own database transaction. */

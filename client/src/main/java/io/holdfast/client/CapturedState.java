@@ -37,17 +37,20 @@ final class CapturedState {
 
     /** The lambda, inside those that adapt it. */
     private static final int MAX_LAMBDAS = 12;
-    private static final int MAX_DEPTH = 4;
+    private static final int MAX_DEPTH = 6;
     private static final int MAX_OBJECTS = 10_000;
     private static final Set<String> BEAN_ANNOTATIONS = Set.of("Component", "Service", "Repository");
     /** Clients and builders, whose internal state changes when they are used. The objects of other libraries are compared. */
     private static final Pattern INFRASTRUCTURE = Pattern.compile("(javax|jakarta|jdk|sun|com\\.sun|com\\.zaxxer"
-            + "|org\\.(hibernate|mybatis|slf4j)|ch\\.qos|io\\.(micrometer|holdfast\\.(fence|client))"
+            + "|org\\.(mybatis|slf4j)|ch\\.qos|io\\.(micrometer|holdfast\\.(fence|client))"
             + "|org\\.apache\\.(ibatis|logging|kafka|hc|http|shardingsphere|commons\\.logging)"
             + "|com\\.baomidou\\.(dynamic|mybatisplus\\.\\w+\\.conditions)|org\\.jooq\\.impl"
             + "|org\\.springframework(?!\\.util\\.\\w*Map|\\.jdbc\\.support\\.GeneratedKeyHolder"
             + "|\\.jdbc\\.core\\.namedparam\\.MapSql))\\..*"
             + "|kotlinx\\..*(Coroutine|Scope|Job|Dispatcher|Scheduler|EventLoop)\\w*");
+    /** The fields in which the collections and proxies of Hibernate keep what they have loaded. */
+    private static final Set<String> HIBERNATE_CONTENT = Set.of("bag", "collection", "list", "set", "map", "values",
+            "target");
     /** Containers of the JDK whose text shows their content. */
     private static final Pattern DESCRIBED = Pattern.compile("java\\.(nio\\.\\w+Buffer|io\\.(String|CharArray)Writer"
             + "|io\\.ByteArrayOutputStream|util\\.(BitSet|StringJoiner|\\w+Statistics|concurrent\\.atomic\\.\\w+))");
@@ -222,6 +225,9 @@ final class CapturedState {
         if (type.getName().startsWith("java.")) {
             return contentOfPlatformObject(value);
         }
+        if (type.getName().startsWith("org.hibernate.")) {
+            return Fingerprint.fields(value, field -> HIBERNATE_CONTENT.contains(field.getName()));
+        }
         if (IS_OPAQUE.get(type)) {
             return List.of();
         }
@@ -234,7 +240,8 @@ final class CapturedState {
 
     /** Hibernate adds fields of its own to entities. */
     private static boolean isContent(Field field) {
-        return !Modifier.isTransient(field.getModifiers()) && !field.getName().startsWith("$$_");
+        return !Modifier.isTransient(field.getModifiers()) && !field.getName().startsWith("$$_")
+                || field.getName().equals("$$_hibernate_interceptor");
     }
 
     private static List<@Nullable Object> contentOfPlatformObject(Object value) {

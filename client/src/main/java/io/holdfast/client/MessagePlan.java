@@ -123,6 +123,7 @@ final class MessagePlan extends CallList<Message> implements Message {
     }
 
     private OutgoingMessage fromBranch(BranchScope branch, Connection transaction, Phase phase) throws SQLException {
+        branch.sagas().requireSomethingToUndo(client.link());
         if (gid != null) {
             return withFirstUsableGid(gidFor(null), transaction);
         }

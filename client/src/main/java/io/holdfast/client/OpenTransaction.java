@@ -205,10 +205,12 @@ final class OpenTransaction {
         try {
             boolean isNew = client.link().begin(new NewTransaction(gid, false, terms.deadline(), labels, branches,
                     terms.limit())).changed();
-            hasBegun = true;
             // The answer to an earlier send of this request may have been lost. Without a name no other attempt has this gid.
-            return isNew || !terms.isNamed()
+            boolean isFirst = isNew || !terms.isNamed()
                     || !attempt.isEmpty() && attempt.equals(client.link().label(gid, ATTEMPT));
+            // Not before the query: the transaction of another attempt must not be cancelled when that fails.
+            hasBegun = true;
+            return isFirst;
         } catch (RefusedException e) {
             throw refusedBegin(e);
         } catch (NoAnswerException e) {

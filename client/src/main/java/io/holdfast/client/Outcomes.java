@@ -39,6 +39,7 @@ final class Outcomes {
             if (Scope.current() instanceof BranchScope branch) {
                 branch.sagas().reportedPending(gid);
             }
+            Workflow.waitBetweenSteps();
             throw new UnknownOutcomeException(gid, why + ": ask for " + gid + " later", null);
         }
     }

@@ -2,7 +2,6 @@ package io.holdfast.client;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
-import io.holdfast.api.OngoingException;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.link.NewBranch;
@@ -56,6 +55,18 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
 
     /** Returns the gid once it is durable. */
     private String submit(String id, Duration bound, boolean isWaitedFor) {
+        try {
+            return submitOnce(id, bound, isWaitedFor);
+        } catch (UnavailableException e) {
+            if (gid == null && !(Scope.current() instanceof BranchScope)) {
+                throw e;
+            }
+            throw new UnknownOutcomeException(id, "no coordinator takes it, and an earlier attempt may have been made",
+                    e);
+        }
+    }
+
+    private String submitOnce(String id, Duration bound, boolean isWaitedFor) {
         begin();
         Scope scope = Scope.current();
         if (scope instanceof BodyScope) {
@@ -66,8 +77,8 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
             client.surroundings().requireNoDatabaseTransaction("a global transaction begins");
         }
         if (scope instanceof BranchScope branch) {
-            branch.startingSaga(() -> client.ask(id));
-            requireSomethingToUndo(branch);
+            branch.sagas().requireSomethingToUndo(client.link());
+            branch.startingSaga(id, () -> client.ask(id));
         }
         try {
             client.surroundings().beforeWaiting();
@@ -90,32 +101,6 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
                 throw new UnknownOutcomeException(id, "the coordinator has not answered to the begin", e);
             }
             throw new UnavailableException(ErrorCode.NO_LEADER, "no coordinator answers: " + e.getMessage(), e);
-        }
-    }
-
-    /** An undo that starts a Saga without looking at the one of its step assumes that this one has taken effect. */
-    private void requireSomethingToUndo(BranchScope branch) {
-        String ofStep = branch.firstGidOfStep();
-        if (ofStep == null || branch.sagas().hasAsked(ofStep)) {
-            return;
-        }
-        Outcome<Void> outcome;
-        try {
-            outcome = Outcomes.of(client.link().find(ofStep));
-        } catch (RefusedException e) {
-            if (e.code() == ErrorCode.NOT_FOUND) {
-                return;
-            }
-            throw OpenTransaction.refusedBegin(e);
-        } catch (NoAnswerException e) {
-            throw new OngoingException();
-        }
-        if (outcome instanceof Outcome.Pending) {
-            throw new OngoingException();
-        }
-        if (outcome instanceof Outcome.Cancelled) {
-            throw new IllegalStateException("this undo starts a Saga, but Saga " + ofStep + " of its step was cancelled"
-                    + " and has left nothing to revert. Let the undo ask for that outcome, or wait for it in the step");
         }
     }
 

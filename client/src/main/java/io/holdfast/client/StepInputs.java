@@ -97,7 +97,18 @@ final class StepInputs {
     private final Set<String> changed = new HashSet<>();
     private final Set<String> passed = new HashSet<>();
 
+    private final Set<String> confirmedSagas = new HashSet<>();
+
     static String json(String stored) {
+        return StepSagas.json(withoutInput(stored));
+    }
+
+    /** The Sagas of a step that no step of this run has seen confirmed. */
+    List<String> unconfirmedSagas(String stored) {
+        return StepSagas.in(withoutInput(stored)).open().stream().filter(gid -> !confirmedSagas.contains(gid)).toList();
+    }
+
+    private static String withoutInput(String stored) {
         return Undoing.in(stored) != null ? stored.substring(PREFIX_CHARS) : stored;
     }
 
@@ -110,6 +121,7 @@ final class StepInputs {
     }
 
     void replayed(Input input, String stored) {
+        confirmedSagas.addAll(StepSagas.in(withoutInput(stored)).confirmed());
         Input recorded = Input.in(stored, input.name());
         if (recorded != null && recorded.ofStep().contradicts(input.ofStep())) {
             changed.add(input.name());

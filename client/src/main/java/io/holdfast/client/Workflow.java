@@ -79,6 +79,14 @@ public final class Workflow {
         }
     }
 
+    /** Ends this run if it is between steps, so that an action which catches the exception of a pending outcome cannot act on it. */
+    static void waitBetweenSteps() {
+        RecordedSteps steps = RecordedSteps.current();
+        if (steps != null && RecordedSteps.isBetweenSteps() && !steps.takesBack()) {
+            steps.endWith(new OngoingException(steps.askAgain()));
+        }
+    }
+
     /** @throws IllegalStateException if this thread runs a workflow, also in a step: its database transaction is open */
     static void refuse(String what) {
         if (RecordedSteps.current() != null) {

@@ -38,7 +38,8 @@ final class WorkflowStep<T extends @Nullable Object> {
         StepInputs inputs = workflow.stepInputs();
         String stored = Scope.call(scope, () -> steps.step(name, () -> {
             inputs.requireNotRecorded(input);
-            return input.stored(run());
+            String json = run();
+            return input.stored(scope.sagas().notes().stored(json));
         }, undo == null ? null : undoneBy(undo, input)));
         try {
             if (steps.takesBack()) {
@@ -127,7 +128,7 @@ final class WorkflowStep<T extends @Nullable Object> {
                 throw new IllegalStateException("step \"" + name + "\" waits for a message that it sends itself, and"
                         + " would send it again in each run. Return the gid, and wait in the next step", e);
             }
-            throw new OngoingException(steps.askAgain());
+            throw new RecordedSteps.RepeatException(new OngoingException(steps.askAgain()));
         } catch (CancelledException e) {
             RejectedException no = new RejectedException(String.valueOf(e.getMessage()));
             no.initCause(e);
@@ -152,7 +153,21 @@ final class WorkflowStep<T extends @Nullable Object> {
     private RecordedSteps.Undo undoneBy(Consumer<? super T> undo, Input input) {
         BranchScope ofUndo = workflow.undo(number);
         Tenants.Restorer tenant = Tenants.current();
+        StepInputs inputs = workflow.stepInputs();
+        UndoVariables captured = new UndoVariables(undo, work);
         return new RecordedSteps.Undo() {
+            private boolean hasChangedEntity;
+
+            @Override
+            public boolean takesEntity() {
+                return Fingerprint.isEntity(type);
+            }
+
+            @Override
+            public boolean hasChangedEntity() {
+                return hasChangedEntity;
+            }
+
             @Override
             public void enclose(Callable<?> transactions) throws Exception {
                 tenant.call(() -> Scope.call(ofUndo, transactions::call));
@@ -161,13 +176,17 @@ final class WorkflowStep<T extends @Nullable Object> {
             @Override
             public void run(String result) throws Exception {
                 StepInputs.requireSameUndo(input, result);
+                captured.requireUnchanged(name);
+                ofUndo.sagas().undoing(inputs.unconfirmedSagas(result));
                 runIn(ofUndo, result);
             }
 
             private void runIn(BranchScope undoScope, String result) throws Exception {
                 Scope.call(undoScope, () -> {
                     CapturedState variables = new CapturedState(undo, workflow.participant(), steps);
-                    undo.accept(read(result));
+                    T argument = read(result);
+                    undo.accept(argument);
+                    hasChangedEntity = takesEntity() && !PayloadComparison.isExact(read(result), argument);
                     requireUnchanged(variables);
                     return number;
                 });

@@ -52,4 +52,9 @@ abstract class ForwardingTransactions implements Transactions {
     public final void flush() {
         delegate.flush();
     }
+
+    @Override
+    public final boolean hasCallbacksAfterCommit() {
+        return delegate.hasCallbacksAfterCommit();
+    }
 }

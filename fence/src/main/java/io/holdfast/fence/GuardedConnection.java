@@ -25,6 +25,9 @@ public final class GuardedConnection implements InvocationHandler {
             + "|(?:analyze|check)\\s+table|begin(?!\\s+not\\s+atomic)|set\\s+(?:session\\s+|@@(?:session\\.)?)?autocommit"
             + "|(?:create|drop)(?!\\s+(?:or\\s+replace\\s+|local\\s+)?temporary|\\s+prepare))\\b");
 
+    private static final Pattern COUNTS_UPDATES = Pattern
+            .compile("execute(Large)?(Update|Batch)|get(Large)?UpdateCount");
+
     private final Connection connection;
     private final Pattern commits;
     private final Runnable beforeStatement;
@@ -55,15 +58,27 @@ public final class GuardedConnection implements InvocationHandler {
                 check(arguments);
                 Object prepared = TimedConnection.call(connection, method, arguments);
                 // A mapper may execute it again after the application has selected another database.
-                return RouteSwitchCheck.current() == null || arguments == null
+                return RouteSwitchCheck.current() == null && UpdateCounts.current() == null || arguments == null
                         ? prepared
                         : guarded(prepared, method.getReturnType(), (String) arguments[0]);
             case "createStatement" :
                 return guarded(TimedConnection.call(connection, method, arguments), Statement.class, null);
+            case "setSavepoint", "rollback" :
+                return observed(TimedConnection.call(connection, method, arguments), arguments);
             default :
                 break;
         }
         return TimedConnection.call(connection, method, arguments);
+    }
+
+    private static @Nullable Object observed(@Nullable Object savepoint, Object @Nullable [] arguments) {
+        UpdateCounts counts = UpdateCounts.current();
+        if (counts != null && savepoint != null) {
+            counts.savepoint(savepoint);
+        } else if (counts != null && arguments != null) {
+            counts.rolledBackTo(arguments[0]);
+        }
+        return savepoint;
     }
 
     @SuppressWarnings("ReferenceEquality") // a proxy equals itself only
@@ -80,9 +95,17 @@ public final class GuardedConnection implements InvocationHandler {
                     if (method.getName().equals("equals")) {
                         return proxy == arguments[0];
                     }
+                    UpdateCounts counts = UpdateCounts.current();
                     try {
-                        return method.invoke(statement, arguments);
+                        Object result = method.invoke(statement, arguments);
+                        if (counts != null && COUNTS_UPDATES.matcher(method.getName()).matches()) {
+                            counts.counted(result);
+                        }
+                        return result;
                     } catch (InvocationTargetException e) {
+                        if (counts != null) {
+                            counts.failed();
+                        }
                         throw e.getCause() == null ? e : e.getCause();
                     }
                 });

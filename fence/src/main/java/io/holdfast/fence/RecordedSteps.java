@@ -55,6 +55,16 @@ public final class RecordedSteps {
             run("");
         }
 
+        /** Whether its argument is a copy of an entity, which nothing saves by itself. */
+        default boolean takesEntity() {
+            return false;
+        }
+
+        /** Whether its last run has changed that copy. */
+        default boolean hasChangedEntity() {
+            return false;
+        }
+
         /** Whether this run of the step has started a global transaction. */
         default boolean hasStartedTransaction() {
             return false;
@@ -63,6 +73,18 @@ public final class RecordedSteps {
         /** Whether such a transaction is not confirmed, so that the effect of the step is not known. */
         default boolean awaitsOwnTransaction() {
             return false;
+        }
+    }
+
+    /** Makes a step wait without keeping its writes, because it will repeat them. */
+    public static final class RepeatException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final OngoingException waits;
+
+        public RepeatException(OngoingException waits) {
+            super("the step waits for another transaction", null, false, false);
+            this.waits = waits;
         }
     }
 
@@ -211,12 +233,26 @@ public final class RecordedSteps {
         log.change(askAgain(), (connection, now) -> {
             Row row = log.table().find(connection, log.call(), next.step().step());
             if (row != null && row.state() == StepState.DONE) {
+                WriteCounter writes = next.undo().takesEntity()
+                        ? new WriteCounter(connection, log.table().dialect(), log.call())
+                        : null;
                 next.undo().run(row.result());
+                if (writes != null && next.undo().hasChangedEntity()) {
+                    requireWritten(writes, row);
+                }
                 log.table().update(connection, log.call(),
                         new Row(row.step(), row.name(), StepState.TAKEN_BACK, row.result()));
             }
             return now;
         });
+    }
+
+    private void requireWritten(WriteCounter writes, Row step) throws Exception {
+        flush();
+        if (writes.progress() == StepProgress.UNCHANGED) {
+            throw new IllegalStateException("the undo of step \"" + step.name() + "\" changes its argument and writes"
+                    + " nothing. That is a detached copy of the result: load the entity in the undo");
+        }
     }
 
     private void rejectWrites() {
@@ -381,6 +417,10 @@ public final class RecordedSteps {
     private Row run(int number, String name, Callable<String> work, @Nullable Undo undo) throws Exception {
         try {
             return record(new Row(number, name, StepState.DONE, ""), work, undo);
+        } catch (RepeatException rolledBack) {
+            return record(new Row(number, name, StepState.DONE, ""), () -> {
+                throw rolledBack.waits;
+            }, undo);
         } catch (RejectedException no) {
             String why = String.valueOf(no.getMessage()).replace('\0', ' ');
             why = why.substring(0, Math.min(MAX_REASON_CHARS, why.length()));

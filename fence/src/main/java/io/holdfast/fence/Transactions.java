@@ -72,6 +72,11 @@ public interface Transactions {
         return false;
     }
 
+    /** Whether the application has registered code that runs after the commit of the open transaction, and may write then. */
+    default boolean hasCallbacksAfterCommit() {
+        return false;
+    }
+
     /** Runs the statements that the open transaction has queued, which assigns generated keys. */
     default void flush() {
     }

@@ -40,14 +40,15 @@ record WaitingStep(StepLog log, int number, Undo undo) {
         WriteCounter writes = before == StepProgress.UNCHANGED
                 ? new WriteCounter(connection, log.table().dialect(), log.call())
                 : null;
-        try {
+        UpdateCounts counts = UpdateCounts.begin();
+        try (counts) {
             return work.call();
         } catch (OngoingException waits) {
             // After the flush of an ORM.
             log.transactions().beforeCommit(() -> {
                 StepProgress now = writes == null
                         ? before
-                        : undo.hasStartedTransaction() ? StepProgress.WRITTEN : writes.progress();
+                        : undo.hasStartedTransaction() ? StepProgress.WRITTEN : progress(writes, counts);
                 if (cancels && !undo.awaitsOwnTransaction()) {
                     now = now.cancelled(undo.needsResult());
                 }
@@ -58,6 +59,14 @@ record WaitingStep(StepLog log, int number, Undo undo) {
             });
             throw waits;
         }
+    }
+
+    private StepProgress progress(WriteCounter writes, UpdateCounts counts) {
+        StepProgress counted = writes.progress();
+        boolean isInDoubt = counted == StepProgress.WRITTEN
+                ? counts.mayHaveWrittenNothing()
+                : log.transactions().hasCallbacksAfterCommit();
+        return isInDoubt ? StepProgress.UNCOUNTED : counted;
     }
 
     /** A rejection rolls back only the last run. A step that has started a Saga usually rejects because that has compensated itself. */

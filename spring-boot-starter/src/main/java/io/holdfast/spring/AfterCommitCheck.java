@@ -1,8 +1,5 @@
 package io.holdfast.spring;
 
-import org.springframework.beans.DirectFieldAccessor;
-import org.springframework.transaction.event.TransactionPhase;
-import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -19,18 +16,9 @@ final class AfterCommitCheck implements TransactionSynchronization {
 
     @Override
     public void beforeCommit(boolean isReadOnly) {
-        for (TransactionSynchronization callback : TransactionSynchronizationManager.getSynchronizations()) {
-            Class<?> type = callback.getClass();
-            if (type.getName().startsWith("org.springframework.transaction.event.")) {
-                if (new DirectFieldAccessor(callback)
-                        .getPropertyValue("listener") instanceof TransactionalApplicationListener<?> listener
-                        && listener.getTransactionPhase() != TransactionPhase.BEFORE_COMMIT) {
-                    throw rejection("the " + listener.getTransactionPhase() + " listener " + listener.getListenerId());
-                }
-            } else if (ApplicationCallbacks.overrides(callback, "afterCommit")
-                    || ApplicationCallbacks.overrides(callback, "afterCompletion", int.class)) {
-                throw rejection("the synchronization " + type.getName());
-            }
+        String callback = ApplicationCallbacks.firstAfterCommit();
+        if (callback != null) {
+            throw rejection(callback);
         }
     }
 

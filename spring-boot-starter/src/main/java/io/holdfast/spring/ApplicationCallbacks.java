@@ -3,7 +3,12 @@ package io.holdfast.spring;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
 
 /** Tells the transaction synchronizations of the application from those that only manage resources. Thread-safe. */
@@ -26,5 +31,22 @@ final class ApplicationCallbacks {
         }
         Method method = ReflectionUtils.findMethod(type, name, parameters);
         return method != null && method.getDeclaringClass() != TransactionSynchronization.class;
+    }
+
+    /** Describes one that runs when the transaction of this thread has ended; null if there is none. */
+    static @Nullable String firstAfterCommit() {
+        for (TransactionSynchronization callback : TransactionSynchronizationManager.getSynchronizations()) {
+            Class<?> type = callback.getClass();
+            if (type.getName().startsWith("org.springframework.transaction.event.")) {
+                if (new DirectFieldAccessor(callback)
+                        .getPropertyValue("listener") instanceof TransactionalApplicationListener<?> listener
+                        && listener.getTransactionPhase() != TransactionPhase.BEFORE_COMMIT) {
+                    return "the " + listener.getTransactionPhase() + " listener " + listener.getListenerId();
+                }
+            } else if (overrides(callback, "afterCommit") || overrides(callback, "afterCompletion", int.class)) {
+                return "the synchronization " + type.getName();
+            }
+        }
+        return null;
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.Client;
 import io.holdfast.client.Surroundings;
 import io.holdfast.client.TenantSource;
 import java.util.ArrayList;
@@ -145,7 +146,10 @@ final class SpringSurroundings implements Surroundings {
             String name = TransactionSynchronizationManager.getCurrentTransactionName();
             throw new IllegalStateException(what + " while a database transaction is open"
                     + (name == null ? "" : " (" + name + ")") + ": that one would be committed after the decision."
-                    + " Remove @Transactional there, or write @Transactional(propagation = NOT_SUPPORTED)");
+                    + (Client.operation() == null
+                            ? " Remove @Transactional there, or write @Transactional(propagation = NOT_SUPPORTED)"
+                            : " Send a message, or give the branch the fence intent. In a workflow, start() a Saga and"
+                                    + " ask for its outcome"));
         }
     }
 }

@@ -196,6 +196,12 @@ final class VerifiedTransactions implements Transactions {
     }
 
     @Override
+    public boolean hasCallbacksAfterCommit() {
+        return TransactionSynchronizationManager.isSynchronizationActive()
+                && ApplicationCallbacks.firstAfterCommit() != null;
+    }
+
+    @Override
     public void flush() {
         MyBatisBatches.runQueued();
         if (HAS_JPA) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.baomidou.mybatisplus.annotation.TableName;
 import com.baomidou.mybatisplus.core.conditions.query.QueryWrapper;
 import com.baomidou.mybatisplus.extension.plugins.pagination.Page;
 import io.holdfast.api.Action;
@@ -46,6 +47,7 @@ import javax.sql.DataSource;
 import kotlin.jvm.internal.Ref;
 import kotlinx.coroutines.flow.MutableStateFlow;
 import kotlinx.coroutines.flow.StateFlowKt;
+import org.hibernate.collection.spi.PersistentBag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,6 +62,8 @@ import org.springframework.jdbc.support.KeyHolder;
 import org.springframework.stereotype.Component;
 import org.springframework.test.util.AopTestUtils;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Workflows of an application with Spring: the code of docs/workflows.md. */
@@ -70,6 +74,11 @@ class WorkflowsTest {
 
     private static final String SLOW = "slow";
     private static final String INVALID = "invalid";
+
+    @TableName("accounts")
+    static final class Account {
+        public int amount;
+    }
 
     static final class Notes extends HashMap<String, String> {}
 
@@ -186,7 +195,7 @@ class WorkflowsTest {
         void cancel(String way);
     }
 
-    record Detour(Holdfast holdfast, Mail mail, TransactionTemplate transaction) implements Detours {
+    record Detour(Holdfast holdfast, Mail mail, TransactionTemplate transaction, JdbcTemplate db) implements Detours {
         private static final AtomicInteger STEPS = new AtomicInteger();
         @Override
         public void take(String way) {
@@ -253,6 +262,46 @@ class WorkflowsTest {
                 case "a hidden wait" -> {
                     String gid = step("pay", String.class, () -> holdfast.saga().then(mail::send, SLOW).start());
                     step("paid", Boolean.class, () -> catchThrowable(() -> holdfast.ask(gid).get()) == null);
+                }
+                case "a hidden wait between steps" -> {
+                    String gid = step("pay", String.class, () -> holdfast.saga().then(mail::send, SLOW).start());
+                    boolean isPaid = catchThrowable(() -> holdfast.ask(gid).get()) == null;
+                    step("note", () -> UNDOS.add("paid " + isPaid));
+                }
+                case "a write before a wait" -> step("pay", () -> {
+                    db.update("insert into cancelled values ('early')");
+                    holdfast.ask(holdfast.saga().then(mail::send, SLOW).start()).get();
+                });
+                case "a write that is rolled back" -> step("pick", () -> {
+                    transaction.executeWithoutResult(status -> {
+                        Object savepoint = status.createSavepoint();
+                        db.update("update accounts set amount = 0");
+                        status.rollbackToSavepoint(savepoint);
+                    });
+                    throw new OngoingException();
+                }, () -> UNDOS.add("put back"));
+                case "a write after the commit" -> step("pick", () -> {
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCommit() {
+                            db.update("update accounts set amount = 0");
+                        }
+                    });
+                    throw new OngoingException();
+                }, () -> UNDOS.add("put back"));
+                case "a counter in an undo" -> {
+                    Ref.IntRef line = new Ref.IntRef();
+                    step("pay", () -> UNDOS.add("pay " + line.element), () -> UNDOS.add("refund " + line.element));
+                    line.element++;
+                    throw new RejectedException("undo it");
+                }
+                case "a copy in an undo" -> {
+                    step("pay", Account.class, Account::new, account -> account.amount += 10);
+                    throw new RejectedException("undo it");
+                }
+                case "a collection of an entity" -> {
+                    List<Progress> lines = new PersistentBag<>(null, new ArrayList<>(List.of(new Progress())));
+                    refused(() -> step("note", () -> lines.get(0).ticket = "7"));
                 }
                 case "a refund without a debit" -> {
                     String gid = step("pay", String.class, () -> holdfast.saga().then(mail::send, INVALID).start(),
@@ -405,8 +454,8 @@ class WorkflowsTest {
         }
 
         @Bean
-        Detours detour(Holdfast holdfast, Mail mail, PlatformTransactionManager transactions) {
-            return new Detour(holdfast, mail, new TransactionTemplate(transactions));
+        Detours detour(Holdfast holdfast, Mail mail, PlatformTransactionManager transactions, DataSource database) {
+            return new Detour(holdfast, mail, new TransactionTemplate(transactions), new JdbcTemplate(database));
         }
     }
 
@@ -459,7 +508,7 @@ class WorkflowsTest {
     @CsvSource({"a variable, LongRef", "a list, ArrayList", "an object, Progress", "an optional, Progress",
             "an entry, Progress", "its own map, Notes", "a calendar, GregorianCalendar", "its own field, Progress",
             "an iterator, ArrayItr", "a page, Page", "a generated key, ArrayList", "a future, CompletableFuture",
-            "a state flow, StateFlowImpl"})
+            "a state flow, StateFlowImpl", "a collection of an entity, Progress"})
     void aStepCannotChangeWhatBelongsToOneRun(String detour, String type) {
         REFUSALS.clear();
         run("steps", test -> {
@@ -554,10 +603,46 @@ class WorkflowsTest {
         run("local", test -> assertThat(problem(test, "")).contains("holdfast.branches.NAME.fence=steps"));
     }
 
+    @Test
+    void aWorkflowThatWaitsForAnOutcomeKeepsNothingOfThatRun() {
+        UNDOS.clear();
+        run("steps", test -> {
+            assertThat(call(test, "a write before a wait", Operation.ACTION)).isInstanceOf(Answer.Ongoing.class);
+            assertThat(test.agency().db().queryForList("select * from cancelled")).isEmpty();
+            assertThat(call(test, "a hidden wait between steps", Operation.ACTION)).isInstanceOf(Answer.Ongoing.class);
+            assertThat(UNDOS).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a counter in an undo, Copy it into a val", "a copy in an undo, detached copy"})
+    void anUndoThatWouldRevertSomethingElseFails(String way, String advice) {
+        run("steps", test -> {
+            assertThat(call(test, way, Operation.ACTION)).isInstanceOf(Answer.Rejected.class);
+            assertThat(call(test, way, Operation.COMPENSATE)).asString().contains(advice);
+        });
+        UNDOS.clear();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a write after the commit", "a write that is rolled back"})
+    void aWaitingStepWhoseEffectIsUnknownHasToFinish(String way) {
+        UNDOS.clear();
+        run("steps", test -> {
+            assertThat(call(test, way, Operation.ACTION)).isInstanceOf(Answer.Ongoing.class);
+            assertThat(call(test, way, Operation.COMPENSATE)).isInstanceOf(Answer.Ongoing.class);
+            assertThat(UNDOS).isEmpty();
+        });
+    }
+
+    private static Answer call(Tested test, String way, Operation operation) {
+        return Objects.requireNonNull(((Client) test.holdfast()).participant("detours")).call(new BranchRequest(
+                "by " + way, "detours.1", operation, "branch:detours", BranchMethod.payload(way),
+                Duration.ofSeconds(20)));
+    }
+
     private static String problem(Tested test, String way) {
-        Answer answer = Objects.requireNonNull(((Client) test.holdfast()).participant("detours"))
-                .call(new BranchRequest("by " + way, "detours.1", Operation.ACTION, "branch:detours",
-                        BranchMethod.payload(way), Duration.ofSeconds(20)));
+        Answer answer = call(test, way, Operation.ACTION);
         assertThat(answer).isInstanceOf(Answer.Failed.class);
         return ((Answer.Failed) answer).why();
     }

@@ -225,6 +225,16 @@ class OutcomesTest {
                 Outcome.Cancelled.class, UnavailableException.class);
         requireEach(limited.saga().then(flight::book, 1), limited.saga().then(flight::book, 1),
                 Outcome.Cancelled.class, UnavailableException.class);
+        requireEach(absent.saga().gid("a").then(flight::book, 1), absent.saga().gid("b").then(flight::book, 1),
+                Outcome.Pending.class, UnknownOutcomeException.class);
         assertThat(trip.told).isEmpty();
+    }
+
+    @Test
+    void aRepeatedTccThatCannotLearnWhoHasBegunItIsNotCancelled(Holdfast holdfast) {
+        holdfast.tcc().gid("order").and(stock::reserve, "tea").run().get();
+        Client cut = answering(holdfast, "label", new NoAnswerException(true, "the network is gone", null));
+
+        assertThat(cut.tcc().gid("order").and(stock::reserve, "tea").run()).isInstanceOf(Outcome.Pending.class);
     }
 }

@@ -1,0 +1,44 @@
+package io.holdfast.client;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a step knows of Sagas, which the coordinator may forget before the workflow ends. Stored as one line for each gid, before the JSON of
+ * the result.
+ *
+ * @param open      started by the step, and undecided when it ended
+ * @param confirmed seen confirmed by the step
+ */
+record StepSagas(List<String> open, List<String> confirmed) {
+
+    private static final String OPEN = "?";
+    private static final String CONFIRMED = "!";
+
+    static StepSagas in(String stored) {
+        return new StepSagas(marked(stored, OPEN), marked(stored, CONFIRMED));
+    }
+
+    private static List<String> marked(String stored, String mark) {
+        return stored.substring(0, length(stored)).lines().filter(line -> line.startsWith(mark))
+                .map(line -> line.substring(1)).toList();
+    }
+
+    static String json(String stored) {
+        return stored.substring(length(stored));
+    }
+
+    private static int length(String stored) {
+        int end = 0;
+        while (stored.startsWith(OPEN, end) || stored.startsWith(CONFIRMED, end)) {
+            end = stored.indexOf('\n', end) + 1;
+        }
+        return end;
+    }
+
+    String stored(String json) {
+        return Stream.concat(open.stream().map(OPEN::concat), confirmed.stream().map(CONFIRMED::concat))
+                .map(line -> line + "\n").collect(Collectors.joining()) + json;
+    }
+}
