@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.ConcurrentModificationException;
 import java.util.Date;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -44,13 +46,17 @@ final class CapturedState {
     private static final Pattern INFRASTRUCTURE = Pattern.compile("(javax|jakarta|jdk|sun|com\\.sun|com\\.zaxxer"
             + "|org\\.(mybatis|slf4j)|ch\\.qos|io\\.(micrometer|holdfast\\.(fence|client))"
             + "|org\\.apache\\.(ibatis|logging|kafka|hc|http|shardingsphere|commons\\.logging)"
-            + "|com\\.baomidou\\.(dynamic|mybatisplus\\.\\w+\\.conditions)|org\\.jooq\\.impl"
+            + "|com\\.baomidou\\.dynamic|org\\.jooq\\.impl"
             + "|org\\.springframework(?!\\.util\\.\\w*Map|\\.jdbc\\.support\\.GeneratedKeyHolder"
             + "|\\.jdbc\\.core\\.namedparam\\.MapSql))\\..*"
             + "|kotlinx\\..*(Coroutine|Scope|Job|Dispatcher|Scheduler|EventLoop)\\w*");
     /** The fields in which the collections and proxies of Hibernate keep what they have loaded. */
     private static final Set<String> HIBERNATE_CONTENT = Set.of("bag", "collection", "list", "set", "map", "values",
             "target");
+    /** The fields that lead to the conditions and assignments of a MyBatis-Plus wrapper. Its others cache the SQL. */
+    private static final Set<String> WRAPPER_CONTENT = Set.of("wrapperChildren", "expression", "normal", "sqlSet");
+    /** Fields that a read may fill. Hibernate adds fields of its own to entities. */
+    private static final Pattern CACHE = Pattern.compile("(?i)\\$\\$_(?!hibernate_interceptor).*|.*(hash|cache).*");
     /** Containers of the JDK whose text shows their content. */
     private static final Pattern DESCRIBED = Pattern.compile("java\\.(nio\\.\\w+Buffer|io\\.(String|CharArray)Writer"
             + "|io\\.ByteArrayOutputStream|util\\.(BitSet|StringJoiner|\\w+Statistics|concurrent\\.atomic\\.\\w+))");
@@ -111,10 +117,38 @@ final class CapturedState {
     /** An object of this run that has changed since; null if there is none. */
     @Nullable
     Object changed() {
+        return firstOfThisRun((object, before) -> !isSame(before, contentOf(object)));
+    }
+
+    /** An object of this run that has lost a value since; null if there is none. Later results may fill it, and flags may change. */
+    @Nullable
+    Object overwritten() {
+        return firstOfThisRun(CapturedState::hasLostValue);
+    }
+
+    private static boolean hasLostValue(Object object, List<@Nullable Object> before) {
+        List<@Nullable Object> after = contentOf(object);
+        if (isSame(before, after)) {
+            return false;
+        }
+        if (object instanceof Set || object instanceof Map) {
+            return !new HashSet<>(after).containsAll(before);
+        }
+        // In a variable, zero may be the first index of a loop.
+        boolean isVariable = object.getClass().isArray() || object.getClass().getName().startsWith("kotlin.jvm.");
+        return after.size() < before.size() || IntStream.range(0, before.size()).anyMatch(i -> {
+            Object value = before.get(i);
+            boolean isUnset = value == null || "".equals(value) || value instanceof Boolean || value instanceof Enum
+                    || !isVariable && value instanceof Number number && number.doubleValue() == 0;
+            return !isUnset && !isSame(before.subList(i, i + 1), after.subList(i, i + 1));
+        });
+    }
+
+    private @Nullable Object firstOfThisRun(BiPredicate<Object, List<@Nullable Object>> hasChanged) {
         Set<Object> shared = null;
         for (Map.Entry<Object, Map<Object, List<@Nullable Object>>> captured : contents.entrySet()) {
             for (Map.Entry<Object, List<@Nullable Object>> object : captured.getValue().entrySet()) {
-                if (!isSame(object.getValue(), contentOf(object.getKey()))) {
+                if (hasChanged.test(object.getKey(), object.getValue())) {
                     shared = shared == null ? sharedState() : shared;
                     if (!shared.contains(object.getKey()) && !shared.contains(captured.getKey())
                             && !outlived(captured.getKey(), object.getKey())) {
@@ -228,6 +262,11 @@ final class CapturedState {
         if (type.getName().startsWith("org.hibernate.")) {
             return Fingerprint.fields(value, field -> HIBERNATE_CONTENT.contains(field.getName()));
         }
+        if (type.getName().startsWith("com.baomidou.") && type.getName().contains(".conditions.")) {
+            return value instanceof Collection<?> segments
+                    ? List.of(segments.size())
+                    : Fingerprint.fields(value, field -> WRAPPER_CONTENT.contains(field.getName()));
+        }
         if (IS_OPAQUE.get(type)) {
             return List.of();
         }
@@ -238,10 +277,14 @@ final class CapturedState {
         return content;
     }
 
-    /** Hibernate adds fields of its own to entities. */
     private static boolean isContent(Field field) {
-        return !Modifier.isTransient(field.getModifiers()) && !field.getName().startsWith("$$_")
-                || field.getName().equals("$$_hibernate_interceptor");
+        boolean mayBeCache = Modifier.isTransient(field.getModifiers()) || field.getName().startsWith("$$_");
+        return !mayBeCache || !CACHE.matcher(field.getName()).matches() && !isOfLibrary(field.getDeclaringClass());
+    }
+
+    /** The transient fields of collections hold their views. */
+    private static boolean isOfLibrary(Class<?> type) {
+        return type.getName().matches("(kotlinx?|com\\.google\\.common|org\\.(apache|springframework))\\..*");
     }
 
     private static List<@Nullable Object> contentOfPlatformObject(Object value) {

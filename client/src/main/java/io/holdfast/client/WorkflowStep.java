@@ -89,10 +89,24 @@ final class WorkflowStep<T extends @Nullable Object> {
         if (changed != null) {
             throw new IllegalStateException("step \"" + name
                     + "\" or its undo changes a variable or object of its workflow ("
-                    + changed.getClass().getName().replaceFirst(".*[.$](?=\\p{L})", "")
+                    + simpleName(changed)
                     + "). A later run skips the step, and would not see the"
                     + " change. Load or create the object in the step, and return what later steps need");
         }
+    }
+
+    /** An undo sees the last values of what it has captured. */
+    private void requireNotOverwritten(@Nullable CapturedState atStep) {
+        Object overwritten = atStep == null ? null : atStep.overwritten();
+        if (overwritten != null) {
+            throw new IllegalStateException("the undo of step \"" + name + "\" has captured a variable or object ("
+                    + simpleName(overwritten) + ") that has changed since the step, and could revert another value."
+                    + " Copy what it needs into constants before the step");
+        }
+    }
+
+    private static String simpleName(Object value) {
+        return value.getClass().getName().replaceFirst(".*[.$](?=\\p{L})", "");
     }
 
     private void requireUnchanged(ThreadLocalValues threadLocals) {
@@ -154,7 +168,7 @@ final class WorkflowStep<T extends @Nullable Object> {
         BranchScope ofUndo = workflow.undo(number);
         Tenants.Restorer tenant = Tenants.current();
         StepInputs inputs = workflow.stepInputs();
-        UndoVariables captured = new UndoVariables(undo, work);
+        CapturedState atStep = steps.collectsUndos() ? new CapturedState(undo, workflow.participant(), steps) : null;
         return new RecordedSteps.Undo() {
             private boolean hasChangedEntity;
 
@@ -176,7 +190,7 @@ final class WorkflowStep<T extends @Nullable Object> {
             @Override
             public void run(String result) throws Exception {
                 StepInputs.requireSameUndo(input, result);
-                captured.requireUnchanged(name);
+                requireNotOverwritten(atStep);
                 ofUndo.sagas().undoing(inputs.unconfirmedSagas(result));
                 runIn(ofUndo, result);
             }

@@ -139,6 +139,11 @@ public final class RecordedSteps {
         return takesBack;
     }
 
+    /** Whether the undos that this run is given are the ones that will run. */
+    public boolean collectsUndos() {
+        return takesBack && undoes == null;
+    }
+
     /** Fails this run, even if the action catches the exception. */
     public void endWith(RuntimeException failure) {
         end = failure;

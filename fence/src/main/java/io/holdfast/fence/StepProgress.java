@@ -10,6 +10,8 @@ enum StepProgress {
     /** The database cannot tell. The step has to finish before it is undone. */
     UNCOUNTED("uncounted"),
     UNCHANGED("unchanged"),
+    /** It has started a Saga, and written nothing. */
+    STARTED("started"),
     WRITTEN("written"),
     /** Cancelled without having written. The step never runs again. */
     CANCELLED_UNCHANGED("cancelled-unchanged"),
@@ -34,7 +36,7 @@ enum StepProgress {
     StepProgress cancelled(boolean undoNeedsResult) {
         return switch (this) {
             case UNCHANGED -> CANCELLED_UNCHANGED;
-            case WRITTEN -> undoNeedsResult ? this : CANCELLED_WRITTEN;
+            case WRITTEN, STARTED -> undoNeedsResult ? this : CANCELLED_WRITTEN;
             default -> this;
         };
     }

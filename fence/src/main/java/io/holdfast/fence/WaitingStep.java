@@ -37,7 +37,7 @@ record WaitingStep(StepLog log, int number, Undo undo) {
      */
     String run(Connection connection, Row begun, Callable<String> work, boolean cancels) throws Exception {
         StepProgress before = StepProgress.ofColumn(begun.result());
-        WriteCounter writes = before == StepProgress.UNCHANGED
+        WriteCounter writes = before == StepProgress.UNCHANGED || before == StepProgress.STARTED
                 ? new WriteCounter(connection, log.table().dialect(), log.call())
                 : null;
         UpdateCounts counts = UpdateCounts.begin();
@@ -46,9 +46,10 @@ record WaitingStep(StepLog log, int number, Undo undo) {
         } catch (OngoingException waits) {
             // After the flush of an ORM.
             log.transactions().beforeCommit(() -> {
-                StepProgress now = writes == null
-                        ? before
-                        : undo.hasStartedTransaction() ? StepProgress.WRITTEN : progress(writes, counts);
+                StepProgress now = writes == null ? before : progress(writes, counts);
+                if (now == StepProgress.UNCHANGED && (before == StepProgress.STARTED || undo.hasStartedTransaction())) {
+                    now = StepProgress.STARTED;
+                }
                 if (cancels && !undo.awaitsOwnTransaction()) {
                     now = now.cancelled(undo.needsResult());
                 }
@@ -71,16 +72,21 @@ record WaitingStep(StepLog log, int number, Undo undo) {
 
     /** A rejection rolls back only the last run. A step that has started a Saga usually rejects because that has compensated itself. */
     void rejected(Row begun) throws Exception {
+        StepProgress progress = StepProgress.ofColumn(begun.result());
         if (undo.needsResult() || undo.hasStartedTransaction()) {
+            if (progress == StepProgress.WRITTEN) {
+                throw new IllegalStateException("step \"" + begun.name() + "\" of " + log.call() + " rejects after it"
+                        + " has written and waited, and its undo needs a result or a confirmed Saga. It needs manual"
+                        + " review. Let one step act, and the next one wait");
+            }
             return;
         }
-        StepProgress progress = StepProgress.ofColumn(begun.result());
         if (progress == StepProgress.UNCOUNTED) {
             throw new IllegalStateException("step \"" + begun.name() + "\" of " + log.call() + " rejects after it has"
                     + " waited, and the database does not tell whether it had written, so its undo may or may not be due."
                     + " It needs manual review. Let one step act, and the next one wait");
         }
-        if (progress == StepProgress.WRITTEN) {
+        if (progress == StepProgress.WRITTEN || progress == StepProgress.STARTED) {
             undo.run("");
         }
     }

@@ -361,6 +361,19 @@ abstract class StepsContract {
     }
 
     @Test
+    void aStepThatRejectsAfterWritingNeedsReviewIfItsUndoNeedsTheResult() throws Exception {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        Code code = waitingAfterFlight(() -> {
+            if (!isFirst.getAndSet(false)) {
+                throw new RejectedException("no seat");
+            }
+            write(gid, "seat");
+        }, result -> write(gid, "-" + result));
+        assertThatThrownBy(() -> act(gid, code)).isInstanceOf(OngoingException.class);
+        assertThatThrownBy(() -> act(gid, code)).hasMessageContaining("manual review");
+    }
+
+    @Test
     void eachCallDoesAStepHoweverLittleTimeItHas() throws Exception {
         Code code = () -> {
             for (String name : List.of("1", "2", "3")) {

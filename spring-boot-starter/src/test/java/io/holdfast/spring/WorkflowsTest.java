@@ -92,6 +92,7 @@ class WorkflowsTest {
     @Scope("prototype")
     static final class Progress {
         String ticket = "";
+        transient int discount;
 
         void issue() {
             step("issue", () -> ticket = "8");
@@ -255,6 +256,14 @@ class WorkflowsTest {
                     MutableStateFlow<String> state = StateFlowKt.MutableStateFlow("new");
                     refused(() -> step("pay", () -> state.setValue("paid")));
                 }
+                case "a transient field" -> {
+                    Progress progress = new Progress();
+                    refused(() -> step("note", () -> progress.discount = 30));
+                }
+                case "a condition" -> {
+                    QueryWrapper<String> query = new QueryWrapper<>();
+                    refused(() -> step("narrow", () -> query.eq("buyer", "ann")));
+                }
                 case "a query" -> {
                     QueryWrapper<String> query = new QueryWrapper<String>().eq("buyer", "ann");
                     step("load", String.class, query::getSqlSegment);
@@ -293,6 +302,18 @@ class WorkflowsTest {
                     Ref.IntRef line = new Ref.IntRef();
                     step("pay", () -> UNDOS.add("pay " + line.element), () -> UNDOS.add("refund " + line.element));
                     line.element++;
+                    throw new RejectedException("undo it");
+                }
+                case "a quote in an undo" -> {
+                    Account quote = new Account();
+                    quote.amount = 10;
+                    step("pay", () -> UNDOS.add("pay " + quote.amount), () -> UNDOS.add("refund " + quote.amount));
+                    quote.amount = step("quote", Integer.class, () -> 40);
+                    throw new RejectedException("undo it");
+                }
+                case "a later result in an undo" -> {
+                    Progress progress = new Progress();
+                    progress.ticket = step("book", String.class, () -> "7", nothing -> UNDOS.add(progress.ticket));
                     throw new RejectedException("undo it");
                 }
                 case "a copy in an undo" -> {
@@ -508,7 +529,8 @@ class WorkflowsTest {
     @CsvSource({"a variable, LongRef", "a list, ArrayList", "an object, Progress", "an optional, Progress",
             "an entry, Progress", "its own map, Notes", "a calendar, GregorianCalendar", "its own field, Progress",
             "an iterator, ArrayItr", "a page, Page", "a generated key, ArrayList", "a future, CompletableFuture",
-            "a state flow, StateFlowImpl", "a collection of an entity, Progress"})
+            "a state flow, StateFlowImpl", "a transient field, Progress", "a condition, NormalSegmentList",
+            "a collection of an entity, Progress"})
     void aStepCannotChangeWhatBelongsToOneRun(String detour, String type) {
         REFUSALS.clear();
         run("steps", test -> {
@@ -615,7 +637,8 @@ class WorkflowsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a counter in an undo, Copy it into a val", "a copy in an undo, detached copy"})
+    @CsvSource({"a counter in an undo, (IntRef) that has changed", "a quote in an undo, (Account) that has changed",
+            "a copy in an undo, detached copy"})
     void anUndoThatWouldRevertSomethingElseFails(String way, String advice) {
         run("steps", test -> {
             assertThat(call(test, way, Operation.ACTION)).isInstanceOf(Answer.Rejected.class);
@@ -633,6 +656,17 @@ class WorkflowsTest {
             assertThat(call(test, way, Operation.COMPENSATE)).isInstanceOf(Answer.Ongoing.class);
             assertThat(UNDOS).isEmpty();
         });
+    }
+
+    @Test
+    void anUndoSeesAResultThatWasAssignedAfterItsStep() {
+        UNDOS.clear();
+        run("steps", test -> {
+            call(test, "a later result in an undo", Operation.ACTION);
+            assertThat(call(test, "a later result in an undo", Operation.COMPENSATE)).isInstanceOf(Answer.Done.class);
+            assertThat(UNDOS).containsExactly("7");
+        });
+        UNDOS.clear();
     }
 
     private static Answer call(Tested test, String way, Operation operation) {
