@@ -16,7 +16,6 @@ import java.util.Collections;
 import java.util.ConcurrentModificationException;
 import java.util.Date;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -117,10 +116,10 @@ final class CapturedState {
     /** An object of this run that has changed since; null if there is none. */
     @Nullable
     Object changed() {
-        return firstOfThisRun((object, before) -> !isSame(before, contentOf(object)));
+        return firstOfThisRun((object, before) -> !isSameContent(before, contentOf(object)));
     }
 
-    /** An object of this run that has lost a value since; null if there is none. Later results may fill it, and flags may change. */
+    /** An object of this run that has lost a value since; null if there is none. Later results may fill or extend it. */
     @Nullable
     Object overwritten() {
         return firstOfThisRun(CapturedState::hasLostValue);
@@ -128,20 +127,23 @@ final class CapturedState {
 
     private static boolean hasLostValue(Object object, List<@Nullable Object> before) {
         List<@Nullable Object> after = contentOf(object);
-        if (isSame(before, after)) {
+        if (isSameContent(before, after)) {
             return false;
         }
-        if (object instanceof Set || object instanceof Map) {
-            return !new HashSet<>(after).containsAll(before);
+        if (object instanceof Set<?> set && object.getClass().getName().startsWith("java.")) {
+            return !set.containsAll(before);
         }
-        // In a variable, zero may be the first index of a loop.
-        boolean isVariable = object.getClass().isArray() || object.getClass().getName().startsWith("kotlin.jvm.");
-        return after.size() < before.size() || IntStream.range(0, before.size()).anyMatch(i -> {
-            Object value = before.get(i);
-            boolean isUnset = value == null || "".equals(value) || value instanceof Boolean || value instanceof Enum
-                    || !isVariable && value instanceof Number number && number.doubleValue() == 0;
-            return !isUnset && !isSame(before.subList(i, i + 1), after.subList(i, i + 1));
-        });
+        if (object instanceof Map<?, ?> map && object.getClass().getName().startsWith("java.")) {
+            int size = before.size() / 2;
+            return IntStream.range(0, size).anyMatch(
+                    i -> !map.containsKey(before.get(i)) || isLost(before.get(size + i), map.get(before.get(i))));
+        }
+        return after.size() < before.size()
+                || IntStream.range(0, before.size()).anyMatch(i -> isLost(before.get(i), after.get(i)));
+    }
+
+    private static boolean isLost(@Nullable Object before, @Nullable Object after) {
+        return before != null && !"".equals(before) && !isSame(before, after);
     }
 
     private @Nullable Object firstOfThisRun(BiPredicate<Object, List<@Nullable Object>> hasChanged) {
@@ -207,12 +209,14 @@ final class CapturedState {
         }
     }
 
+    private static boolean isSameContent(List<@Nullable Object> before, List<@Nullable Object> after) {
+        return before.size() == after.size()
+                && IntStream.range(0, before.size()).allMatch(i -> isSame(before.get(i), after.get(i)));
+    }
+
     @SuppressWarnings("ReferenceEquality") // the content of other objects is compared separately
-    private static boolean isSame(List<@Nullable Object> before, List<@Nullable Object> after) {
-        return before.size() == after.size() && IntStream.range(0, before.size()).allMatch(i -> {
-            Object one = before.get(i);
-            return one == after.get(i) || one != null && isValue(one) && one.equals(after.get(i));
-        });
+    private static boolean isSame(@Nullable Object before, @Nullable Object after) {
+        return before == after || before != null && isValue(before) && before.equals(after);
     }
 
     private static boolean isValue(Object value) {
@@ -264,7 +268,7 @@ final class CapturedState {
         }
         if (type.getName().startsWith("com.baomidou.") && type.getName().contains(".conditions.")) {
             return value instanceof Collection<?> segments
-                    ? List.of(segments.size())
+                    ? Arrays.asList(segments.toArray())
                     : Fingerprint.fields(value, field -> WRAPPER_CONTENT.contains(field.getName()));
         }
         if (IS_OPAQUE.get(type)) {

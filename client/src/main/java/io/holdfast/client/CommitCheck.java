@@ -189,7 +189,7 @@ final class CommitCheck implements Participant, Messages {
             return new Answer.Ongoing(LOCKED);
         }
         LOG.atWarn().addKeyValue("gid", request.gid()).setCause(why)
-                .log("the database does not say whether a message is to be sent");
+                .log("the database does not say whether message {} is to be sent", request.gid());
         return new Answer.Failed(why.toString());
     }
 

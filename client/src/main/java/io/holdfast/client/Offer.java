@@ -107,7 +107,9 @@ final class Offer implements Participant {
         } catch (Throwable e) {
             // An Error too: without an answer the call would never be repeated.
             LOG.atWarn().addKeyValue("branch", contract.name()).addKeyValue("gid", request.gid())
-                    .addKeyValue("operation", operation.wireName()).setCause(e).log("a participant has failed");
+                    .addKeyValue("operation", operation.wireName()).setCause(e)
+                    .log("a participant has failed: {} of branch {} in transaction {}", operation.wireName(),
+                            request.branchId(), request.gid());
             return new Answer.Failed(e.toString());
         }
     }

@@ -112,6 +112,10 @@ final class OpenTransaction {
                 reservations);
     }
 
+    Surroundings surroundings() {
+        return client.surroundings();
+    }
+
     OutcomeCallbacks callbacks() {
         return callbacks;
     }

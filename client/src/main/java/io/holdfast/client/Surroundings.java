@@ -30,6 +30,14 @@ public interface Surroundings {
     default void afterBranches() {
     }
 
+    /**
+     * Called before a body writes outside its transaction, with what it has cached: that must be neither stale nor changed.
+     *
+     * @throws IllegalStateException if it is changed
+     */
+    default void beforeIndependentWrites() {
+    }
+
     /** Called when a transaction is cancelled: what its caller has changed in memory must not be saved by accident. */
     default void afterCancel() {
     }

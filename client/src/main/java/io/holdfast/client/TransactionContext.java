@@ -77,12 +77,16 @@ public interface TransactionContext {
     /**
      * Runs code of a body outside its transaction. Its writes and requests remain whatever the outcome is, as those of an audit log should.
      *
-     * @throws IllegalStateException in a branch, whose writes belong to the transaction of its fence
+     * @throws IllegalStateException in a branch, whose writes belong to the transaction of its fence, and if the body has changed
+     *                               entities that the code would save
      */
     static void independently(Runnable code) {
         if (Scope.current() instanceof BranchScope branch) {
             throw new IllegalStateException("branch " + branch.branch() + " cannot leave its transaction. Use"
                     + " REQUIRES_NEW, and name the fence in holdfast.branches.NAME.fence");
+        }
+        if (Scope.current() instanceof BodyScope body) {
+            body.transaction().surroundings().beforeIndependentWrites();
         }
         Scope.runIn(OutsideScope.INSTANCE, code);
     }

@@ -6,12 +6,14 @@ import static io.holdfast.fence.BranchState.TRYING;
 
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,8 @@ final class IntentFence implements Fence, Routed {
     /** How long a Try may run, in time-outs: its caller gives up after one, and the method may notice late. */
     private static final int TIMEOUTS = 2;
     private static final int MAX_UNDO_ATTEMPTS = 5;
+    private static final Duration MAX_OUTAGE = Duration.ofMinutes(10);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
     /** For each operation the state that is stored before its method runs, or instead of that, by the state found. */
     private static final Map<Operation, Map<String, String>> BEGINNINGS = new EnumMap<>(Operation.class);
     /** Where a Try stands that was not cancelled: a second attempt of the same Try may have been faster. */
@@ -89,12 +93,14 @@ final class IntentFence implements Fence, Routed {
             throws Exception {
         @Nullable
         Object value;
+        // No Cancel overtakes the method before that time.
+        long overdueNanos = System.nanoTime() + delivery.timeout().toNanos();
         try {
             value = method.call();
         } catch (Throwable e) {
             try {
                 // It runs no longer, so its Cancel need not wait.
-                if (!isStanding(delivery, TRYING)) {
+                if (!isStanding(delivery, TRYING, overdueNanos)) {
                     undo(delivery, undo);
                 }
             } catch (Exception later) {
@@ -102,16 +108,33 @@ final class IntentFence implements Fence, Routed {
             }
             throw e;
         }
-        if (isStanding(delivery, next)) {
+        if (isStanding(delivery, next, overdueNanos)) {
             return new Passage(FenceResult.RAN, value);
         }
         undo(delivery, undo);
         return new Passage(FenceResult.REFUSED, null);
     }
 
-    /** Notes how a Try has ended. Returns false if its branch was cancelled meanwhile. */
-    private boolean isStanding(Delivery delivery, BranchState next) throws Exception {
-        return STANDING.contains(rows.end(delivery, TRYING.column(), next.column()));
+    /**
+     * Notes how a Try has ended. Returns false if its branch was cancelled meanwhile. No later call would undo an overdue Try, so that one waits
+     * for the store.
+     */
+    private boolean isStanding(Delivery delivery, BranchState next, long overdueNanos) throws Exception {
+        long endedNanos = System.nanoTime();
+        while (true) {
+            try {
+                return STANDING.contains(rows.end(delivery, TRYING.column(), next.column()));
+            } catch (Exception e) {
+                if (endedNanos - overdueNanos < 0) {
+                    throw e;
+                }
+                if (System.nanoTime() - endedNanos > MAX_OUTAGE.toNanos() || Thread.currentThread().isInterrupted()) {
+                    throw new IllegalStateException(delivery.call() + " ended after its timeout, and its fence cannot"
+                            + " be reached. If the branch was cancelled, release by hand what it holds", e);
+                }
+                LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+            }
+        }
     }
 
     /** The coordinator has its answer to the Cancel and does not call again, so this is the last chance. */

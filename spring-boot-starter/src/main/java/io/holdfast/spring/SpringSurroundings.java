@@ -129,6 +129,15 @@ final class SpringSurroundings implements Surroundings {
     }
 
     @Override
+    public void beforeIndependentWrites() {
+        if (cachesRows() && StaleEntities.haveChanges(TransactionSynchronizationManager.getResourceMap().values())) {
+            throw new IllegalStateException("this request has changed entities, which a transaction in independently"
+                    + " would save although the rest may be cancelled. Change them in a branch, or inside that block");
+        }
+        afterBranches();
+    }
+
+    @Override
     public void beforeWaiting() {
         if (HAS_HIBERNATE && !TransactionSynchronizationManager.isActualTransactionActive()) {
             OpenSessions.giveBackConnections(TransactionSynchronizationManager.getResourceMap().values());

@@ -53,6 +53,18 @@ final class StaleEntities {
                 && session.getStatistics().getEntityCount() > 0);
     }
 
+    static boolean haveChanges(Collection<Object> resources) {
+        return sessions(resources).stream().map(EntityManager::getDelegate)
+                .anyMatch(delegate -> delegate instanceof SharedSessionContractImplementor session
+                        && Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries())
+                                .anyMatch(one -> isLoaded(one.getValue())
+                                        && isChanged(one.getKey(), one.getValue(), session)));
+    }
+
+    private static boolean isLoaded(EntityEntry entry) {
+        return entry.getStatus() == Status.MANAGED && entry.isExistsInDatabase() && entry.getLoadedState() != null;
+    }
+
     private static List<EntityManager> sessions(Collection<Object> resources) {
         return resources.stream().filter(EntityManagerHolder.class::isInstance)
                 .map(holder -> ((EntityManagerHolder) holder).getEntityManager()).filter(EntityManager::isOpen)
@@ -72,8 +84,7 @@ final class StaleEntities {
             for (Map.Entry<Object, EntityEntry> one : session.getPersistenceContextInternal()
                     .reentrantSafeEntityEntries()) {
                 EntityEntry entry = one.getValue();
-                if (entry.getStatus() == Status.MANAGED && entry.isExistsInDatabase()
-                        && entry.getLoadedState() != null) {
+                if (isLoaded(entry)) {
                     loaded.add(new Loaded(one.getKey(), entry));
                     hasChanges |= isChanged(one.getKey(), entry, session);
                 } else {

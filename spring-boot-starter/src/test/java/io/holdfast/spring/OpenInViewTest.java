@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.client.Holdfast;
+import io.holdfast.client.TransactionContext;
 import jakarta.persistence.CollectionTable;
 import jakarta.persistence.Column;
 import jakarta.persistence.ElementCollection;
@@ -170,6 +171,22 @@ class OpenInViewTest {
             order(context);
             box.free = 7;
         })).hasStackTraceContaining("Shelf.boxes through a reference");
+    }
+
+    @Test
+    void anIndependentBlockSeesWhatTheTrysHaveWritten() {
+        afterRequest((context, shelf) -> context.getBean(Holdfast.class).tcc().run(() -> {
+            context.getBean(Stock.class).reserve("tea");
+            TransactionContext.independently(() -> assertThat(shelf.amounts.held).isEqualTo(1));
+        }).get());
+    }
+
+    @Test
+    void anIndependentBlockCannotSaveWhatItsBodyHasChanged() {
+        afterRequest((context, shelf) -> assertThatThrownBy(context.getBean(Holdfast.class).tcc().run(() -> {
+            shelf.visits = 7;
+            TransactionContext.independently(() -> shelf.visits++);
+        })::get).hasMessageContaining("has changed entities"));
     }
 
     /** The row after a request that loads it, runs the handler, and counts a visit in a transaction. */

@@ -316,6 +316,25 @@ class WorkflowsTest {
                     progress.ticket = step("book", String.class, () -> "7", nothing -> UNDOS.add(progress.ticket));
                     throw new RejectedException("undo it");
                 }
+                case "a map in an undo" -> {
+                    Map<String, Integer> line = new HashMap<>(Map.of("id", 1, "pieces", 1));
+                    step("take", () -> UNDOS.add("take " + line), () -> UNDOS.add("return " + line));
+                    line.put("id", 2);
+                    throw new RejectedException("undo it");
+                }
+                case "a wrapper in an undo" -> {
+                    QueryWrapper<String> row = new QueryWrapper<String>().eq("id", 1);
+                    step("take", () -> UNDOS.add("take"), () -> UNDOS.add(row.getSqlSegment()));
+                    row.clear();
+                    row.eq("id", 2);
+                    throw new RejectedException("undo it");
+                }
+                case "a flag in an undo" -> {
+                    Ref.BooleanRef isCash = new Ref.BooleanRef();
+                    step("pay", () -> UNDOS.add("pay"), () -> UNDOS.add("refund " + isCash.element));
+                    isCash.element = true;
+                    throw new RejectedException("undo it");
+                }
                 case "a copy in an undo" -> {
                     step("pay", Account.class, Account::new, account -> account.amount += 10);
                     throw new RejectedException("undo it");
@@ -637,7 +656,9 @@ class WorkflowsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a counter in an undo, (IntRef) that has changed", "a quote in an undo, (Account) that has changed",
+    @CsvSource({"a counter in an undo, (IntRef) that has changed", "a map in an undo, (HashMap) that has changed",
+            "a wrapper in an undo, that has changed", "a flag in an undo, (BooleanRef) that has changed",
+            "a quote in an undo, (Account) that has changed",
             "a copy in an undo, detached copy"})
     void anUndoThatWouldRevertSomethingElseFails(String way, String advice) {
         run("steps", test -> {

@@ -93,7 +93,7 @@ final class Generator {
             Script.Behaviour behaviour = hasMethod ? behaviour(kind, operation) : Script.Behaviour.NONE;
             // A restart happens at the end of the method, which has to get there.
             scripts.put(operation, new Script(fault.isRestart() ? Script.Behaviour.NONE : behaviour, fault,
-                    hasMethod && sends && percent(70) ? nested(kind, operation, depth + 1) : null));
+                    hasMethod && sends && percent(70) ? nested(kind, operation, behaviour, depth + 1) : null));
         }
         List<Call> steps = kind == Kind.WORKFLOW
                 ? several(MAX_CALLS, () -> call(service, Kind.STEP, Call.Route.DIRECT, depth))
@@ -142,12 +142,15 @@ final class Generator {
     }
 
     /** A message needs a database transaction. A Saga may begin inside one only in a method that is retried until it succeeds. */
-    private Transaction nested(Kind kind, Operation operation, int depth) {
+    private Transaction nested(Kind kind, Operation operation, Script.Behaviour behaviour, int depth) {
         Transaction.Style style;
         if (!kind.isTransactional()) {
             style = operation == Operation.ACTION && percent(60) ? Transaction.Style.TCC : Transaction.Style.SAGA;
         } else if (kind == Kind.STEP || operation != kind.forward()) {
-            style = percent(60) ? Transaction.Style.MESSAGE : Transaction.Style.SAGA;
+            // A step that rejects after it has started a Saga is refused.
+            style = percent(60) || behaviour == Script.Behaviour.REJECTS
+                    ? Transaction.Style.MESSAGE
+                    : Transaction.Style.SAGA;
         } else {
             style = Transaction.Style.MESSAGE;
         }
