@@ -70,11 +70,12 @@ final class Capture {
         return capture;
     }
 
-    /** A lambda may call another branch only if the result is present. */
+    /** A lambda may keep the result, or call another branch only if it is present. */
     private static boolean dependsOnResult(Runnable reference) {
         try {
+            CapturedState variables = new CapturedState(reference, null, reference);
             Capture withResult = run(reference, true);
-            return withResult.calls != 1 || withResult.lacksSample;
+            return withResult.calls != 1 || withResult.lacksSample || variables.changed() != null;
         } catch (RuntimeException e) {
             return true;
         }

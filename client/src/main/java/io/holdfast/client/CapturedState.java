@@ -119,10 +119,19 @@ final class CapturedState {
         return firstOfThisRun((object, before) -> !isSameContent(before, contentOf(object)));
     }
 
-    /** An object of this run that has lost a value since; null if there is none. Later results may fill or extend it. */
+    /**
+     * An object of this run that has lost a value since; null if there is none. Later results may fill or extend it, unless it is a variable
+     * or collection that the other lambda has captured too.
+     */
     @Nullable
-    Object overwritten() {
-        return firstOfThisRun(CapturedState::hasLostValue);
+    Object overwritten(CapturedState other) {
+        return firstOfThisRun((object, before) -> other.contents.containsKey(object) && isVariableOrList(object)
+                ? !isSameContent(before, contentOf(object))
+                : hasLostValue(object, before));
+    }
+
+    private static boolean isVariableOrList(Object value) {
+        return value instanceof Collection || value.getClass().getName().startsWith("kotlin.jvm.internal.Ref$");
     }
 
     private static boolean hasLostValue(Object object, List<@Nullable Object> before) {

@@ -59,12 +59,20 @@ final class Outcomes {
         return switch (state) {
             case CONFIRMING, CONFIRMED -> new Confirmed<>(status.gid(), nothing(), state.isFinished());
             case CANCELLING, COMPENSATING, CANCELLED -> cancelled(status);
-            // What was decided before an operator has ended it.
-            case SETTLED_BY_HAND -> status.decision() == Decision.CONFIRM
-                    ? new Confirmed<>(status.gid(), nothing(), true)
-                    : cancelled(status);
+            case SETTLED_BY_HAND -> settled(status);
             case TRYING, RUNNING -> new Pending<>(status.gid(), "it is not decided yet");
         };
+    }
+
+    /** What was decided before an operator has ended it. Without a decision, nothing has reverted its effects. */
+    private static Outcome<Void> settled(TransactionStatus status) {
+        if (status.decision() == null) {
+            return new Pending<>(status.gid(),
+                    "an operator has settled it without a decision (" + status.reason() + ")");
+        }
+        return status.decision() == Decision.CONFIRM
+                ? new Confirmed<>(status.gid(), nothing(), true)
+                : cancelled(status);
     }
 
     static <T extends @Nullable Object> Outcome<T> cancelled(TransactionStatus status) {

@@ -97,7 +97,9 @@ final class WorkflowStep<T extends @Nullable Object> {
 
     /** An undo sees the last values of what it has captured. */
     private void requireNotOverwritten(@Nullable CapturedState atStep) {
-        Object overwritten = atStep == null ? null : atStep.overwritten();
+        Object overwritten = atStep == null
+                ? null
+                : atStep.overwritten(new CapturedState(work, workflow.participant(), steps));
         if (overwritten != null) {
             throw new IllegalStateException("the undo of step \"" + name + "\" has captured a variable or object ("
                     + simpleName(overwritten) + ") that has changed since the step, and could revert another value."

@@ -8,6 +8,7 @@ import io.holdfast.api.Cancel;
 import io.holdfast.api.Confirm;
 import io.holdfast.api.Try;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,6 +43,13 @@ class CaptureTest {
         assertThatThrownBy(() -> Capture.of(
                 () -> Optional.ofNullable(fees.quote("tea")).ifPresent(fee -> fees.quote(fee.payer())),
                 contract -> Selection.NONE)).hasMessageContaining("uses the result");
+    }
+
+    @Test
+    void aLambdaThatKeepsAResultIsRefused() {
+        List<Fee> kept = new ArrayList<>();
+        assertThatThrownBy(() -> Capture.of(() -> kept.add(fees.quote("tea")), contract -> Selection.NONE))
+                .hasMessageContaining("uses the result");
     }
 
     @Test

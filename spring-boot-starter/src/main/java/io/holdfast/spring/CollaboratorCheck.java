@@ -20,6 +20,9 @@ final class CollaboratorCheck {
             "org.springframework.transaction.annotation.AnnotationTransactionAttributeSource",
             CollaboratorCheck.class.getClassLoader());
 
+    /** A workflow always names its fence, so that cannot be its way to accept them. */
+    private static final String SEPARATE_TRANSACTIONS = "P03";
+
     private CollaboratorCheck() {
     }
 
@@ -51,12 +54,14 @@ final class CollaboratorCheck {
         if (definition.requiresAtomicity() || definition.style() == FenceStyle.STEPS) {
             OwnConnectionCheck.verify(definition, calls);
         }
+        boolean hasOneTransaction = definition.requiresAtomicity() || definition.style() == FenceStyle.STEPS
+                && DeclarationChecks.isOn(definition.beans(), SEPARATE_TRANSACTIONS);
         for (Call call : calls) {
             if (definition.requiresAtomicity()) {
                 NonTransactionalClientCheck.verifyCall(definition.branch(), definition.fenceKind(), call);
-                if (HAS_TRANSACTIONS && mayHave(AdviceKind.TRANSACTION, call)) {
-                    call.method().ifPresent(method -> requireSameTransaction(definition, call, method));
-                }
+            }
+            if (hasOneTransaction && HAS_TRANSACTIONS && mayHave(AdviceKind.TRANSACTION, call)) {
+                call.method().ifPresent(method -> requireSameTransaction(definition, call, method));
             }
             if (hasNoUser && mayHave(AdviceKind.SECURITY, call)
                     && call.method().filter(method -> MethodSecurity.restricts(method, call.type())).isPresent()) {
@@ -88,8 +93,9 @@ final class CollaboratorCheck {
             throw new WrongSetupException(describe(definition, call) + ", which has the propagation REQUIRES_NEW or"
                     + " NOT_SUPPORTED. Its writes would remain when the operation fails, and be repeated by a retry.",
                     "Write plain @Transactional there, or readOnly = true if it only reads. If its writes may remain,"
-                            + " as those of an audit log:\n\n" + ParticipantFences.key(definition.branch()) + "="
-                            + definition.fenceKind());
+                            + " as those of an audit log:\n\n" + (definition.style() == FenceStyle.STEPS
+                                    ? DeclarationChecks.SETTING + "=" + SEPARATE_TRANSACTIONS
+                                    : ParticipantFences.key(definition.branch()) + "=" + definition.fenceKind()));
         }
     }
 

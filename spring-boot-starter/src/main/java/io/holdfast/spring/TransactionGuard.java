@@ -60,6 +60,9 @@ final class TransactionGuard implements BeanPostProcessor {
             if (HAS_SHARDS && transaction.isNewTransaction() && transaction instanceof TransactionStatus status) {
                 SpringCommits.requireAtomic(status);
             }
+            if (HAS_JDBC && transaction.isNewTransaction() && !transaction.isReadOnly()) {
+                SeparateTransactions.requireCommittable(manager);
+            }
         }
     }
 

@@ -55,6 +55,11 @@ final class VerifiedTransactions implements Transactions {
         this.database = database;
     }
 
+    /** Whether a fence has a transaction open on this thread. */
+    static boolean isRunning() {
+        return LATE_FAILURE.get() != null;
+    }
+
     private static boolean isPresent(String type) {
         return ClassUtils.isPresent(type, VerifiedTransactions.class.getClassLoader());
     }

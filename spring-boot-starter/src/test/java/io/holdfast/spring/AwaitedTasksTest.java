@@ -7,6 +7,7 @@ import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.Workflow;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -27,6 +28,9 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.client.RestClient;
 
 /** Start-up refuses effects on other threads for which a body or an operation waits, and accepts the harmless uses of threads. */
@@ -187,6 +191,28 @@ class AwaitedTasksTest {
         }
     }
 
+    static class Wallet {
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
+        public void debit() {
+        }
+    }
+
+    static class StepWithItsOwnTransaction extends Base implements Refills {
+        final Wallet wallet;
+
+        StepWithItsOwnTransaction(Wallet wallet) {
+            this.wallet = wallet;
+        }
+
+        @Override
+        public void refill(String item) {
+            Workflow.step("money", () -> wallet.debit());
+        }
+    }
+
+    @EnableTransactionManagement(proxyTargetClass = true)
+    static class Transactions {}
+
     private static ApplicationContextRunner application(Class<?> bean) {
         DataSource database = Databases.fresh();
         return Applications.with(HoldfastAutoConfiguration.class, JoiningAutoConfiguration.class)
@@ -223,5 +249,13 @@ class AwaitedTasksTest {
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast P10]"));
         application(WritesOnItsOwnConnection.class).withPropertyValues("holdfast.checks=P10")
                 .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void aStepCannotWriteInATransactionOfItsOwn() {
+        ApplicationContextRunner application = application(StepWithItsOwnTransaction.class).withBean(Wallet.class)
+                .withUserConfiguration(Transactions.class).withPropertyValues("holdfast.branches.refills.fence=steps");
+        application.run(context -> assertThat(context).getFailure().hasStackTraceContaining("REQUIRES_NEW"));
+        application.withPropertyValues("holdfast.checks=P03").run(context -> assertThat(context).hasNotFailed());
     }
 }

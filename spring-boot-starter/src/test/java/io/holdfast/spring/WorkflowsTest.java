@@ -335,6 +335,12 @@ class WorkflowsTest {
                     isCash.element = true;
                     throw new RejectedException("undo it");
                 }
+                case "a growing list in an undo" -> {
+                    List<Integer> due = new ArrayList<>(List.of(1));
+                    step("pay", () -> UNDOS.add("pay " + due), () -> UNDOS.add("refund " + due));
+                    due.add(2);
+                    throw new RejectedException("undo it");
+                }
                 case "a copy in an undo" -> {
                     step("pay", Account.class, Account::new, account -> account.amount += 10);
                     throw new RejectedException("undo it");
@@ -656,7 +662,8 @@ class WorkflowsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a counter in an undo, (IntRef) that has changed", "a map in an undo, (HashMap) that has changed",
+    @CsvSource({"a counter in an undo, (IntRef) that has changed",
+            "a growing list in an undo, (ArrayList) that has changed", "a map in an undo, (HashMap) that has changed",
             "a wrapper in an undo, that has changed", "a flag in an undo, (BooleanRef) that has changed",
             "a quote in an undo, (Account) that has changed",
             "a copy in an undo, detached copy"})

@@ -79,6 +79,8 @@ final class RemoteLink implements Link {
             Metadata.BINARY_BYTE_MARSHALLER);
     /** Refusals of one node that another one, or the same one later, does not give. */
     private static final Set<String> PASSING = Set.of("starting", "draining", "no_leader");
+    private static final Set<ErrorCode> NOT_ADMITTED = Set.of(ErrorCode.OVERLOADED, ErrorCode.DRAINING,
+            ErrorCode.NO_LEADER, ErrorCode.UNAUTHENTICATED, ErrorCode.FORBIDDEN);
 
     private final SecureRandom random = new SecureRandom();
     private final List<Node> nodes;
@@ -233,7 +235,7 @@ final class RemoteLink implements Link {
                             // This node may hang: the next request begins with another one.
                             preferred = (index + 1) % nodes.size();
                         }
-                        throw problem(e);
+                        throw mayHaveArrived ? problemOfResend(e) : problem(e);
                     }
                     mayHaveArrived |= mayHaveArrived(e);
                     if (mayHaveArrived && !isRepeatable) {
@@ -288,6 +290,15 @@ final class RemoteLink implements Link {
         Throwable cause = failure.getStatus().getCause();
         String said = String.valueOf(failure.getStatus().getDescription());
         return cause == null ? said : said + " (" + cause.getMessage() + ")";
+    }
+
+    /** A node that does not admit a request says nothing about an earlier send of it. */
+    private static RuntimeException problemOfResend(StatusRuntimeException failure) {
+        RuntimeException problem = problem(failure);
+        return problem instanceof RefusedException refused && refused.transaction() == null
+                && NOT_ADMITTED.contains(refused.code())
+                        ? new NoAnswerException(true, String.valueOf(refused.getMessage()), refused)
+                        : problem;
     }
 
     private static RuntimeException problem(StatusRuntimeException failure) {

@@ -65,6 +65,8 @@ class RemoteLinkTest {
 
     private final AtomicInteger tried = new AtomicInteger();
     private final BlockingQueue<WorkerHello> hellos = new LinkedBlockingQueue<>();
+    private final AtomicInteger begins = new AtomicInteger();
+    private volatile boolean refusesResends;
     private Server server;
     private final BlockingQueue<WorkerResult> results = new LinkedBlockingQueue<>();
 
@@ -72,6 +74,10 @@ class RemoteLinkTest {
     private final class Node extends CoordinatorImplBase {
         @Override
         public void begin(BeginRequest request, StreamObserver<TransactionStatus> observer) {
+            if (refusesResends && begins.incrementAndGet() > 1) {
+                observer.onError(Status.UNAUTHENTICATED.asRuntimeException());
+                return;
+            }
             observer.onError(Status.UNAVAILABLE.withDescription("connection reset").asRuntimeException());
         }
 
@@ -166,6 +172,12 @@ class RemoteLinkTest {
             assertThatThrownBy(() -> holdfast.saga().then(flight::book, 1).start())
                     .isInstanceOf(UnknownOutcomeException.class);
         }
+    }
+
+    @Test
+    void neitherIsOneWhoseResendIsRefused() {
+        refusesResends = true;
+        aSagaThatMayHaveBegunIsNotCalledUnavailable();
     }
 
     @Test

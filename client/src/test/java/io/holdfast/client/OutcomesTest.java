@@ -1,0 +1,19 @@
+package io.holdfast.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.api.Decision;
+import io.holdfast.api.State;
+import io.holdfast.client.link.TransactionStatus;
+import org.junit.jupiter.api.Test;
+
+class OutcomesTest {
+
+    @Test
+    void aSettledTransactionIsCancelledOnlyIfThatWasDecided() {
+        assertThat(Outcomes.of(new TransactionStatus("order", State.SETTLED_BY_HAND, "stuck", null, false)))
+                .isInstanceOf(Outcome.Pending.class);
+        assertThat(Outcomes.of(new TransactionStatus("order", State.SETTLED_BY_HAND, "stuck", Decision.CANCEL, false)))
+                .isInstanceOf(Outcome.Cancelled.class);
+    }
+}
