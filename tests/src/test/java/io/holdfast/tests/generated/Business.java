@@ -3,6 +3,7 @@ package io.holdfast.tests.generated;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
+import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.Workflow;
 import io.holdfast.tests.process.Eventually;
@@ -73,6 +74,9 @@ final class Business {
         }
         Transaction nested = script.nested();
         if (nested != null) {
+            if (call.kind() == Kind.STEP && operation == Operation.COMPENSATE) {
+                askForSagaOfStep(run, call);
+            }
             new Caller(deployment, application, run).nest(nested, changesThread);
         }
         halfway(behaviour, order);
@@ -83,6 +87,15 @@ final class Business {
             application.update(SqlTrouble::catchDuplicateKey);
         }
         suffer(script.fault(), () -> run.isFirst(call, operation, script.fault()));
+    }
+
+    /** An undo that sends anything has to know that outcome. */
+    private void askForSagaOfStep(Run run, Call step) {
+        Transaction saga = step.forward().nested();
+        String gid = saga == null || saga.style() != Transaction.Style.SAGA ? null : run.gid(saga);
+        if (gid != null && application.holdfast().ask(gid) instanceof Outcome.Pending) {
+            throw new IllegalStateException("the Saga of the step has not finished");
+        }
     }
 
     private void halfway(Script.Behaviour behaviour, Order order) {
