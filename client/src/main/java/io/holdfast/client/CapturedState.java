@@ -1,31 +1,19 @@
 package io.holdfast.client;
 
 import java.lang.ref.WeakReference;
-import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.Proxy;
-import java.util.AbstractCollection;
-import java.util.AbstractMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.ConcurrentModificationException;
 import java.util.Date;
 import java.util.Deque;
 import java.util.IdentityHashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,31 +29,6 @@ final class CapturedState {
     private static final int MAX_DEPTH = 6;
     private static final int MAX_OBJECTS = 10_000;
     private static final Set<String> BEAN_ANNOTATIONS = Set.of("Component", "Service", "Repository");
-    /** Clients and builders, whose internal state changes when they are used. The objects of other libraries are compared. */
-    private static final Pattern INFRASTRUCTURE = Pattern.compile("(javax|jakarta|jdk|sun|com\\.sun|com\\.zaxxer"
-            + "|org\\.(mybatis|slf4j)|ch\\.qos|io\\.(micrometer|holdfast\\.(fence|client))"
-            + "|org\\.apache\\.(ibatis|logging|kafka|hc|http|shardingsphere|commons\\.logging)"
-            + "|com\\.baomidou\\.dynamic|org\\.jooq\\.impl"
-            + "|org\\.springframework(?!\\.util\\.\\w*Map|\\.jdbc\\.support\\.GeneratedKeyHolder"
-            + "|\\.jdbc\\.core\\.namedparam\\.MapSql))\\..*"
-            + "|kotlinx\\..*(Coroutine|Scope|Job|Dispatcher|Scheduler|EventLoop)\\w*");
-    /** The fields in which the collections and proxies of Hibernate keep what they have loaded. */
-    private static final Set<String> HIBERNATE_CONTENT = Set.of("bag", "collection", "list", "set", "map", "values",
-            "target");
-    /** The fields that lead to the conditions and assignments of a MyBatis-Plus wrapper. Its others cache the SQL. */
-    private static final Set<String> WRAPPER_CONTENT = Set.of("wrapperChildren", "expression", "normal", "sqlSet");
-    /** Fields that a read may fill. Hibernate adds fields of its own to entities. */
-    private static final Pattern CACHE = Pattern.compile("(?i)\\$\\$_(?!hibernate_interceptor).*|.*(hash|cache).*");
-    /** Containers of the JDK whose text shows their content. */
-    private static final Pattern DESCRIBED = Pattern.compile("java\\.(nio\\.\\w+Buffer|io\\.(String|CharArray)Writer"
-            + "|io\\.ByteArrayOutputStream|util\\.(BitSet|StringJoiner|\\w+Statistics|concurrent\\.atomic\\.\\w+))");
-    private static final ClassValue<Boolean> IS_OPAQUE = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            return INFRASTRUCTURE.matcher(type.getName()).matches();
-        }
-    };
-
     private static final int MAX_REFUSED = 1_000;
     private static final Deque<Refusal> REFUSED = new ArrayDeque<>();
 
@@ -116,7 +79,7 @@ final class CapturedState {
     /** An object of this run that has changed since; null if there is none. */
     @Nullable
     Object changed() {
-        return firstOfThisRun((object, before) -> !isSameContent(before, contentOf(object)));
+        return firstOfThisRun((object, before) -> !isSameContent(before, ObjectContent.of(object)));
     }
 
     /**
@@ -126,7 +89,7 @@ final class CapturedState {
     @Nullable
     Object overwritten(CapturedState other) {
         return firstOfThisRun((object, before) -> other.contents.containsKey(object) && isVariableOrList(object)
-                ? !isSameContent(before, contentOf(object))
+                ? !isSameContent(before, ObjectContent.of(object))
                 : hasLostValue(object, before));
     }
 
@@ -135,7 +98,7 @@ final class CapturedState {
     }
 
     private static boolean hasLostValue(Object object, List<@Nullable Object> before) {
-        List<@Nullable Object> after = contentOf(object);
+        List<@Nullable Object> after = ObjectContent.of(object);
         if (isSameContent(before, after)) {
             return false;
         }
@@ -242,7 +205,7 @@ final class CapturedState {
             for (Object value : level) {
                 if (value != null && !isValue(value) && found.size() < MAX_OBJECTS && !found.containsKey(value)
                         && (entersServices || !isService(value))) {
-                    List<@Nullable Object> content = contentOf(value);
+                    List<@Nullable Object> content = ObjectContent.of(value);
                     found.put(value, content);
                     next.addAll(content);
                 }
@@ -258,85 +221,5 @@ final class CapturedState {
         // A prototype may belong to one run.
         return Proxies.isProxy(type)
                 || annotations.stream().anyMatch(BEAN_ANNOTATIONS::contains) && !annotations.contains("Scope");
-    }
-
-    private static List<@Nullable Object> contentOf(Object value) {
-        Class<?> type = value.getClass();
-        if (Proxy.isProxyClass(type)) {
-            return List.of(Proxy.getInvocationHandler(value));
-        }
-        if (type.isArray()) {
-            return IntStream.range(0, Math.min(Array.getLength(value), MAX_OBJECTS))
-                    .<@Nullable Object>mapToObj(i -> Array.get(value, i)).toList();
-        }
-        if (type.getName().startsWith("java.")) {
-            return contentOfPlatformObject(value);
-        }
-        if (type.getName().startsWith("org.hibernate.")) {
-            return Fingerprint.fields(value, field -> HIBERNATE_CONTENT.contains(field.getName()));
-        }
-        if (type.getName().startsWith("com.baomidou.") && type.getName().contains(".conditions.")) {
-            return value instanceof Collection<?> segments
-                    ? Arrays.asList(segments.toArray())
-                    : Fingerprint.fields(value, field -> WRAPPER_CONTENT.contains(field.getName()));
-        }
-        if (IS_OPAQUE.get(type)) {
-            return List.of();
-        }
-        List<@Nullable Object> content = new ArrayList<>(Fingerprint.fields(value, CapturedState::isContent));
-        if (value instanceof AbstractMap || value instanceof AbstractCollection) {
-            content.addAll(contentOfPlatformObject(value));
-        }
-        return content;
-    }
-
-    private static boolean isContent(Field field) {
-        boolean mayBeCache = Modifier.isTransient(field.getModifiers()) || field.getName().startsWith("$$_");
-        return !mayBeCache || !CACHE.matcher(field.getName()).matches() && !isOfLibrary(field.getDeclaringClass());
-    }
-
-    /** The transient fields of collections hold their views. */
-    private static boolean isOfLibrary(Class<?> type) {
-        return type.getName().matches("(kotlinx?|com\\.google\\.common|org\\.(apache|springframework))\\..*");
-    }
-
-    private static List<@Nullable Object> contentOfPlatformObject(Object value) {
-        try {
-            if (value instanceof Collection<?> items) {
-                return Arrays.asList(items.toArray());
-            }
-            if (value instanceof Map<?, ?> map) {
-                return Stream.<@Nullable Object>concat(Stream.of(map.keySet().toArray()),
-                        Stream.of(map.values().toArray())).toList();
-            }
-        } catch (ConcurrentModificationException | ArrayIndexOutOfBoundsException sharedWithOtherThreads) {
-            return List.of();
-        }
-        if (value instanceof Iterator) {
-            // Its position is hidden, so it never counts as unchanged.
-            return List.of(new Object());
-        }
-        if (value instanceof Map.Entry<?, ?> entry) {
-            return Arrays.<@Nullable Object>asList(entry.getKey(), entry.getValue());
-        }
-        if (value instanceof Optional<?> optional) {
-            return Collections.singletonList(optional.orElse(null));
-        }
-        if (value instanceof Date date) {
-            return List.of(date.getTime());
-        }
-        if (value instanceof Calendar calendar) {
-            return List.of(calendar.getTimeInMillis());
-        }
-        if (value instanceof AtomicReference<?> reference) {
-            return Collections.singletonList(reference.get());
-        }
-        if (value instanceof Future<?> future) {
-            return List.of(future.isDone());
-        }
-        return value instanceof Number || value instanceof CharSequence
-                || DESCRIBED.matcher(value.getClass().getName()).matches()
-                        ? List.of(value.toString())
-                        : List.of();
     }
 }
