@@ -292,6 +292,11 @@
       <properties><tests.without.tag>never</tests.without.tag></properties>
     </profile>
     <profile>
+      <!-- mvn -Pkotlin: the starter adds its Kotlin tests. The compiler leaves no process behind. -->
+      <id>kotlin</id>
+      <properties><kotlin.compiler.daemon>false</kotlin.compiler.daemon></properties>
+    </profile>
+    <profile>
       <!-- mvn -Pcoverage verify: which lines the tests run, in target/site/jacoco of each module. -->
       <id>coverage</id>
       <build>

@@ -137,7 +137,6 @@
     <profile>
       <!-- mvn -Pkotlin: also compiles, lints and runs the tests in src/test/kotlin. -->
       <id>kotlin</id>
-      <properties><kotlin.compiler.daemon>false</kotlin.compiler.daemon></properties>
       <dependencies>
         <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-reflect</artifactId><version>2.3.21</version><scope>test</scope></dependency>
       </dependencies>
