@@ -37,6 +37,9 @@ public interface Commits {
         /** Submits the message to the coordinator, unless that has happened. If it throws, the transaction must roll back. */
         void submit();
 
+        /** After a rollback: submits the message if a statement such as {@code truncate} has committed its marker before. */
+        void submitIfCommitted(Connection connection) throws SQLException;
+
         /** Called when the transaction has ended, however it has. */
         void ended();
     }

@@ -8,6 +8,7 @@ import io.holdfast.client.link.NewTransaction;
 import io.holdfast.client.link.NoAnswerException;
 import io.holdfast.client.link.RefusedException;
 import java.sql.Connection;
+import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /** A message between the write of its marker and the end of its database transaction. For one thread. */
@@ -61,6 +62,13 @@ final class OutgoingMessage implements Commits.Part {
         } catch (RuntimeException | Error e) {
             ended();
             throw e;
+        }
+    }
+
+    @Override
+    public void submitIfCommitted(Connection connection) throws SQLException {
+        if (unsubmitted != null && hasOwnMarker && check.markers().mayHaveSurvivedRollback(gid, connection)) {
+            submit();
         }
     }
 

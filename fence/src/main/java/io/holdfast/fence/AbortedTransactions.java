@@ -5,18 +5,24 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * Finds a transaction without a fence row whose commit would silently roll back, as PostgreSQL's does after a caught error. For Holdfast's own
- * modules.
+ * Finds a transaction without a fence row whose commit would succeed although its writes are lost: on PostgreSQL after any caught error, and
+ * elsewhere after a caught deadlock. For Holdfast's own modules.
  */
 public final class AbortedTransactions {
 
     private AbortedTransactions() {
     }
 
+    /** The connection for the statements of a transaction that has just begun, and for {@link #refuse}. */
+    public static Connection observed(Connection transaction) {
+        return RollbackObserver.around(transaction);
+    }
+
     /** @throws IllegalStateException if it would */
     public static void refuse(Connection transaction, BranchCall call) {
         try {
             if (!transaction.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
+                requireNoRollback(transaction, call);
                 return;
             }
             for (Connection physical : ShardedConnections.physical(transaction, call)) {
@@ -32,6 +38,14 @@ public final class AbortedTransactions {
         } catch (SQLException e) {
             throw new IllegalStateException("a transaction of " + call + " cannot commit. After an SQL error PostgreSQL"
                     + " rolls all of it back: let the exception propagate, or avoid it with \"on conflict\"", e);
+        }
+    }
+
+    private static void requireNoRollback(Connection transaction, BranchCall call) {
+        SQLException rollback = RollbackObserver.rollbackOf(transaction);
+        if (rollback != null) {
+            throw new IllegalStateException("a transaction of " + call + " cannot commit, because the database has"
+                    + " rolled back its earlier writes. Let the exception of a deadlock propagate", rollback);
         }
     }
 }

@@ -105,12 +105,22 @@ public final class MessageMarkers {
         }
     }
 
+    /** Whether DDL may have committed the marker of a transaction that was then rolled back. On PostgreSQL it commits nothing. */
+    public boolean mayHaveSurvivedRollback(String gid, Connection connection) throws SQLException {
+        return Dialect.of(connection) != Dialect.POSTGRESQL && mayExist(gid, connection);
+    }
+
+    private boolean mayExist(String gid, Connection connection) throws SQLException {
+        return !(fence instanceof InDatabase<?> local)
+                || local.database.layoutOf(connection).hasRow(connection,
+                        new BranchCall(gid, BRANCH_ID, Operation.TRY));
+    }
+
     /** @throws IllegalStateException if the database has rolled back a marker that this transaction has written, or has aborted it */
     public void requireWritten(String gid, Connection transaction) {
         SQLException failure = null;
         try {
-            if (!(fence instanceof InDatabase<?> local) || local.database.layoutOf(transaction).hasRow(transaction,
-                    new BranchCall(gid, BRANCH_ID, Operation.TRY))) {
+            if (mayExist(gid, transaction)) {
                 return;
             }
         } catch (SQLException e) {

@@ -39,6 +39,11 @@ final class SqlErrors {
                 || isLockTimeout(error);
     }
 
+    /** Whether the database has rolled back the whole transaction, as it does for the victim of a deadlock. */
+    static boolean endsTransaction(SQLException error) {
+        return isRetryable(error) && !isLockTimeout(error);
+    }
+
     /** Whether a statement waited for another transaction until the lock timeout. */
     static boolean isLockTimeout(SQLException error) {
         return LOCK_NOT_AVAILABLE_STATE.equals(error.getSQLState())

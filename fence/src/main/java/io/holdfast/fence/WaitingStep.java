@@ -73,6 +73,11 @@ record WaitingStep(StepLog log, int number, Undo undo) {
     /** A rejection rolls back only the last run. A step that has started a Saga usually rejects because that has compensated itself. */
     void rejected(Row begun) throws Exception {
         StepProgress progress = StepProgress.ofColumn(begun.result());
+        if (progress == StepProgress.UNCOUNTED) {
+            throw new IllegalStateException("step \"" + begun.name() + "\" of " + log.call() + " rejects after it has"
+                    + " waited, and the database does not tell whether it had written, so its undo may or may not be due."
+                    + " It needs manual review. Let one step act, and the next one wait");
+        }
         if (undo.needsResult() || undo.hasStartedTransaction()) {
             if (progress == StepProgress.WRITTEN) {
                 throw new IllegalStateException("step \"" + begun.name() + "\" of " + log.call() + " rejects after it"
@@ -80,11 +85,6 @@ record WaitingStep(StepLog log, int number, Undo undo) {
                         + " review. Let one step act, and the next one wait");
             }
             return;
-        }
-        if (progress == StepProgress.UNCOUNTED) {
-            throw new IllegalStateException("step \"" + begun.name() + "\" of " + log.call() + " rejects after it has"
-                    + " waited, and the database does not tell whether it had written, so its undo may or may not be due."
-                    + " It needs manual review. Let one step act, and the next one wait");
         }
         if (progress == StepProgress.WRITTEN || progress == StepProgress.STARTED) {
             undo.run("");

@@ -374,6 +374,19 @@ abstract class StepsContract {
     }
 
     @Test
+    void aStepThatRejectsAfterUncountedWritesNeedsReviewIfItsUndoNeedsTheResult() throws Exception {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        Code code = waitingAfterFlight(() -> {
+            if (!isFirst.getAndSet(false)) {
+                throw new RejectedException("no seat");
+            }
+        }, result -> write(gid, "-" + result));
+        assertThatThrownBy(() -> act(gid, code)).isInstanceOf(OngoingException.class);
+        execute("update holdfast_fence_steps set result = 'uncounted' where step = 2 and gid = '" + gid + "'");
+        assertThatThrownBy(() -> act(gid, code)).hasMessageContaining("manual review");
+    }
+
+    @Test
     void eachCallDoesAStepHoweverLittleTimeItHas() throws Exception {
         Code code = () -> {
             for (String name : List.of("1", "2", "3")) {

@@ -20,9 +20,6 @@ final class CollaboratorCheck {
             "org.springframework.transaction.annotation.AnnotationTransactionAttributeSource",
             CollaboratorCheck.class.getClassLoader());
 
-    /** A workflow always names its fence, so that cannot be its way to accept them. */
-    private static final String SEPARATE_TRANSACTIONS = "P03";
-
     private CollaboratorCheck() {
     }
 
@@ -55,7 +52,7 @@ final class CollaboratorCheck {
             OwnConnectionCheck.verify(definition, calls);
         }
         boolean hasOneTransaction = definition.requiresAtomicity() || definition.style() == FenceStyle.STEPS
-                && DeclarationChecks.isOn(definition.beans(), SEPARATE_TRANSACTIONS);
+                && DeclarationChecks.isOn(definition.beans(), SecondTransaction.CHECK);
         for (Call call : calls) {
             if (definition.requiresAtomicity()) {
                 NonTransactionalClientCheck.verifyCall(definition.branch(), definition.fenceKind(), call);
@@ -94,7 +91,7 @@ final class CollaboratorCheck {
                     + " NOT_SUPPORTED. Its writes would remain when the operation fails, and be repeated by a retry.",
                     "Write plain @Transactional there, or readOnly = true if it only reads. If its writes may remain,"
                             + " as those of an audit log:\n\n" + (definition.style() == FenceStyle.STEPS
-                                    ? DeclarationChecks.SETTING + "=" + SEPARATE_TRANSACTIONS
+                                    ? DeclarationChecks.SETTING + "=" + SecondTransaction.CHECK
                                     : ParticipantFences.key(definition.branch()) + "=" + definition.fenceKind()));
         }
     }

@@ -32,22 +32,18 @@ final class OtherDatabases implements TransactionSynchronization, AutoCloseable 
     private final DataSource fenced;
     private final List<ReadingConnection> connections = new ArrayList<>();
     private final Map<DataSource, ConnectionHolder> holders = new LinkedHashMap<>();
-    private final boolean requiresAtomicity;
+    private final SecondTransaction second;
     private boolean isSuspended;
     private boolean isClosed;
 
-    private OtherDatabases(DataSource fenced, boolean requiresAtomicity) {
+    private OtherDatabases(DataSource fenced, SecondTransaction second) {
         this.fenced = fenced;
-        this.requiresAtomicity = requiresAtomicity;
+        this.second = second;
     }
 
-    /**
-     * Refuses writes to the others until it is closed. Call it in the transaction of the fence.
-     *
-     * @param requiresAtomicity whether to refuse a second writing transaction on the database of the fence too
-     */
-    static OtherDatabases closed(DataSource fenced, List<DataSource> others, boolean requiresAtomicity) {
-        OtherDatabases closed = new OtherDatabases(fenced, requiresAtomicity);
+    /** Refuses writes to the others until it is closed. Call it in the transaction of the fence. */
+    static OtherDatabases closed(DataSource fenced, List<DataSource> others, SecondTransaction second) {
+        OtherDatabases closed = new OtherDatabases(fenced, second);
         for (DataSource other : others) {
             if (!TransactionSynchronizationManager.hasResource(other)) {
                 ReadingConnection connection = new ReadingConnection(other::getConnection, OtherDatabases::refusal);
@@ -58,7 +54,7 @@ final class OtherDatabases implements TransactionSynchronization, AutoCloseable 
                 closed.holders.put(other, holder);
             }
         }
-        if (requiresAtomicity) {
+        if (second == SecondTransaction.REFUSED_IN_OPERATION) {
             CurrentScope.requireAtomicity();
         }
         TransactionSynchronizationManager.bindResource(OtherDatabases.class, closed);
@@ -76,10 +72,8 @@ final class OtherDatabases implements TransactionSynchronization, AutoCloseable 
             if (database != null && !sharesTransaction(database, closed.fenced)) {
                 throw refusal();
             }
-            if (closed.isSuspended && closed.requiresAtomicity) {
-                throw new IllegalStateException("branch " + TransactionContext.current().branch() + " begins a second"
-                        + " writing transaction, which would remain when the operation fails. Use the propagation"
-                        + " REQUIRED, or name the fence in holdfast.branches.NAME.fence if these writes may remain");
+            if (closed.isSuspended) {
+                closed.second.requireAllowed();
             }
         }
     }

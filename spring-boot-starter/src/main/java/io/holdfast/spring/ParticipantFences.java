@@ -57,7 +57,11 @@ final class ParticipantFences {
      */
     Fence of(String branch, boolean isXa) {
         Fence shared = chosen(branch, isXa);
-        Fence fence = shared.within(this::transactionsOn);
+        SecondTransaction second = FenceStyle.of(shared) == FenceStyle.STEPS
+                && DeclarationChecks.isOn(beans, SecondTransaction.CHECK)
+                        ? SecondTransaction.REFUSED_IN_STEP
+                        : SecondTransaction.ALLOWED;
+        Fence fence = shared.within(database -> transactionsOn(database, second));
         all.putIfAbsent(shared, fence);
         ofBranches.put(branch, fence);
         return fence;
@@ -69,7 +73,7 @@ final class ParticipantFences {
         List<DataSource> databases = new ArrayList<>();
         Fence fence = shared.within(database -> {
             databases.add(database);
-            return transactionsOn(database);
+            return transactionsOn(database, SecondTransaction.ALLOWED);
         });
         if (databases.isEmpty() || fence.kind().equals(XA)) {
             throw new WrongSetupException("The fence " + fence.kind() + " is no part of a database transaction, and"
@@ -110,10 +114,10 @@ final class ParticipantFences {
     }
 
     /** Without them JdbcTemplate, JPA and MyBatis would write outside of the transaction that has the row of the branch. */
-    private Transactions transactionsOn(DataSource database) {
+    private Transactions transactionsOn(DataSource database, SecondTransaction second) {
         return ClassUtils.isPresent("org.springframework.jdbc.datasource.DataSourceTransactionManager",
                 ParticipantFences.class.getClassLoader())
-                        ? new VerifiedTransactions(SpringTransactions.on(database, beans), database, beans)
+                        ? new VerifiedTransactions(SpringTransactions.on(database, beans, second), database, beans)
                         : Transactions.of(database);
     }
 

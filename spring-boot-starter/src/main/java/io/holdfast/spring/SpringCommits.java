@@ -257,7 +257,16 @@ final class SpringCommits implements Commits {
 
         @Override
         public void afterCompletion(int status) {
-            message.ended();
+            try {
+                if (status == STATUS_ROLLED_BACK && !connection.isClosed()) {
+                    message.submitIfCommitted(connection);
+                }
+            } catch (SQLException | RuntimeException e) {
+                LOG.error("Message {} is not sent, because its transaction has failed. If a statement such as truncate"
+                        + " has committed the writes before it, send it again", message.gid(), e);
+            } finally {
+                message.ended();
+            }
         }
     }
 

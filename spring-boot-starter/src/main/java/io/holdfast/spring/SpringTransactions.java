@@ -39,10 +39,13 @@ final class SpringTransactions implements Transactions {
     private final ListableBeanFactory beans;
     /** Whether the database prepares the transactions instead of committing them. */
     private final boolean isPrepared;
+    /** Applies unless the operation requires atomicity. */
+    private final SecondTransaction second;
     private @Nullable List<DataSource> others;
 
     private SpringTransactions(PlatformTransactionManager manager, DataSource database, ListableBeanFactory beans,
-            boolean isPrepared) {
+            boolean isPrepared, SecondTransaction second) {
+        this.second = second;
         this.isPrepared = isPrepared;
         this.manager = manager;
         this.database = database;
@@ -50,10 +53,11 @@ final class SpringTransactions implements Transactions {
     }
 
     /** With the manager of this database: an application may have others, for another database or for messages. */
-    static Transactions on(DataSource database, ListableBeanFactory beans) {
+    static Transactions on(DataSource database, ListableBeanFactory beans, SecondTransaction second) {
         if (database instanceof PreparingDataSource preparing) {
             Transactions prepared = new SpringTransactions(
-                    new DataSourceTransactionManager(new JoinedByTarget(preparing)), preparing.target(), beans, true);
+                    new DataSourceTransactionManager(new JoinedByTarget(preparing)), preparing.target(), beans, true,
+                    second);
             return HAS_JPA ? new WithoutEntities(prepared, preparing.target(), beans) : prepared;
         }
         DataSourceTransactionManager own = new DataSourceTransactionManager(database);
@@ -63,7 +67,7 @@ final class SpringTransactions implements Transactions {
         return new SpringTransactions(usual != null && fits
                 ? usual
                 : managers.orderedStream().filter(manager -> isOn(own, manager)).findFirst().orElse(own), database,
-                beans, false);
+                beans, false, second);
     }
 
     /** Connections that JdbcTemplate and MyBatis find under the data source that they know. */
@@ -108,7 +112,8 @@ final class SpringTransactions implements Transactions {
                 ? manager
                 : Objects.requireNonNullElse(declared.manager(), manager);
         TransactionStatus transaction = chosen.getTransaction(definition(declared.attributes(), timeout));
-        try (OtherDatabases closed = OtherDatabases.closed(database, others(), declared.requiresAtomicity())) {
+        try (OtherDatabases closed = OtherDatabases.closed(database, others(),
+                declared.requiresAtomicity() ? SecondTransaction.REFUSED_IN_OPERATION : second)) {
             MyBatisCaches.register(isPrepared);
             MyBatisBatches.register();
             Connection connection = DataSourceUtils.getConnection(database);

@@ -56,6 +56,13 @@ final class TransactionGuard implements BeanPostProcessor {
         }
 
         @Override
+        public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (HAS_JDBC && failure == null && transaction.isNewTransaction() && !transaction.isReadOnly()) {
+                SeparateTransactions.observe(manager);
+            }
+        }
+
+        @Override
         public void beforeCommit(TransactionExecution transaction) {
             if (HAS_SHARDS && transaction.isNewTransaction() && transaction instanceof TransactionStatus status) {
                 SpringCommits.requireAtomic(status);

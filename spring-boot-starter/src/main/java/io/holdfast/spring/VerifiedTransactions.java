@@ -3,7 +3,6 @@ package io.holdfast.spring;
 import io.holdfast.fence.GuardedConnection;
 import io.holdfast.fence.PreparingDataSource;
 import io.holdfast.fence.Transactions;
-import java.lang.reflect.Field;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -19,7 +18,6 @@ import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Keeps application code from ending the Spring transaction of a branch, and lets the fence verify the transaction after the application's
@@ -29,19 +27,12 @@ final class VerifiedTransactions implements Transactions {
 
     private static final boolean HAS_JPA = isPresent("org.springframework.orm.jpa.EntityManagerHolder")
             && isPresent("jakarta.persistence.EntityManager");
-    /** The holder has no public setter, and a second holder would lose its timeout and its rollback-only flag. */
-    private static final Field CONNECTION = Objects
-            .requireNonNull(ReflectionUtils.findField(ConnectionHolder.class, "currentConnection"));
 
     private static final boolean HAS_HIBERNATE = HAS_JPA
             && isPresent("org.hibernate.engine.spi.SessionFactoryImplementor");
 
     /** Of the transaction that this thread runs: a failed verification that Spring would only log. */
     private static final ThreadLocal<@Nullable AtomicReference<@Nullable Exception>> LATE_FAILURE = new ThreadLocal<>();
-
-    static {
-        ReflectionUtils.makeAccessible(CONNECTION);
-    }
 
     private final Transactions transactions;
     private final DataSource database;
@@ -94,7 +85,7 @@ final class VerifiedTransactions implements Transactions {
                 return body.run(connection);
             }
             Connection bound = holder.getConnection();
-            ReflectionUtils.setField(CONNECTION, holder,
+            BoundConnections.replace(holder,
                     GuardedConnection.of(bound, () -> {
                         requireNoDynamicTransaction();
                         if (requireTenant != null) {
@@ -104,7 +95,7 @@ final class VerifiedTransactions implements Transactions {
             try {
                 return body.run(connection);
             } finally {
-                ReflectionUtils.setField(CONNECTION, holder, bound);
+                BoundConnections.replace(holder, bound);
             }
         });
     }

@@ -338,4 +338,19 @@ class MessagePhasesTest {
             assertDelivered("tea", "water");
         });
     }
+
+    @Test
+    void aMessageFollowsTheWritesThatDdlHasCommitted() {
+        DataSource database = Databases.fresh();
+        PlatformTransactionManager manager = new DataSourceTransactionManager(database);
+        run(database, manager, context -> {
+            new TransactionTemplate(manager).executeWithoutResult(status -> {
+                context.getBean(Sender.class).send("before");
+                new JdbcTemplate(database).execute("create table staging (id int)");
+                context.getBean(Sender.class).send("after");
+                status.setRollbackOnly();
+            });
+            assertDelivered("before");
+        });
+    }
 }

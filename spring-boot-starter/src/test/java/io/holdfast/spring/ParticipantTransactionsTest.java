@@ -6,13 +6,19 @@ import static io.holdfast.spring.Banks.account;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
+import io.holdfast.client.BranchMethod;
+import io.holdfast.client.Client;
 import io.holdfast.client.Outcome;
+import io.holdfast.client.Workflow;
+import io.holdfast.client.link.BranchRequest;
 import io.holdfast.spring.Banks.Bank;
 import io.holdfast.spring.Banks.Till;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -224,5 +230,63 @@ class ParticipantTransactionsTest {
                         .run(context -> assertThat(context).getFailure().hasStackTraceContaining(message)));
         Banks.with(Audit.class, Audited.class).withPropertyValues("holdfast.branches.money.fence=local")
                 .run(context -> assertThat(Banks.hold(context, 30)).isInstanceOf(Outcome.Confirmed.class));
+    }
+
+    static class IgnoresADeadlock extends Bank {
+        IgnoresADeadlock(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        @Transactional
+        public void hold(int amount) {
+            super.hold(amount);
+            assertThatThrownBy(() -> new JdbcTemplate(db).execute("call signal('40001', 'deadlock')"))
+                    .hasStackTraceContaining("deadlock");
+        }
+
+        @Override
+        public void release(int amount) {
+        }
+    }
+
+    @Test
+    void aTransactionUnderTheIntentFenceFailsAfterACaughtDeadlock() {
+        Banks.with(IgnoresADeadlock.class).withPropertyValues("holdfast.branches.money.fence=intent").run(context -> {
+            assertThatThrownBy(Banks.hold(context, 30)::get).hasStackTraceContaining("cannot commit");
+            assertThat(account(context)).isEqualTo(UNTOUCHED);
+        });
+    }
+
+    static class AuditedWorkflow extends Till {
+        private final TransactionTemplate separate;
+
+        AuditedWorkflow(DataSource db, PlatformTransactionManager transactions) {
+            super(db);
+            separate = new TransactionTemplate(transactions);
+            separate.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+        }
+
+        @Override
+        public void pay(int amount) {
+            Workflow.step("pay", () -> separate.executeWithoutResult(status -> super.pay(amount)));
+        }
+    }
+
+    @Test
+    void aStepCannotBeginASecondWritingTransactionUnlessTheCheckIsOff() {
+        var application = Banks.with(AuditedWorkflow.class)
+                .withPropertyValues("holdfast.branches.payment.fence=steps");
+        application.run(context -> {
+            BranchRequest action = new BranchRequest("order", "payment.1", Operation.ACTION, "branch:payment",
+                    BranchMethod.payload(30), Duration.ofSeconds(20));
+            assertThat(Objects.requireNonNull(context.getBean(Client.class).participant("payment")).call(action))
+                    .asString().contains("second writing transaction", "P03");
+            assertThat(account(context)).isEqualTo(UNTOUCHED);
+        });
+        application.withPropertyValues("holdfast.checks=P03").run(context -> {
+            Banks.pay(context, 30).get();
+            assertThat(account(context)).isEqualTo(PAID);
+        });
     }
 }

@@ -1,0 +1,29 @@
+package io.holdfast.spring;
+
+import io.holdfast.client.TransactionContext;
+import org.jspecify.annotations.Nullable;
+
+/** Whether an operation may begin a writing transaction beside that of its fence. */
+enum SecondTransaction {
+    ALLOWED(null),
+    REFUSED_IN_OPERATION("name the fence in holdfast.branches.NAME.fence"),
+    REFUSED_IN_STEP("set " + DeclarationChecks.SETTING + "=" + SecondTransaction.CHECK);
+
+    /** A workflow always names its fence, so it accepts them by switching off this check. */
+    static final String CHECK = "P03";
+
+    private final @Nullable String optOut;
+
+    SecondTransaction(@Nullable String optOut) {
+        this.optOut = optOut;
+    }
+
+    /** @throws IllegalStateException unless it may */
+    void requireAllowed() {
+        if (optOut != null) {
+            throw new IllegalStateException("branch " + TransactionContext.current().branch() + " begins a second"
+                    + " writing transaction, which would remain when the operation fails. Use the propagation"
+                    + " REQUIRED, or " + optOut + " if these writes may remain");
+        }
+    }
+}
