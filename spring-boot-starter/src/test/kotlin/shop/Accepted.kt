@@ -94,3 +94,10 @@ class CallsItsProxy(
 
     @GlobalTransaction fun one() = Unit
 }
+
+@Service
+class CatchesTheOutcomeOfItsBody : Accepted {
+    fun all(holdfast: Holdfast) = runCatching { holdfast.tcc().call { one() }.get() }.isSuccess
+
+    @GlobalTransaction fun one() = Unit
+}

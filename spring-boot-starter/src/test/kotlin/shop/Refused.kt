@@ -1,6 +1,7 @@
 package shop
 
 import io.holdfast.api.GlobalTransaction
+import io.holdfast.client.Holdfast
 import io.holdfast.client.Messages
 import io.holdfast.spring.TransactionElement
 import kotlinx.coroutines.CoroutineDispatcher
@@ -10,8 +11,10 @@ import kotlinx.coroutines.async
 import kotlinx.coroutines.flow.collect
 import kotlinx.coroutines.flow.flow
 import kotlinx.coroutines.flow.flowOn
+import kotlinx.coroutines.flow.retry
 import kotlinx.coroutines.launch
 import kotlinx.coroutines.runBlocking
+import kotlinx.coroutines.supervisorScope
 import kotlinx.coroutines.withContext
 import org.springframework.stereotype.Service
 import kotlin.concurrent.thread
@@ -203,4 +206,41 @@ class SelfCallWithoutATransaction : Refused {
     fun all() = runCatching { one() }.isSuccess
 
     @GlobalTransaction fun one() = Unit
+}
+
+@Service
+@RefusedBy("T11")
+class SelfCallUnderASupervisor : Refused {
+    @GlobalTransaction fun all() {
+        runBlocking { supervisorScope { launch { one() } } }
+    }
+
+    @GlobalTransaction fun one() = Unit
+}
+
+@Service
+@RefusedBy("T11")
+class SelfCallInARetriedFlow : Refused {
+    @GlobalTransaction fun all() = runBlocking { flow { emit(one()) }.retry(2).collect() }
+
+    @GlobalTransaction fun one() = Unit
+}
+
+@Service
+@RefusedBy("T11")
+class SelfCallCaughtInABody : Refused {
+    fun all(holdfast: Holdfast) = holdfast.tcc().call { runCatching { one() }.isSuccess }
+
+    @GlobalTransaction fun one() = Unit
+}
+
+@Service
+@RefusedBy("P13")
+class WritesUnderAMonitor :
+    Participant(),
+    Refused {
+    override fun refill(item: String) =
+        synchronized(this) {
+            if (db.queryForList("select free from stock").isEmpty()) write()
+        }
 }

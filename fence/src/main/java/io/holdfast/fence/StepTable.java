@@ -79,11 +79,32 @@ final class StepTable implements OwnTable {
         return rows(connection, call, " order by step");
     }
 
-    /** Null if the step is not recorded. */
+    /** A step of a locked workflow; null if it is not recorded. */
     @Nullable
     Row find(Connection connection, BranchCall call, int step) throws SQLException {
-        List<Row> found = rows(connection, call, " and step = " + step);
+        // On InnoDB a plain read would fix the snapshot before the step takes its own locks.
+        boolean locks = dialect == Dialect.MARIADB;
+        if (locks && isMissing(connection, call, step)) {
+            return null;
+        }
+        List<Row> found = rows(connection, call, " and step = " + step + (locks ? " for update" : ""));
         return found.isEmpty() ? null : found.get(0);
+    }
+
+    /** A locking read of a missing row would lock the gap, in which other workflows begin. An insert locks only its row. */
+    private boolean isMissing(Connection connection, BranchCall call, int step) throws SQLException {
+        String gid = branches.column(call.gid());
+        String branchId = branches.column(call.branchId());
+        if (insert(connection, "insert ignore", gid, branchId, new Row(step, "", StepState.BEGUN, "")) == 0) {
+            return false;
+        }
+        try (PreparedStatement delete = connection
+                .prepareStatement("delete from " + table + KEY + " and step = " + step)) {
+            delete.setString(1, gid);
+            delete.setString(2, branchId);
+            delete.executeUpdate();
+        }
+        return true;
     }
 
     /**
@@ -139,11 +160,11 @@ final class StepTable implements OwnTable {
 
     /** @throws SQLException of {@link SqlErrors#isDuplicate} if the row exists */
     void insert(Connection connection, BranchCall call, Row row) throws SQLException {
-        insert(connection, branches.column(call.gid()), branches.column(call.branchId()), row);
+        insert(connection, "insert", branches.column(call.gid()), branches.column(call.branchId()), row);
     }
 
-    private void insert(Connection connection, String gid, String branchId, Row row) throws SQLException {
-        try (PreparedStatement insert = connection.prepareStatement("insert into " + table
+    private int insert(Connection connection, String verb, String gid, String branchId, Row row) throws SQLException {
+        try (PreparedStatement insert = connection.prepareStatement(verb + " into " + table
                 + " (gid, branch_id, step, name, state, result, changed_at_millis) values (?, ?, ?, ?, ?, ?, ?)")) {
             insert.setString(1, gid);
             insert.setString(2, branchId);
@@ -152,7 +173,7 @@ final class StepTable implements OwnTable {
             insert.setString(5, row.state().column());
             insert.setString(6, row.result());
             insert.setLong(7, row.changedAtMillis());
-            insert.executeUpdate();
+            return insert.executeUpdate();
         }
     }
 
@@ -214,7 +235,7 @@ final class StepTable implements OwnTable {
 
     @Override
     public void insertId(Connection connection, String id) throws SQLException {
-        insert(connection, "", "id", new Row(0, id, StepState.RUNNING, ""));
+        insert(connection, "insert", "", "id", new Row(0, id, StepState.RUNNING, ""));
     }
 
     @Override

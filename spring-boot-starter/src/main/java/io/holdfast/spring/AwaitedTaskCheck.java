@@ -32,7 +32,7 @@ final class AwaitedTaskCheck {
     static void verifyOperation(ReachableCode code, Method operation) {
         for (AwaitedTask task : AwaitedTask.of(code, operation)) {
             for (Call call : effects(task)) {
-                if (WritingCalls.includes(call)) {
+                if (writes(task, call)) {
                     throw refusal(task, call, "outside the database transaction of its branch, so the write would"
                             + " remain when the operation fails", "Write on the thread of the branch");
                 }
@@ -48,7 +48,7 @@ final class AwaitedTaskCheck {
         boolean carriesThreads = calls.stream().anyMatch(call -> call.type() == TransactionContext.class);
         for (AwaitedTask task : AwaitedTask.of(code, body)) {
             for (Call call : effects(task)) {
-                if (refusesWrites && WritingCalls.includes(call)) {
+                if (refusesWrites && writes(task, call)) {
                     throw refusal(task, call, "outside a branch, so the write would remain after a cancel",
                             "Make the write a branch");
                 }
@@ -63,6 +63,11 @@ final class AwaitedTaskCheck {
                 }
             }
         }
+    }
+
+    private static boolean writes(AwaitedTask task, Call call) {
+        return WritingCalls.includes(call)
+                || WritingCalls.changesEntity(call) && task.calls().stream().anyMatch(WritingCalls::beginsTransaction);
     }
 
     private static List<Call> effects(AwaitedTask task) {

@@ -2,10 +2,11 @@ package io.holdfast.spring;
 
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.ReturnedValues;
+import io.holdfast.client.Tcc;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -15,22 +16,32 @@ import org.springframework.util.ReflectionUtils;
  */
 final class CaughtSelfCallCheck {
 
+    /** Functions of coroutines, futures and Reactor that continue after the failure of a lambda. */
+    private static final Pattern ABSORBING = Pattern
+            .compile("(kotlinx\\.coroutines|java\\.util\\.concurrent|reactor)\\..*"
+                    + "#(supervisorScope|SupervisorJob|retry|catch|exceptionally|handle|onError).*");
+
     private CaughtSelfCallCheck() {
     }
 
     static List<String> mistakes(Class<?> type) {
-        List<Method> transactions = Stream
-                .of(ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS))
+        List<Method> methods = List
+                .of(ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS));
+        List<Method> transactions = methods.stream()
                 .filter(method -> AnnotatedElementUtils.hasAnnotation(method, GlobalTransaction.class)).toList();
-        if (transactions.size() < 2) {
+        if (transactions.isEmpty()) {
             return List.of();
         }
         ClassCode code = new ClassCode(type.getClassLoader());
-        return transactions.stream().flatMap(caller -> transactions.stream()
-                .filter(called -> !called.equals(caller) && survivesFailure(code, type, caller, called))
-                .map(called -> "[holdfast " + KotlinSelfCallCheck.CODE + "] the call of " + called.getName() + " in "
-                        + caller.getName() + " bypasses the proxy, so a failure that is caught would not cancel the"
-                        + " transaction. Call it from another bean (" + type.getName() + ")"))
+        return methods.stream()
+                .filter(caller -> transactions.contains(caller) || KotlinSelfCallCheck.usesTcc(code, type, caller))
+                .flatMap(caller -> transactions.stream()
+                        .filter(called -> !called.equals(caller) && survivesFailure(code, type, caller, called))
+                        .map(called -> "[holdfast " + KotlinSelfCallCheck.CODE + "] the call of "
+                                + KotlinSelfCallCheck.name(called) + " in "
+                                + KotlinSelfCallCheck.name(caller)
+                                + " bypasses the proxy, so a failure that is caught would not cancel the"
+                                + " transaction. Call it from another bean (" + type.getName() + ")"))
                 .toList();
     }
 
@@ -39,6 +50,8 @@ final class CaughtSelfCallCheck {
         if (ReturnedValues.mayReturnFailure(called)) {
             return calls(code, type, bodies, called);
         }
+        boolean absorbs = bodies.stream().flatMap(body -> body.calls().stream())
+                .anyMatch(call -> ABSORBING.matcher(call.owner() + "#" + call.name()).matches());
         for (ClassCode.Body body : bodies) {
             List<ClassCode.Member> guarded = ownCalls(code, type, body, body.guarded());
             if (guarded.stream().anyMatch(call -> KotlinSelfCallCheck.invokes(call, called)) || calls(code, type,
@@ -46,7 +59,10 @@ final class CaughtSelfCallCheck {
                 return true;
             }
             for (ClassCode.Task task : body.tasks()) {
-                if ((body.guarded().contains(task.callee()) || catchesFromFunction(code, task.callee()))
+                // A TCC sees the failure of its own body.
+                if (!task.callee().owner().equals(Tcc.class.getName())
+                        && (absorbs || body.guarded().contains(task.callee())
+                                || catchesFromFunction(code, task.callee()))
                         && !body.obtained().contains(type.getName())
                         && calls(code, type, code.closure(type, task), called)) {
                     return true;

@@ -45,12 +45,13 @@ final class ClassCode {
      * @param obtained the classes of its parameters, of the fields that it reads, and of what it casts or gets from calls
      * @param tasks    the lambdas that it passes to other methods
      * @param guarded  the calls whose exceptions it may catch
+     * @param locked   the calls that it makes while it holds a monitor or lock
      */
     record Body(String name, Set<Member> calls, Set<Member> fields, Set<String> created, Set<String> obtained,
-            List<Task> tasks, Set<Member> guarded) {
+            List<Task> tasks, Set<Member> guarded, Set<Member> locked) {
 
         Body with(Set<String> references) {
-            return new Body(name, calls, fields, created, references, tasks, guarded);
+            return new Body(name, calls, fields, created, references, tasks, guarded, locked);
         }
 
         /** A static method may get whatever its caller has. */
@@ -63,7 +64,14 @@ final class ClassCode {
         static Body empty(String name) {
             return new Body(name, new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>(),
                     new LinkedHashSet<>(),
-                    new ArrayList<>(), new LinkedHashSet<>());
+                    new ArrayList<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
+        }
+
+        /** The part of it that holds a lock. */
+        Body criticalSection() {
+            Body section = empty(name).with(obtained);
+            section.calls.addAll(locked);
+            return section;
         }
     }
 
@@ -129,7 +137,12 @@ final class ClassCode {
 
     /** As {@link #closure(Class, Collection)}, for a task of one of its methods. */
     List<Body> closure(Class<?> type, Task task) {
-        return closure(type, List.of(task.entry()), new LinkedHashSet<>());
+        return closure(type, task.entry());
+    }
+
+    /** As {@link #closure(Class, Collection)}, for a part of one of its methods. */
+    List<Body> closure(Class<?> type, Body part) {
+        return closure(type, List.of(part), new LinkedHashSet<>());
     }
 
     private List<Body> closure(Class<?> type, List<Body> entries, Set<String> seen) {
@@ -188,7 +201,7 @@ final class ClassCode {
                     }
                 }
                 methods.put(name + descriptor, body);
-                return new Instructions(body);
+                return new Instructions(body, new CriticalSection(access, body.locked()));
             }
         });
         return methods;
@@ -197,6 +210,7 @@ final class ClassCode {
     private static final class Instructions extends MethodVisitor {
 
         private final Body body;
+        private final CriticalSection section;
         private final Handoff.Tracker handoffs = new Handoff.Tracker();
         /** The lambdas and anonymous classes that no call has taken yet. */
         private Body pending = Body.empty("");
@@ -209,9 +223,15 @@ final class ClassCode {
         private final Set<Integer> aliases = new HashSet<>(Set.of(0));
         private boolean isThisOnTop;
 
-        Instructions(Body body) {
+        Instructions(Body body, CriticalSection section) {
             super(SpringAsmInfo.ASM_VERSION);
             this.body = body;
+            this.section = section;
+        }
+
+        @Override
+        public void visitInsn(int opcode) {
+            section.onInstruction(opcode);
         }
 
         @Override
@@ -248,6 +268,7 @@ final class ClassCode {
             if (!name.equals("<init>")) {
                 Member callee = new Member(className(owner), name + descriptor, opcode == Opcodes.INVOKESTATIC);
                 body.calls().add(callee);
+                section.onCall(callee);
                 if (openHandlers > 0) {
                     body.guarded().add(callee);
                 }
@@ -277,6 +298,7 @@ final class ClassCode {
                     Member lambda = new Member(className(target.getOwner()), target.getName() + target.getDesc(),
                             target.getTag() == Opcodes.H_INVOKESTATIC);
                     body.calls().add(lambda);
+                    section.onCall(lambda);
                     pending.calls().add(lambda);
                 }
             }

@@ -37,6 +37,9 @@ final class CollaboratorCheck {
                         && AwaitedTaskCheck.isOn(definition.beans())) {
                     AwaitedTaskCheck.verifyOperation(code, operation);
                 }
+                if (definition.style() == FenceStyle.TRANSACTION || definition.style() == FenceStyle.STEPS) {
+                    ReleasedLockCheck.verify(definition, code, operation);
+                }
             } catch (LinkageError | TypeNotPresentException e) {
                 LOG.warn(
                         "The beans that {} of branch {} calls cannot be checked, because they refer to missing classes",

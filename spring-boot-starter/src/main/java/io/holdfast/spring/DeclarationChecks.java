@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import io.holdfast.processor.LoadedClasses;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +29,10 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
 
     /** @param off the codes that are switched off */
     DeclarationChecks(String off) {
-        classes = new LoadedClasses(off);
+        // The compiler's checker does not know this code.
+        classes = new LoadedClasses(
+                Stream.of(off.split(",")).filter(code -> !code.strip().equals(ReleasedLockCheck.CODE))
+                        .collect(Collectors.joining(",")));
         checksSelfCalls = !off.contains(KotlinSelfCallCheck.CODE);
         checksPlans = !off.contains(DroppedPlanCheck.CODE);
         functions = off.contains(KotlinFunctionCheck.CODE) ? null : new KotlinFunctionCheck();

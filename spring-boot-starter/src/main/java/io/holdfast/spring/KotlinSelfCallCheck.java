@@ -34,8 +34,8 @@ final class KotlinSelfCallCheck {
             if (!transactions.contains(caller) && !Modifier.isPrivate(modifiers) && !Modifier.isStatic(modifiers)) {
                 List<ClassCode.Member> calls = ownCalls(code, type, caller);
                 transactions.stream().filter(called -> calls.stream().anyMatch(call -> invokes(call, called)))
-                        .forEach(called -> mistakes.add("[holdfast " + CODE + "] the call of " + called.getName()
-                                + " in " + caller.getName() + " bypasses the proxy and begins no transaction. Call it"
+                        .forEach(called -> mistakes.add("[holdfast " + CODE + "] the call of " + name(called)
+                                + " in " + name(caller) + " bypasses the proxy and begins no transaction. Call it"
                                 + " from another bean (" + type.getName() + ")"));
             }
         }
@@ -45,10 +45,20 @@ final class KotlinSelfCallCheck {
     /** None if the method starts a transaction itself. One that obtains another reference of its class calls through the proxy. */
     private static List<ClassCode.Member> ownCalls(ClassCode code, Class<?> type, Method caller) {
         List<ClassCode.Body> bodies = code.closure(type, List.of(ClassCode.signature(caller)));
-        return bodies.stream().anyMatch(body -> body.obtained().contains(Tcc.class.getName()))
+        return usesTcc(code, type, caller)
                 ? List.of()
                 : bodies.stream().flatMap(body -> body.calls().stream()
                         .filter(call -> code.isOwn(call, type) && !body.obtained().contains(call.owner()))).toList();
+    }
+
+    static boolean usesTcc(ClassCode code, Class<?> type, Method caller) {
+        return code.closure(type, List.of(ClassCode.signature(caller))).stream()
+                .anyMatch(body -> body.obtained().contains(Tcc.class.getName()));
+    }
+
+    /** As in the source: Kotlin appends a hash if the signature has a value class. */
+    static String name(Method method) {
+        return method.getName().replaceFirst("-.*", "");
     }
 
     /** A call that omits arguments goes through a generated method. */

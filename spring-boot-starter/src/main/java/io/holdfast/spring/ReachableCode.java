@@ -109,6 +109,28 @@ final class ReachableCode {
         return found;
     }
 
+    /**
+     * Code that runs while a monitor or lock is held.
+     *
+     * @param method the one that holds it
+     */
+    record Locked(String path, String method, List<Call> calls) {}
+
+    /** The critical sections in all code that an operation reaches. */
+    List<Locked> criticalSectionsOf(Method operation) {
+        List<Locked> found = new ArrayList<>();
+        for (Call caller : applicationCodeOf(operation)) {
+            List<ClassCode.Body> bodies = code.closure(caller.type(), List.of(caller.signature()));
+            for (ClassCode.Body body : bodies) {
+                if (!body.locked().isEmpty()) {
+                    found.add(new Locked(pathThrough(caller), body.name(),
+                            follow(callsIn(code.closure(caller.type(), body.criticalSection()), bodies, caller))));
+                }
+            }
+        }
+        return found;
+    }
+
     /** A field that reachable code uses, and the object that has it; null if it is static. */
     record UsedField(Field field, @Nullable Object owner) {}
 

@@ -22,8 +22,11 @@ final class SetupFailureAnalyzer implements FailureAnalyzer {
             if (cause instanceof MissingFenceTableException missing) {
                 return new FailureAnalysis("The table " + missing.table() + " is missing. Participants remember there"
                         + " what they have done.",
-                        "Create it:\n\n" + missing.createSql()
-                                + "\n\nor let the application create it:\n\nholdfast.fence.create=always",
+                        missing.isSharded()
+                                ? "Create it directly on one shard, and list it in ShardingSphere's rule !SINGLE:\n\n"
+                                        + missing.createSql()
+                                : "Create it:\n\n" + missing.createSql()
+                                        + "\n\nor let the application create it:\n\nholdfast.fence.create=always",
                         missing);
             }
             String message = cause.getMessage();

@@ -7,12 +7,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.springframework.core.annotation.MergedAnnotations;
 
 /** Recognises calls that write to a database, by the names of the libraries' types and methods. */
 final class WritingCalls {
 
     private static final Pattern CHANGE = Pattern.compile("(save|insert|update|delete|remove).*");
+    private static final Pattern QUERY = Pattern
+            .compile("(select|find|query|count|exists|list|fetch).*|get(One|ById|ResultList|SingleResult).*");
+    private static final Pattern ACCESSOR = Pattern
+            .compile("(get|is|has|component)[A-Z0-9].*|toString|equals|hashCode");
     private static final Map<String, Pattern> PLAIN_JDBC = Map.of(
             "java.sql.Statement", Pattern.compile("execute(Large)?(Update|Batch)"));
     private static final Map<String, Pattern> LIBRARIES = Map.ofEntries(
@@ -37,6 +42,26 @@ final class WritingCalls {
         return isPlainJdbc(call) || isListed(call, LIBRARIES) || isDeclaredWrite(call);
     }
 
+    /** Whether it reads through one of these libraries. */
+    static boolean isQuery(Call call) {
+        return QUERY.matcher(call.methodName()).matches() && (isMapper(call) || NonTransactionalClientCheck
+                .supertypes(call.type()).anyMatch(type -> LIBRARIES.containsKey(type.getName())));
+    }
+
+    /** JPA writes such a change without a further call, if the entity belongs to a transaction. */
+    static boolean changesEntity(Call call) {
+        return !ACCESSOR.matcher(call.methodName()).matches() && Stream.of(call.type().getAnnotations())
+                .anyMatch(annotation -> annotation.annotationType().getName().equals("jakarta.persistence.Entity"));
+    }
+
+    /** Whether it begins a database transaction on a thread that has none. */
+    static boolean beginsTransaction(Call call) {
+        return call.type().getName().matches("org\\.springframework\\..*\\.Transaction(Template|Operations)")
+                || Stream.concat(annotations(call).stream(),
+                        Stream.of(call.type().getAnnotations()).map(Annotation::annotationType))
+                        .anyMatch(type -> type.getSimpleName().equals("Transactional"));
+    }
+
     /** No library is involved that could check the statement when it runs. */
     static boolean isPlainJdbc(Call call) {
         return isListed(call, PLAIN_JDBC);
@@ -49,11 +74,14 @@ final class WritingCalls {
 
     /** A method of a mapper or repository. The statement of a mapper may be in an XML file, which leaves only its name. */
     private static boolean isDeclaredWrite(Call call) {
-        Object receiver = call.receiver() == null ? null : AdviceChain.singletonTarget(call.receiver());
-        boolean isMapper = receiver != null && Proxy.isProxyClass(receiver.getClass())
-                && Proxy.getInvocationHandler(receiver).getClass().getName().endsWith("MapperProxy");
-        return isMapper && CHANGE.matcher(call.methodName()).matches()
+        return isMapper(call) && CHANGE.matcher(call.methodName()).matches()
                 || annotations(call).stream().anyMatch(type -> ANNOTATIONS.contains(type.getSimpleName()));
+    }
+
+    private static boolean isMapper(Call call) {
+        Object receiver = call.receiver() == null ? null : AdviceChain.singletonTarget(call.receiver());
+        return receiver != null && Proxy.isProxyClass(receiver.getClass())
+                && Proxy.getInvocationHandler(receiver).getClass().getName().endsWith("MapperProxy");
     }
 
     /** Of the called method, in all its supertypes. */

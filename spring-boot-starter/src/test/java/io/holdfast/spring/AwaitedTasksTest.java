@@ -8,6 +8,7 @@ import io.holdfast.api.Compensate;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.Workflow;
+import jakarta.persistence.Entity;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -31,6 +32,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionOperations;
 import org.springframework.web.client.RestClient;
 
 /** Start-up refuses effects on other threads for which a body or an operation waits, and accepts the harmless uses of threads. */
@@ -63,6 +65,25 @@ class AwaitedTasksTest {
 
         private void revertLater(String item) {
             db.update(WRITE, item);
+        }
+    }
+
+    @Entity
+    static class Shelf {
+        int free;
+
+        void refill() {
+            free = 100;
+        }
+    }
+
+    static class ChangesAnEntityInAFuture extends Base implements Refills {
+        @Override
+        public void refill(String item) {
+            CompletableFuture.runAsync(
+                    () -> TransactionOperations.withoutTransaction()
+                            .executeWithoutResult(status -> new Shelf().refill()))
+                    .join();
         }
     }
 
@@ -222,7 +243,8 @@ class AwaitedTasksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {WritesInAStream.class, WritesInAFuture.class, WritesThroughAHelper.class,
+    @ValueSource(classes = {WritesInAStream.class, WritesInAFuture.class, ChangesAnEntityInAFuture.class,
+            WritesThroughAHelper.class,
             BodyWithAThread.class, BodyWithAnExecutor.class,
             BodyWithACoroutine.class})
     void anAwaitedEffectIsRefused(Class<?> bean) {
