@@ -101,3 +101,14 @@ class CatchesTheOutcomeOfItsBody : Accepted {
 
     @GlobalTransaction fun one() = Unit
 }
+
+fun PassesItsProxy.twice() = repeat(2) { one() }
+
+@Service
+class PassesItsProxy(
+    val beans: BeanFactory,
+) : Accepted {
+    fun all() = (beans.getBean("self") as PassesItsProxy).twice()
+
+    @GlobalTransaction fun one() = Unit
+}

@@ -17,6 +17,7 @@ import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.supervisorScope
 import kotlinx.coroutines.withContext
 import org.springframework.stereotype.Service
+import org.springframework.web.client.RestClient
 import kotlin.concurrent.thread
 import kotlin.coroutines.CoroutineContext
 
@@ -243,4 +244,36 @@ class WritesUnderAMonitor :
         synchronized(this) {
             if (db.queryForList("select free from stock").isEmpty()) write()
         }
+}
+
+interface Checkout {
+    fun one()
+
+    fun all() = one()
+}
+
+@Service
+@RefusedBy("T11")
+class SelfCallInADefaultMethod :
+    Checkout,
+    Refused {
+    @GlobalTransaction override fun one() = Unit
+}
+
+fun SelfCallInAnExtension.twice() = repeat(2) { one() }
+
+@Service
+@RefusedBy("T11")
+class SelfCallInAnExtension : Refused {
+    fun all() = twice()
+
+    @GlobalTransaction fun one() = Unit
+}
+
+@Service
+@RefusedBy("T15")
+class PostsWithALazyClient : Refused {
+    private val bank by lazy { RestClient.create() }
+
+    @GlobalTransaction fun order() = bank.pay()
 }

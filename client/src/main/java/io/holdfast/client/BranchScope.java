@@ -2,6 +2,7 @@ package io.holdfast.client;
 
 import io.holdfast.api.Operation;
 import io.holdfast.client.link.BranchRequest;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -75,6 +76,11 @@ final class BranchScope extends Scope {
     /** See {@link ParticipantAdvice#threadLocals}. */
     List<ThreadLocal<?>> threadLocals() {
         return offer == null ? List.of() : offer.threadLocals();
+    }
+
+    /** See {@link ParticipantAdvice#isReadByUndo}. */
+    boolean isReadByUndo(Field field) {
+        return offer != null && offer.isReadByUndo(field);
     }
 
     /** Of the workflow that runs in this scope, on one thread. */

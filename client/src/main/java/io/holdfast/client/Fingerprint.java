@@ -167,7 +167,7 @@ public final class Fingerprint {
         return Stream.<Class<?>>iterate(type, level -> level != null && level != Object.class, Class::getSuperclass);
     }
 
-    static boolean isEntity(Class<?> type) {
+    public static boolean isEntity(Class<?> type) {
         return hierarchy(type).flatMap(level -> Stream.of(level.getAnnotations()))
                 .anyMatch(annotation -> ENTITY_ANNOTATIONS.contains(annotation.annotationType().getSimpleName()));
     }

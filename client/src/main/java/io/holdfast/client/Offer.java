@@ -13,6 +13,7 @@ import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.Passage;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -88,6 +89,10 @@ final class Offer implements Participant {
 
     List<ThreadLocal<?>> threadLocals() {
         return advice.threadLocals();
+    }
+
+    boolean isReadByUndo(Field field) {
+        return advice.isReadByUndo(field);
     }
 
     /** For messages. */

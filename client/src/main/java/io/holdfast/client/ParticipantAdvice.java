@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -45,5 +46,10 @@ public interface ParticipantAdvice {
     /** Those of the application's own code that the steps of a workflow use. */
     default List<ThreadLocal<?>> threadLocals() {
         return List.of();
+    }
+
+    /** Whether an undo of the workflow is known to read this field of an object. */
+    default boolean isReadByUndo(Field field) {
+        return false;
     }
 }

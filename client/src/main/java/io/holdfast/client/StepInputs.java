@@ -1,30 +1,23 @@
 package io.holdfast.client;
 
-import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
-import java.util.Collection;
-import java.util.Comparator;
+import java.lang.reflect.Field;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Detects a replay that passes other values to its steps than the run that has recorded them, as a loop over a set does in another process.
  * Values may differ harmlessly, for example if they are read between steps, so only these cases are refused: a step has the values of another
- * recorded one; a step in a loop, or an undo, has other scalars than when the step ran. Belongs to one run of a workflow.
+ * recorded one; a step in a loop, or an undo, has other scalars than when the step ran; a new step has an id that an earlier one
+ * did not have when it ran. Belongs to one run of a workflow.
  */
 final class StepInputs {
 
     private static final int HASH_CHARS = 8;
     private static final int PREFIX_CHARS = 1 + 6 * HASH_CHARS;
-    private static final int MAX_LAMBDAS = 12;
-    private static final int MAX_ITEMS = 200;
 
     /** Whether a step had an undo. Its mark begins the stored text; no JSON value begins with one. */
     enum Undoing {
@@ -46,11 +39,11 @@ final class StepInputs {
     /** Hashes of the scalars that a lambda has captured. If their types differ, the code has changed, and the values cannot be compared. */
     private record Scalars(String types, String values) {
 
-        static Scalars of(@Nullable Object lambda) {
-            List<Object> captured = scalars(lambda, false, 0).toList();
+        static Scalars of(List<Object> captured) {
             return new Scalars(
-                    hash(captured.stream().map(value -> value.getClass().getSimpleName()).sorted(), HASH_CHARS),
-                    hash(captured.stream().map(StepInputs::text).sorted(), HASH_CHARS));
+                    CapturedValues.hash(captured.stream().map(value -> value.getClass().getSimpleName()).sorted(),
+                            HASH_CHARS),
+                    CapturedValues.hash(captured.stream().map(CapturedValues::text).sorted(), HASH_CHARS));
         }
 
         static Scalars at(String stored, int index) {
@@ -64,16 +57,20 @@ final class StepInputs {
     }
 
     /** @param step a hash of what the step has captured, with the fields of its objects */
-    record Input(String name, Undoing undoing, String step, Scalars ofStep, Scalars ofUndo) {
+    record Input(String name, Undoing undoing, String step, Scalars ofStep, Scalars ofUndo, StepIds ids) {
 
-        static Input of(String name, Object work, @Nullable Object undo) {
+        static Input of(String name, Object work, @Nullable Object undo, Predicate<Field> isReadByUndo) {
+            List<Object> withFields = CapturedValues.withDataFields(work);
             return new Input(name, undo == null ? Undoing.ABSENT : Undoing.PRESENT,
-                    hash(scalars(work, true, 0), 2 * HASH_CHARS), Scalars.of(work), Scalars.of(undo));
+                    CapturedValues.hash(withFields.stream(), 2 * HASH_CHARS),
+                    Scalars.of(CapturedValues.withIds(work, field -> false)),
+                    Scalars.of(CapturedValues.withIds(undo, isReadByUndo)), StepIds.among(withFields));
         }
 
         /** The text that is stored for a step. */
         String stored(String json) {
-            return undoing.mark + step + ofStep.types() + ofStep.values() + ofUndo.types() + ofUndo.values() + json;
+            return undoing.mark + step + ofStep.types() + ofStep.values() + ofUndo.types() + ofUndo.values()
+                    + ids.stored() + json;
         }
 
         private static @Nullable Input in(String stored, String name) {
@@ -81,7 +78,7 @@ final class StepInputs {
             Undoing undoing = Undoing.in(stored);
             return undoing != null
                     ? new Input(name, undoing, stored.substring(1, scalarsAt), Scalars.at(stored, scalarsAt),
-                            Scalars.at(stored, scalarsAt + 2 * HASH_CHARS))
+                            Scalars.at(stored, scalarsAt + 2 * HASH_CHARS), StepIds.in(stored.substring(PREFIX_CHARS)))
                     : null;
         }
 
@@ -97,6 +94,9 @@ final class StepInputs {
     private final Set<String> changed = new HashSet<>();
     private final Set<String> passed = new HashSet<>();
 
+    /** The hashes of the ids that this run has passed to recorded steps in place of others. */
+    private final Set<String> unstableIds = new HashSet<>();
+
     private final Set<String> confirmedSagas = new HashSet<>();
 
     static String json(String stored) {
@@ -109,11 +109,19 @@ final class StepInputs {
     }
 
     private static String withoutInput(String stored) {
-        return Undoing.in(stored) != null ? stored.substring(PREFIX_CHARS) : stored;
+        return Undoing.in(stored) != null ? StepIds.after(stored.substring(PREFIX_CHARS)) : stored;
     }
 
     /** Called before a step runs. */
-    void requireNotRecorded(Input input) {
+    void requireConsistent(Input input) {
+        if (input.ids().hashes().stream().anyMatch(unstableIds::contains)) {
+            throw refusal(
+                    "step \"" + input.name() + "\" shares an id with an earlier step, which ran with another one");
+        }
+        requireNotRecorded(input);
+    }
+
+    private void requireNotRecorded(Input input) {
         if (displaced.contains(input.key())) {
             throw refusal("step \"" + input.name() + "\" has already run with these values, at another position");
         }
@@ -125,6 +133,9 @@ final class StepInputs {
         Input recorded = Input.in(stored, input.name());
         if (recorded != null && recorded.ofStep().contradicts(input.ofStep())) {
             changed.add(input.name());
+        }
+        if (recorded != null) {
+            unstableIds.addAll(input.ids().replacing(recorded.ids()));
         }
         requireStableLoop(input);
         passed.add(input.name());
@@ -163,58 +174,8 @@ final class StepInputs {
         }
     }
 
-    /**
-     * The texts, numbers and constants that a lambda has captured, also in collections, and the ids of other objects.
-     *
-     * @param entersObjects whether an object counts by its own scalar fields instead
-     */
-    private static Stream<Object> scalars(@Nullable Object value, boolean entersObjects, int depth) {
-        if (value == null || depth == MAX_LAMBDAS) {
-            return Stream.empty();
-        }
-        Class<?> type = value.getClass();
-        if (isScalar(value)) {
-            return Stream.of(value);
-        }
-        if (value instanceof Map.Entry<?, ?> entry) {
-            return Stream.concat(scalars(entry.getKey(), entersObjects, depth + 1),
-                    scalars(entry.getValue(), entersObjects, depth + 1));
-        }
-        // Concurrent containers are shared state.
-        Object items = value instanceof Map<?, ?> map ? map.entrySet() : value;
-        if (items instanceof Collection<?> all && type.getPackageName().equals("java.util")) {
-            return all.size() > MAX_ITEMS
-                    ? Stream.empty()
-                    : Stream.of(all.toArray()).flatMap(item -> scalars(item, entersObjects, depth + 1))
-                            .sorted(Comparator.comparing(StepInputs::text));
-        }
-        if (type.isHidden() || type.isAnonymousClass()) {
-            return Fingerprint.fields(value).stream().flatMap(captured -> scalars(captured, entersObjects, depth + 1));
-        }
-        if (Proxies.isProxy(type) || type.getName().startsWith("java.")) {
-            return Stream.empty();
-        }
-        return entersObjects && Fingerprint.isData(type)
-                ? Fingerprint.fields(value).stream().<Object>flatMap(Stream::ofNullable).filter(StepInputs::isScalar)
-                : Stream.<Object>of(Fingerprint.idOf(value, 0)).filter(id -> !id.equals(""));
-    }
-
-    private static boolean isScalar(Object value) {
-        return value instanceof String || value instanceof Enum || value instanceof UUID
-                || value instanceof Number && value instanceof Comparable;
-    }
-
-    private static String text(Object scalar) {
-        return scalar instanceof BigDecimal number ? number.stripTrailingZeros().toPlainString() : scalar.toString();
-    }
-
-    private static String hash(Stream<?> parts, int chars) {
-        byte[] text = parts.map(StepInputs::text).collect(Collectors.joining("\n")).getBytes(StandardCharsets.UTF_8);
-        return HexFormat.of().formatHex(BranchScope.sha256().digest(text), 0, chars / 2);
-    }
-
     private static IllegalStateException refusal(String problem) {
         return new IllegalStateException(problem + ". Each run of a workflow has to compute the same values in the same"
-                + " order: loop over a list or a sorted collection, and read changing data in a step");
+                + " order: loop over a list or a sorted collection, and generate ids and read changing data in a step");
     }
 }

@@ -47,6 +47,15 @@ public enum StrayWrite {
         return scope instanceof BodyScope body && !body.awaitIndependence() ? IN_BODY : null;
     }
 
+    /** The exception that refuses the write. A body that catches it is cancelled all the same, because the write is missing. */
+    public IllegalStateException refusal(String message) {
+        IllegalStateException refusal = new IllegalStateException(message);
+        if (this == IN_BODY && Scope.current() instanceof BodyScope body) {
+            body.transaction().abort(refusal);
+        }
+        return refusal;
+    }
+
     /** Continues a sentence such as "a statement writes". */
     public String explanation() {
         return explanation;

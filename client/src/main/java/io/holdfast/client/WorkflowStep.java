@@ -34,10 +34,10 @@ final class WorkflowStep<T extends @Nullable Object> {
 
     /** The scope lasts until the transaction has completed, so that its listeners and entity callbacks have the key of the step. */
     T runOrReplay(@Nullable Consumer<? super T> undo) throws Exception {
-        Input input = Input.of(name, work, undo);
+        Input input = Input.of(name, work, undo, workflow::isReadByUndo);
         StepInputs inputs = workflow.stepInputs();
         String stored = Scope.call(scope, () -> steps.step(name, () -> {
-            inputs.requireNotRecorded(input);
+            inputs.requireConsistent(input);
             String json = run();
             return input.stored(scope.sagas().notes().stored(json));
         }, undo == null ? null : undoneBy(undo, input)));

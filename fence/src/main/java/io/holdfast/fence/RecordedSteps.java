@@ -129,6 +129,17 @@ public final class RecordedSteps {
         return current != null && !current.isInStep;
     }
 
+    /** The exception that refuses a write between steps. It fails the run even if the action catches it. */
+    public static IllegalStateException refusal(String message) {
+        IllegalStateException refusal = new IllegalStateException(message);
+        RecordedSteps current = CURRENT.get();
+        // A compensation replays only what was accepted before.
+        if (current != null && current.end == null && !current.takesBack) {
+            current.end = refusal;
+        }
+        return refusal;
+    }
+
     /** The number of the next step, from 1. */
     public int next() {
         return last + 1;

@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.ParticipantAdvice;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +23,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final Object proxy;
     private volatile @Nullable Instance instance;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
+    private volatile UndoReads undoReads = UndoReads.NONE;
 
     /**
      * @param bean  the participant with its advice
@@ -64,6 +66,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
             new SelfCallCheck(definition, chain.targetClass()).verifyAnnotatedMethods();
             CollaboratorCheck.verify(definition, chain.target());
             threadLocals = WorkflowThreadLocals.of(definition, chain.target());
+            undoReads = UndoReads.of(definition, chain.target());
         }
         Instance created = new Instance(chain, chain.hasFixedTarget(), chain.exposesProxy(), operations);
         instance = created;
@@ -95,6 +98,11 @@ final class AdvisedParticipant implements ParticipantAdvice {
     @Override
     public List<ThreadLocal<?>> threadLocals() {
         return threadLocals.read();
+    }
+
+    @Override
+    public boolean isReadByUndo(Field field) {
+        return undoReads.test(field);
     }
 
     /** Sets {@link AopContext#currentProxy}, which has no public setter, and returns its previous value. */

@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.fence.RecordedSteps;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,7 @@ final class BetweenSteps implements TransactionSynchronization {
     }
 
     static IllegalStateException refusal() {
-        return new IllegalStateException(
+        return RecordedSteps.refusal(
                 "a statement writes between the steps of a workflow, so each run would repeat it. Move it into a step");
     }
 

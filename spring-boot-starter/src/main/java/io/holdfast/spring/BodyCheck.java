@@ -57,6 +57,10 @@ final class BodyCheck implements SmartInitializingSingleton {
                 if (AwaitedTaskCheck.isOn(beans)) {
                     AwaitedTaskCheck.verifyBody(code, method, refusesWrites);
                 }
+                if (DeclarationChecks.isOn(beans, UnjoinedClientCheck.CODE)
+                        && code.from(method).stream().noneMatch(BodyCheck::mayDetach)) {
+                    UnjoinedClientCheck.verify(code, method);
+                }
             }
         }
     }

@@ -23,7 +23,7 @@ final class BodyWrites {
                 ? StrayWrite.ofCurrentThread()
                 : null;
         if (stray != null) {
-            throw new IllegalStateException("[holdfast " + CODE + "] a statement writes " + stray.explanation());
+            throw stray.refusal("[holdfast " + CODE + "] a statement writes " + stray.explanation());
         }
     }
 

@@ -5,7 +5,6 @@ import io.holdfast.client.ReturnedValues;
 import io.holdfast.client.Tcc;
 import java.lang.reflect.Method;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils;
@@ -46,16 +45,17 @@ final class CaughtSelfCallCheck {
     }
 
     private static boolean survivesFailure(ClassCode code, Class<?> type, Method caller, Method called) {
-        List<ClassCode.Body> bodies = code.closure(type, List.of(ClassCode.signature(caller)));
+        SelfCalls selfCalls = new SelfCalls(code, type);
+        List<ClassCode.Body> bodies = selfCalls.bodies(List.of(ClassCode.signature(caller)));
         if (ReturnedValues.mayReturnFailure(called)) {
-            return calls(code, type, bodies, called);
+            return invokes(selfCalls.in(bodies), called);
         }
         boolean absorbs = bodies.stream().flatMap(body -> body.calls().stream())
                 .anyMatch(call -> ABSORBING.matcher(call.owner() + "#" + call.name()).matches());
         for (ClassCode.Body body : bodies) {
-            List<ClassCode.Member> guarded = ownCalls(code, type, body, body.guarded());
-            if (guarded.stream().anyMatch(call -> KotlinSelfCallCheck.invokes(call, called)) || calls(code, type,
-                    code.closure(type, guarded.stream().map(ClassCode.Member::signature).toList()), called)) {
+            List<ClassCode.Member> guarded = selfCalls.among(body.guarded(), body);
+            if (invokes(guarded, called)
+                    || invokes(selfCalls.from(guarded.stream().map(ClassCode.Member::signature).toList()), called)) {
                 return true;
             }
             for (ClassCode.Task task : body.tasks()) {
@@ -64,7 +64,7 @@ final class CaughtSelfCallCheck {
                         && (absorbs || body.guarded().contains(task.callee())
                                 || catchesFromFunction(code, task.callee()))
                         && !body.obtained().contains(type.getName())
-                        && calls(code, type, code.closure(type, task), called)) {
+                        && invokes(selfCalls.in(code.closure(type, task)), called)) {
                     return true;
                 }
             }
@@ -78,14 +78,7 @@ final class CaughtSelfCallCheck {
                 .flatMap(body -> body.guarded().stream()).anyMatch(call -> Handoff.isFunction(call.owner()));
     }
 
-    private static boolean calls(ClassCode code, Class<?> type, List<ClassCode.Body> bodies, Method called) {
-        return bodies.stream().flatMap(body -> ownCalls(code, type, body, body.calls()).stream())
-                .anyMatch(call -> KotlinSelfCallCheck.invokes(call, called));
-    }
-
-    private static List<ClassCode.Member> ownCalls(ClassCode code, Class<?> type, ClassCode.Body body,
-            Set<ClassCode.Member> calls) {
-        return calls.stream().filter(call -> code.isOwn(call, type) && !body.obtained().contains(call.owner()))
-                .toList();
+    private static boolean invokes(List<ClassCode.Member> calls, Method called) {
+        return calls.stream().anyMatch(call -> KotlinSelfCallCheck.invokes(call, called));
     }
 }

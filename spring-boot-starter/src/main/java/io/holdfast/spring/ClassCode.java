@@ -81,7 +81,15 @@ final class ClassCode {
      * @param handoff null unless the called method is known to run them on another thread
      * @param entry   calls the lambdas or creates the anonymous classes, and does nothing else. Empty if they are parameters
      */
-    record Task(Member callee, @Nullable Handoff handoff, Body entry) {}
+    record Task(Member callee, @Nullable Handoff handoff, Body entry) {
+
+        /** An entry that calls only the last of them. */
+        Body lastLambda() {
+            Body last = Body.empty("");
+            entry.calls().stream().reduce((earlier, later) -> later).ifPresent(last.calls()::add);
+            return last;
+        }
+    }
 
     private final @Nullable ClassLoader loader;
     private final Map<Class<?>, Map<String, Body>> classes = new HashMap<>();
@@ -155,6 +163,14 @@ final class ClassCode {
                 if (isOwn(call, type) && seen.add(call.signature())) {
                     implementations(type, call.signature())
                             .forEach(called -> open.add(call.isStatic() ? called.calledBy(body) : called));
+                }
+            }
+            for (Member field : body.fields()) {
+                if (field.signature().endsWith("$delegate") && seen.add(field.signature())) {
+                    // The initializer of a lazy property of Kotlin.
+                    String initializer = field.signature().replace("$delegate", "_delegate$lambda");
+                    methods(type).values().stream().filter(method -> method.name().startsWith(initializer))
+                            .forEach(open::add);
                 }
             }
             for (String created : body.created()) {

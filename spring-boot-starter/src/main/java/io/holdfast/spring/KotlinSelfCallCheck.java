@@ -11,7 +11,7 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Check T11 for Kotlin classes, which the Java compiler does not see: a call of a {@link GlobalTransaction} method on {@code this}. */
+/** Check T11 for Kotlin classes and default methods, which the Java compiler does not see: a call of a {@link GlobalTransaction} method on {@code this}. */
 final class KotlinSelfCallCheck {
 
     static final String CODE = "T11";
@@ -20,7 +20,8 @@ final class KotlinSelfCallCheck {
     }
 
     static List<String> mistakes(Class<?> type) {
-        if (!KotlinDetector.isKotlinType(type)) {
+        boolean isKotlin = KotlinDetector.isKotlinType(type);
+        if (!isKotlin && type.getInterfaces().length == 0) {
             return List.of();
         }
         List<Method> methods = List
@@ -31,7 +32,8 @@ final class KotlinSelfCallCheck {
         List<String> mistakes = new ArrayList<>();
         for (Method caller : transactions.isEmpty() ? List.<Method>of() : methods) {
             int modifiers = caller.getModifiers();
-            if (!transactions.contains(caller) && !Modifier.isPrivate(modifiers) && !Modifier.isStatic(modifiers)) {
+            if ((isKotlin || caller.isDefault()) && !transactions.contains(caller) && !Modifier.isPrivate(modifiers)
+                    && !Modifier.isStatic(modifiers)) {
                 List<ClassCode.Member> calls = ownCalls(code, type, caller);
                 transactions.stream().filter(called -> calls.stream().anyMatch(call -> invokes(call, called)))
                         .forEach(called -> mistakes.add("[holdfast " + CODE + "] the call of " + name(called)
@@ -42,13 +44,11 @@ final class KotlinSelfCallCheck {
         return mistakes;
     }
 
-    /** None if the method starts a transaction itself. One that obtains another reference of its class calls through the proxy. */
+    /** None if the method starts a transaction itself. */
     private static List<ClassCode.Member> ownCalls(ClassCode code, Class<?> type, Method caller) {
-        List<ClassCode.Body> bodies = code.closure(type, List.of(ClassCode.signature(caller)));
         return usesTcc(code, type, caller)
                 ? List.of()
-                : bodies.stream().flatMap(body -> body.calls().stream()
-                        .filter(call -> code.isOwn(call, type) && !body.obtained().contains(call.owner()))).toList();
+                : new SelfCalls(code, type).from(List.of(ClassCode.signature(caller)));
     }
 
     static boolean usesTcc(ClassCode code, Class<?> type, Method caller) {

@@ -39,6 +39,10 @@ final class OutgoingExchanges implements ExchangeFilterFunction {
         }
     }
 
+    static boolean isClient(Object value) {
+        return value instanceof WebClient || value instanceof WebClient.Builder;
+    }
+
     /** @param bean may be anything; a WebClient and its builder join */
     static Object joining(Object bean) {
         if (bean instanceof WebClient.Builder builder) {

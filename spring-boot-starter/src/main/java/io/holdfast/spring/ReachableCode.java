@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -127,6 +128,25 @@ final class ReachableCode {
                             follow(callsIn(code.closure(caller.type(), body.criticalSection()), bodies, caller))));
                 }
             }
+        }
+        return found;
+    }
+
+    /** The names of the classes that are instantiated in all code that an operation reaches. */
+    List<String> createdBy(Method operation) {
+        return applicationCodeOf(operation).stream()
+                .flatMap(caller -> code.closure(caller.type(), List.of(caller.signature())).stream())
+                .flatMap(body -> body.created().stream()).distinct().toList();
+    }
+
+    /** The calls that leave the last lambda of each call of certain methods, in all code that an operation reaches. */
+    List<Call> fromLastLambdas(Method operation, Predicate<ClassCode.Member> callees) {
+        List<Call> found = new ArrayList<>();
+        for (Call caller : applicationCodeOf(operation)) {
+            List<ClassCode.Body> bodies = code.closure(caller.type(), List.of(caller.signature()));
+            bodies.stream().flatMap(body -> body.tasks().stream()).filter(task -> callees.test(task.callee()))
+                    .forEach(task -> found
+                            .addAll(follow(callsIn(code.closure(caller.type(), task.lastLambda()), bodies, caller))));
         }
         return found;
     }

@@ -20,13 +20,13 @@ final class SelfCallCheck {
 
     private final ParticipantDefinition definition;
     private final Class<?> type;
-    private final ClassCode code;
+    private final SelfCalls selfCalls;
     private final Map<String, Method> operations = new HashMap<>();
 
     SelfCallCheck(ParticipantDefinition definition, Class<?> type) {
         this.definition = definition;
         this.type = type;
-        this.code = new ClassCode(type.getClassLoader());
+        this.selfCalls = new SelfCalls(new ClassCode(type.getClassLoader()), type);
         for (Method operation : definition.operations()) {
             operations.put(ClassCode.signature(operation), operation);
             operations.put(ClassCode.signature(ParticipantDefinition.implementation(operation, type)), operation);
@@ -53,16 +53,13 @@ final class SelfCallCheck {
         if (DeclarationChecks.areOff(definition.beans())) {
             return;
         }
-        for (ClassCode.Body body : code.closure(type, List.of(ClassCode.signature(method)))) {
-            for (ClassCode.Member call : body.calls()) {
-                Method operation = operations.get(call.signature());
-                // A method that obtains another reference of this class calls through an injected proxy.
-                if (operation != null && code.isOwn(call, type) && !body.obtained().contains(call.owner())) {
-                    throw definition.refusal(type, method, "invokes " + operation.getName()
-                            + " directly, which bypasses the fence and the global transaction.",
-                            "Call it on holdfast.branch(" + definition.contract().getSimpleName() + ".class). To share"
-                                    + " code without a transaction, move that code to a private method.");
-                }
+        for (ClassCode.Member call : selfCalls.from(List.of(ClassCode.signature(method)))) {
+            Method operation = operations.get(call.signature());
+            if (operation != null) {
+                throw definition.refusal(type, method, "invokes " + operation.getName()
+                        + " directly, which bypasses the fence and the global transaction.",
+                        "Call it on holdfast.branch(" + definition.contract().getSimpleName() + ".class). To share"
+                                + " code without a transaction, move that code to a private method.");
             }
         }
     }

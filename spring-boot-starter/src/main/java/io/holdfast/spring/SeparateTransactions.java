@@ -22,6 +22,7 @@ final class SeparateTransactions {
     static void observe(TransactionManager manager) {
         ConnectionHolder holder = unverified(manager);
         if (holder != null) {
+            MyBatisBatches.register();
             holder.requested();
             BoundConnections.replace(holder, AbortedTransactions.observed(holder.getConnection()));
         }

@@ -42,11 +42,11 @@ final class TransactionGuard implements BeanPostProcessor {
             }
             StrayWrite stray = StrayWrite.ofCurrentThread();
             if (stray != null) {
-                throw new IllegalStateException(transaction.getTransactionName() + " writes " + stray.explanation()
+                throw stray.refusal(transaction.getTransactionName() + " writes " + stray.explanation()
                         + ". If it only reads, write @Transactional(readOnly = true)");
             }
             if (RecordedSteps.isBetweenSteps()) {
-                throw new IllegalStateException(transaction.getTransactionName()
+                throw RecordedSteps.refusal(transaction.getTransactionName()
                         + " writes between the steps of a workflow: that would happen again in each run. Write it into"
                         + " a step, or make it @Transactional(readOnly = true)");
             }

@@ -333,4 +333,12 @@ class BodyWritesTest {
             });
         }
     }
+
+    @Test
+    void aRefusalCancelsEvenIfItIsCaught() {
+        application().run(context -> assertThat(inBody(context, () -> {
+            context.getBean(Stock.class).reserve("tea");
+            assertThatThrownBy(() -> context.getBean(JdbcTemplate.class).update(WRITE)).hasMessageContaining("T13");
+        })).isInstanceOf(Outcome.Cancelled.class).asString().contains("T13"));
+    }
 }

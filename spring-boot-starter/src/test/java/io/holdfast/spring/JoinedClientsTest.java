@@ -6,10 +6,17 @@ import com.sun.net.httpserver.HttpServer;
 import feign.Capability;
 import feign.Feign;
 import feign.RequestLine;
+import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.Holdfast;
+import io.holdfast.client.TransactionContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +37,12 @@ import org.springframework.http.HttpMethod;
 import org.springframework.http.StreamingHttpOutputMessage;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
+import org.springframework.web.client.support.RestClientAdapter;
 import org.springframework.web.reactive.function.client.WebClient;
+import org.springframework.web.reactive.function.client.support.WebClientAdapter;
+import org.springframework.web.service.annotation.GetExchange;
+import org.springframework.web.service.invoker.HttpExchangeAdapter;
+import org.springframework.web.service.invoker.HttpServiceProxyFactory;
 
 /** HTTP clients that an application makes itself carry its transactions too, in each request. */
 class JoinedClientsTest {
@@ -55,6 +67,55 @@ class JoinedClientsTest {
         @Bean
         WebClient web() {
             return WebClient.create();
+        }
+
+        @Bean
+        Exchange exchange() {
+            return proxy(RestClientAdapter.create(RestClient.create()));
+        }
+
+        @Bean
+        Gateway gateway() {
+            return new Gateway(RestClient.create(), new RestTemplate(), List.of(WebClient.create()),
+                    proxy(WebClientAdapter.create(WebClient.create())));
+        }
+
+        private static Exchange proxy(HttpExchangeAdapter adapter) {
+            return HttpServiceProxyFactory.builderFor(adapter).build().createClient(Exchange.class);
+        }
+    }
+
+    interface Exchange {
+        @GetExchange
+        String get(URI address);
+    }
+
+    record Gateway(RestClient client, RestTemplate template, List<WebClient> webs, Exchange exchange) {}
+
+    static class PostsWithANewClient {
+        @GlobalTransaction
+        public void order() {
+            new RestTemplate().postForObject("/pay", "", String.class);
+        }
+    }
+
+    static class PostsWithTheJdk {
+        @GlobalTransaction
+        public void order(HttpClient http) throws IOException, InterruptedException {
+            http.send(HttpRequest.newBuilder().POST(BodyPublishers.noBody()).build(), BodyHandlers.ofString());
+        }
+    }
+
+    static class ReadsOrCarriesTheHeader {
+        @GlobalTransaction
+        public void read() {
+            RestClient.create().get().retrieve().toBodilessEntity();
+        }
+
+        @GlobalTransaction
+        public void order() {
+            HttpRequest.Builder request = HttpRequest.newBuilder().POST(BodyPublishers.noBody());
+            TransactionContext.current().headers().forEach(request::setHeader);
         }
     }
 
@@ -153,5 +214,33 @@ class JoinedClientsTest {
                             .flatMap(first -> web.get().uri(url).retrieve().bodyToMono(String.class)).block());
             assertThat(sent).allSatisfy(header -> assertThat(header).hasSize(1)).doesNotHaveDuplicates();
         });
+    }
+
+    @Test
+    void soDoesAClientThatABeanHolds() {
+        inApplication(context -> {
+            Gateway gateway = context.getBean(Gateway.class);
+            List<List<String>> sent = sent(context, 5, () -> {
+                context.getBean(Exchange.class).get(URI.create(url));
+                gateway.exchange().get(URI.create(url));
+                gateway.client().get().uri(url).retrieve().toBodilessEntity();
+                gateway.template().getForObject(url, String.class);
+                gateway.webs().get(0).get().uri(url).retrieve().toBodilessEntity().block();
+            });
+            assertThat(sent).allSatisfy(header -> assertThat(header).hasSize(1)).doesNotHaveDuplicates();
+        });
+    }
+
+    @Test
+    void aBodyCannotPostWithAnyOtherClient() {
+        var application = Applications.with(HoldfastAutoConfiguration.class, JoiningAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=test");
+        for (Class<?> caller : List.of(PostsWithANewClient.class, PostsWithTheJdk.class)) {
+            application.withBean(caller)
+                    .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T15]"));
+            application.withBean(caller).withPropertyValues("holdfast.checks=T15")
+                    .run(context -> assertThat(context).hasNotFailed());
+        }
+        application.withBean(ReadsOrCarriesTheHeader.class).run(context -> assertThat(context).hasNotFailed());
     }
 }

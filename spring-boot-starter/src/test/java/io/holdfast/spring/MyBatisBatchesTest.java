@@ -126,4 +126,24 @@ class MyBatisBatchesTest {
                     assertThat(key.join()).isEqualTo(1);
                 });
     }
+
+    @Test
+    void aSavepointIsRefusedUnderTheIntentFenceToo() {
+        CompletableFuture<Ledger> ledger = new CompletableFuture<>();
+        application().withPropertyValues("holdfast.branches.money.fence=intent")
+                .withBean(Banks.Bank.class, () -> new Banks.Bank(database) {
+                    @Override
+                    public void hold(int amount) {
+                        transaction.executeWithoutResult(status -> {
+                            Object savepoint = status.createSavepoint();
+                            ledger.join().add("debit");
+                            status.rollbackToSavepoint(savepoint);
+                        });
+                    }
+                }).run(context -> {
+                    ledger.complete(ledger(context));
+                    assertThatThrownBy(Banks.hold(context, 1)::get).hasStackTraceContaining("batch executor");
+                    assertThat(entries()).isEmpty();
+                });
+    }
 }

@@ -428,6 +428,7 @@ class WorkflowsTest {
                 case "a TCC" -> step("tcc", () -> holdfast.tcc().run().get());
                 case "a write" -> transaction.executeWithoutResult(status -> {
                 });
+                case "a caught write" -> refused(() -> db.update("update accounts set amount = 0"));
                 case "a thread" -> CompletableFuture.runAsync(() -> step("elsewhere", () -> {
                 })).join();
                 default -> step("nothing", () -> {
@@ -640,6 +641,7 @@ class WorkflowsTest {
             assertThat(problem(test, "a nested transaction")).contains("between the steps").contains("start()");
             assertThat(problem(test, "a TCC")).contains("cannot begin in a workflow");
             assertThat(problem(test, "a write")).contains("between the steps").contains("readOnly");
+            assertThat(problem(test, "a caught write")).contains("between the steps");
             assertThat(problem(test, "a Saga before a rejection")).contains("step of its own");
             for (String way : List.of("a thread-local", "a thread-local", "a context", "a context")) {
                 assertThat(problem(test, way)).contains("leaves a thread-local changed");

@@ -1,0 +1,97 @@
+package io.holdfast.client;
+
+import java.lang.reflect.Field;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The texts, numbers and constants that a lambda has captured, also in collections. Their hashes are stored, so they must not change. */
+final class CapturedValues {
+
+    private static final int MAX_LAMBDAS = 12;
+    private static final int MAX_ITEMS = 200;
+
+    private CapturedValues() {
+    }
+
+    /** An entity counts by its id, and another object by its own scalar fields. */
+    static List<Object> withDataFields(Object lambda) {
+        return scalars(lambda, 0, object -> Fingerprint.isData(object.getClass())
+                ? Fingerprint.fields(object).stream().<Object>flatMap(Stream::ofNullable)
+                        .filter(CapturedValues::isScalar)
+                : id(object)).toList();
+    }
+
+    /** An entity or other data counts by its id and the selected fields. */
+    static List<Object> withIds(@Nullable Object lambda, Predicate<Field> isSelected) {
+        return scalars(lambda, 0, object -> Stream.concat(id(object), selected(object, isSelected))).toList();
+    }
+
+    private static Stream<Object> id(Object object) {
+        return Stream.<Object>of(Fingerprint.idOf(object, 0)).filter(id -> !id.equals(""));
+    }
+
+    /** One text, so that a field that is null in one run does not look like changed code. */
+    private static Stream<Object> selected(Object object, Predicate<Field> isSelected) {
+        List<@Nullable Object> values = Fingerprint.isData(object.getClass()) || Fingerprint.isEntity(object.getClass())
+                ? Fingerprint.fields(object, isSelected)
+                : List.of();
+        return values.isEmpty()
+                ? Stream.empty()
+                : Stream.of(values.stream()
+                        .map(value -> value != null && (isScalar(value) || value instanceof Boolean) ? text(value) : "")
+                        .collect(Collectors.joining("\n")));
+    }
+
+    private static Stream<Object> scalars(@Nullable Object value, int depth,
+            Function<Object, Stream<Object>> ofObject) {
+        if (value == null || depth == MAX_LAMBDAS) {
+            return Stream.empty();
+        }
+        Class<?> type = value.getClass();
+        if (isScalar(value)) {
+            return Stream.of(value);
+        }
+        if (value instanceof Map.Entry<?, ?> entry) {
+            return Stream.concat(scalars(entry.getKey(), depth + 1, ofObject),
+                    scalars(entry.getValue(), depth + 1, ofObject));
+        }
+        // Concurrent containers are shared state.
+        Object items = value instanceof Map<?, ?> map ? map.entrySet() : value;
+        if (items instanceof Collection<?> all && type.getPackageName().equals("java.util")) {
+            return all.size() > MAX_ITEMS
+                    ? Stream.empty()
+                    : Stream.of(all.toArray()).flatMap(item -> scalars(item, depth + 1, ofObject))
+                            .sorted(Comparator.comparing(CapturedValues::text));
+        }
+        if (type.isHidden() || type.isAnonymousClass()) {
+            return Fingerprint.fields(value).stream().flatMap(captured -> scalars(captured, depth + 1, ofObject));
+        }
+        return Proxies.isProxy(type) || type.getName().startsWith("java.") ? Stream.empty() : ofObject.apply(value);
+    }
+
+    private static boolean isScalar(Object value) {
+        return value instanceof String || value instanceof Enum || value instanceof UUID
+                || value instanceof Number && value instanceof Comparable;
+    }
+
+    static String text(Object scalar) {
+        return scalar instanceof BigDecimal number ? number.stripTrailingZeros().toPlainString() : scalar.toString();
+    }
+
+    static String hash(Stream<?> parts, int chars) {
+        byte[] text = parts.map(CapturedValues::text).collect(Collectors.joining("\n"))
+                .getBytes(StandardCharsets.UTF_8);
+        return HexFormat.of().formatHex(BranchScope.sha256().digest(text), 0, chars / 2);
+    }
+}

@@ -1,0 +1,91 @@
+package io.holdfast.spring;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
+import org.springframework.util.ReflectionUtils;
+
+/** Finds the HTTP clients that are no beans: in the fields of a bean, and behind the proxy of an {@code @HttpExchange} interface. For one thread. */
+final class HeldClients {
+
+    /** Through objects of the application and their collections. */
+    private static final int MAX_DEPTH = 3;
+    private static final int MAX_ELEMENTS = 100;
+    /** The code of such a proxy, and its adapters to the clients. */
+    private static final List<String> PROXY_CODE = List.of("org.springframework.web.service.invoker.",
+            "org.springframework.web.client.support.", "org.springframework.web.reactive.function.client.support.");
+    /** From the interceptor of a proxy to its client. */
+    private static final int PROXY_DEPTH = 10;
+
+    private final Predicate<Object> isClient;
+    private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final List<Object> found = new ArrayList<>();
+
+    private HeldClients(Predicate<Object> isClient) {
+        this.isClient = isClient;
+    }
+
+    static List<Object> of(Object bean, Predicate<Object> isClient) {
+        HeldClients search = new HeldClients(isClient);
+        search.visit(AdviceChain.singletonTarget(bean), MAX_DEPTH);
+        return search.found;
+    }
+
+    private void visit(@Nullable Object value, int depth) {
+        if (value == null || depth < 0 || !seen.add(value)) {
+            return;
+        }
+        String type = value.getClass().getName();
+        if (value instanceof Advised proxy) {
+            Stream.of(proxy.getAdvisors()).map(advisor -> advisor.getAdvice())
+                    .filter(advice -> isProxyCode(advice.getClass().getName()))
+                    .forEach(advice -> visit(advice, PROXY_DEPTH));
+        } else if (isClient.test(value)) {
+            found.add(value);
+        } else if (type.startsWith("java.util.")) {
+            elements(value).forEach(element -> visit(element, depth - 1));
+        } else if (isProxyCode(type) || !ReachableCode.isLibrary(type)) {
+            fields(value).forEach(content -> visit(content, depth - 1));
+        }
+    }
+
+    private static boolean isProxyCode(String type) {
+        return PROXY_CODE.stream().anyMatch(type::startsWith);
+    }
+
+    private static List<?> elements(Object container) {
+        Object values = container instanceof Map<?, ?> map ? map.values() : container;
+        try {
+            return values instanceof Collection<?> all ? all.stream().limit(MAX_ELEMENTS).toList() : List.of();
+        } catch (RuntimeException changedMeanwhile) {
+            return List.of();
+        }
+    }
+
+    private static List<@Nullable Object> fields(Object owner) {
+        List<@Nullable Object> values = new ArrayList<>();
+        try {
+            ReflectionUtils.doWithFields(owner.getClass(), field -> values.add(field.get(owner)),
+                    field -> !field.getType().isPrimitive() && field.trySetAccessible());
+        } catch (IllegalStateException absentLibrary) {
+            // The class has a field of a type that is not on the class path.
+        }
+        return values;
+    }
+
+    /** Makes an immutable client equal to a changed copy of it, because its holders cannot be given another one. */
+    static void overwrite(Object client, Object copy) {
+        ReflectionUtils.doWithFields(client.getClass(), field -> field.set(client, field.get(copy)),
+                (Field field) -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
+    }
+}

@@ -1,0 +1,122 @@
+package io.holdfast.spring;
+
+import static io.holdfast.client.Workflow.step;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.baomidou.mybatisplus.annotation.TableName;
+import io.holdfast.api.OngoingException;
+import io.holdfast.api.Operation;
+import io.holdfast.api.RejectedException;
+import io.holdfast.client.BranchMethod;
+import io.holdfast.client.Client;
+import io.holdfast.client.link.Answer;
+import io.holdfast.client.link.BranchRequest;
+import io.holdfast.spring.Banks.Till;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+
+/** A value that differs between the runs of a workflow is refused where a step or undo depends on it. */
+class WorkflowDeterminismTest {
+
+    @TableName("orders")
+    record Order(long id, String status) {}
+
+    abstract static class Base extends Till {
+        final List<String> effects = new CopyOnWriteArrayList<>();
+        final AtomicInteger runs = new AtomicInteger();
+
+        Base(DataSource db) {
+            super(db);
+        }
+
+        Order load() {
+            return new Order(7, effects.isEmpty() ? "new" : "paid");
+        }
+
+        @Override
+        public void refund(int amount) {
+        }
+    }
+
+    static class RestoresAStatus extends Base {
+        RestoresAStatus(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            Order order = load();
+            step("pay", () -> effects.add("paid"), () -> effects.add(order.status()));
+            throw new RejectedException("no");
+        }
+    }
+
+    static class UndoesByTheId extends Base {
+        UndoesByTheId(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            Order order = load();
+            step("pay", () -> effects.add("was " + order.status()), () -> effects.add("undo " + order.id()));
+            throw new RejectedException("no");
+        }
+    }
+
+    static class GeneratesAnId extends Base {
+        GeneratesAnId(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            String order = UUID.randomUUID().toString();
+            String customer = "customer-4711000042";
+            String item = amount == 1 ? order : customer;
+            List<String> keys = List.of(order, customer);
+            step("order", () -> effects.add("order " + keys.size()));
+            if (runs.incrementAndGet() == 1) {
+                throw new OngoingException();
+            }
+            step("item", () -> effects.add("item " + item.length()));
+        }
+    }
+
+    /** Returns the last response. */
+    private static Answer deliver(Class<? extends Base> workflow, int amount, Operation second, String... effects) {
+        AtomicReference<Answer> last = new AtomicReference<>();
+        Banks.with(workflow).withPropertyValues("holdfast.branches.payment.fence=steps").run(context -> {
+            for (Operation operation : List.of(Operation.ACTION, second)) {
+                last.set(Objects.requireNonNull(context.getBean(Client.class).participant("payment"))
+                        .call(new BranchRequest("order", "payment.1", operation, "branch:payment",
+                                BranchMethod.payload(amount), Duration.ofSeconds(20))));
+            }
+            Base target = (Base) AdviceChain.singletonTarget(context.getBean(workflow));
+            assertThat(target.effects).containsExactly(effects);
+        });
+        return Objects.requireNonNull(last.get());
+    }
+
+    @Test
+    void anUndoFailsIfAFieldThatItReadsDiffers() {
+        assertThat(deliver(RestoresAStatus.class, 1, Operation.COMPENSATE, "paid")).asString()
+                .contains("has other values");
+        assertThat(deliver(UndoesByTheId.class, 1, Operation.COMPENSATE, "was new", "undo 7"))
+                .isInstanceOf(Answer.Done.class);
+    }
+
+    @Test
+    void aStepFailsIfItSharesAnIdThatDiffers() {
+        assertThat(deliver(GeneratesAnId.class, 1, Operation.ACTION, "order 2")).asString().contains("shares an id");
+        assertThat(deliver(GeneratesAnId.class, 2, Operation.ACTION, "order 2", "item 19"))
+                .isInstanceOf(Answer.Done.class);
+    }
+}
