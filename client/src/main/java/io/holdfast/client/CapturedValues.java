@@ -74,7 +74,8 @@ final class CapturedValues {
                     : Stream.of(all.toArray()).flatMap(item -> scalars(item, depth + 1, ofObject))
                             .sorted(Comparator.comparing(CapturedValues::text));
         }
-        if (type.isHidden() || type.isAnonymousClass()) {
+        // The last one holds a local variable of Kotlin.
+        if (type.isHidden() || type.isAnonymousClass() || type.getName().startsWith("kotlin.jvm.internal.Ref$")) {
             return Fingerprint.fields(value).stream().flatMap(captured -> scalars(captured, depth + 1, ofObject));
         }
         return Proxies.isProxy(type) || type.getName().startsWith("java.") ? Stream.empty() : ofObject.apply(value);

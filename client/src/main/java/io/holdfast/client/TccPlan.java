@@ -244,7 +244,12 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
                     client.surroundings().requireNoDatabaseTransaction("a branch is called");
                     met.registerInBody(all);
                 }
-                return inOrder(met, body);
+                T value = inOrder(met, body);
+                if (met.isGuest()) {
+                    // This process never learns the outcome.
+                    client.surroundings().afterBranches();
+                }
+                return value;
             }));
         } catch (Throwable e) {
             return new Outcomes.Cancelled<>(met.gid(), Reasons.of(e), e);

@@ -46,11 +46,20 @@ final class WorkflowStep<T extends @Nullable Object> {
                 StepInputs.requireSameUndoing(input, stored);
             }
             inputs.replayed(input, stored);
-            return read(stored);
+            T result = read(stored);
+            DetachedResult detached = detached(result);
+            if (detached != null) {
+                steps.checkAtEnd(() -> detached.requireSaved(steps));
+            }
+            return result;
         } catch (IllegalStateException e) {
             steps.endWith(e);
             throw e;
         }
+    }
+
+    private @Nullable DetachedResult detached(@Nullable Object result) {
+        return result != null && Fingerprint.isEntity(result.getClass()) ? new DetachedResult(name, result) : null;
     }
 
     /** Returns the result as JSON. A result that a later run could not restore is refused in this one. */
@@ -108,7 +117,9 @@ final class WorkflowStep<T extends @Nullable Object> {
     }
 
     private static String simpleName(Object value) {
-        return value.getClass().getName().replaceFirst(".*[.$](?=\\p{L})", "");
+        return value.getClass().isArray()
+                ? "an array"
+                : value.getClass().getName().replaceFirst(".*[.$](?=\\p{L})", "");
     }
 
     private void requireUnchanged(ThreadLocalValues threadLocals) {
@@ -201,7 +212,11 @@ final class WorkflowStep<T extends @Nullable Object> {
                 Scope.call(undoScope, () -> {
                     CapturedState variables = new CapturedState(undo, workflow.participant(), steps);
                     T argument = read(result);
+                    DetachedResult detached = detached(argument);
                     undo.accept(argument);
+                    if (detached != null) {
+                        detached.requireSaved(steps);
+                    }
                     hasChangedEntity = takesEntity() && !PayloadComparison.isExact(read(result), argument);
                     requireUnchanged(variables);
                     return number;

@@ -49,6 +49,11 @@ abstract class ForwardingTransactions implements Transactions {
     }
 
     @Override
+    public final @Nullable Object stored(Object entity) {
+        return delegate.stored(entity);
+    }
+
+    @Override
     public final void flush() {
         delegate.flush();
     }

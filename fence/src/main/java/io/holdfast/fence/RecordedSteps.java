@@ -4,8 +4,10 @@ import io.holdfast.api.OngoingException;
 import io.holdfast.api.RejectedException;
 import io.holdfast.fence.StepTable.Row;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -105,13 +107,20 @@ public final class RecordedSteps {
     private boolean hasMoved;
     /** Why no further step runs. A workflow that catches it must not go another way. */
     private @Nullable Throwable end;
+    private @Nullable IllegalStateException refusedWrite;
+    /** The step after the recorded ones, if it has no undo, and has written and waited. */
+    private final @Nullable Row unfinished;
+    private final List<Runnable> finalChecks = new ArrayList<>();
     private boolean hasSeenAll;
     /** The step whose undo this replay runs, at its place in the action; null in other runs. */
     private @Nullable Undoable undoes;
 
     RecordedSteps(StepLog log, List<Row> rows, boolean takesBack, Duration timeout) {
         this.log = log;
-        this.recorded = rows.subList(Math.min(1, rows.size()), rows.size());
+        unfinished = rows.isEmpty() || !StepWithoutUndo.isUnfinished(rows.get(rows.size() - 1))
+                ? null
+                : rows.get(rows.size() - 1);
+        this.recorded = rows.subList(Math.min(1, rows.size()), rows.size() - (unfinished == null ? 0 : 1));
         this.takesBack = takesBack;
         // The rest is for the step that has begun by then, and for the answer.
         untilNanos = System.nanoTime() + timeout.toNanos() / 2;
@@ -129,13 +138,13 @@ public final class RecordedSteps {
         return current != null && !current.isInStep;
     }
 
-    /** The exception that refuses a write between steps. It fails the run even if the action catches it. */
+    /** The exception that refuses a write between steps. An action that catches it can only reject. */
     public static IllegalStateException refusal(String message) {
         IllegalStateException refusal = new IllegalStateException(message);
         RecordedSteps current = CURRENT.get();
         // A compensation replays only what was accepted before.
-        if (current != null && current.end == null && !current.takesBack) {
-            current.end = refusal;
+        if (current != null && !current.takesBack) {
+            current.refusedWrite = refusal;
         }
         return refusal;
     }
@@ -177,6 +186,24 @@ public final class RecordedSteps {
         raise(end);
         requireAll(thrown);
         raise(thrown);
+        raise(refusedWrite);
+        if (unfinished != null && last < unfinished.step()) {
+            throw endsBefore(unfinished);
+        }
+    }
+
+    /** Adds a check for the transaction that ends the workflow. */
+    public void checkAtEnd(Runnable check) {
+        finalChecks.add(check);
+    }
+
+    void runFinalChecks() {
+        finalChecks.forEach(Runnable::run);
+    }
+
+    /** See {@link Transactions#stored}. */
+    public @Nullable Object stored(Object entity) {
+        return log.transactions().stored(entity);
     }
 
     /** Runs the action as far as it is recorded, and takes back its steps. */
@@ -213,7 +240,7 @@ public final class RecordedSteps {
         if (!hasSeenAll) {
             raise(end);
             raise(thrown instanceof RejectedException ? null : thrown);
-            throw changed("ends before step " + step.step() + ", \"" + step.name() + "\", which is recorded");
+            throw endsBefore(step);
         }
     }
 
@@ -312,9 +339,12 @@ public final class RecordedSteps {
             if (!(thrown instanceof RejectedException)) {
                 raise(thrown);
             }
-            Row missing = recorded.get(last);
-            throw changed("ends before step " + missing.step() + ", \"" + missing.name() + "\", which is recorded");
+            throw endsBefore(recorded.get(last));
         }
+    }
+
+    private IllegalStateException endsBefore(Row missing) {
+        return changed("ends before step " + missing.step() + ", \"" + missing.name() + "\", which is recorded");
     }
 
     /** The first step of a run always begins, however long the way to it takes. */
@@ -342,6 +372,7 @@ public final class RecordedSteps {
             throw new IllegalStateException("step \"" + name + "\" is called within a step. Call it after that one");
         }
         raise(end);
+        raise(refusedWrite);
         isInStep = true;
         try {
             allowWrites();
@@ -378,6 +409,9 @@ public final class RecordedSteps {
         if (found == null && takesBack) {
             hasSeenAll = true;
             throw new OngoingException();
+        }
+        if (unfinished != null && unfinished.step() == number) {
+            requireSame(number, name, unfinished);
         }
         if (found == null || found.state() == StepState.BEGUN) {
             if (number > MAX_STEPS) {
@@ -464,9 +498,7 @@ public final class RecordedSteps {
             if (before != null && undo != null && row.state() == StepState.REFUSED) {
                 new WaitingStep(log, row.step(), undo).rejected(before);
             }
-            Callable<String> step = work == null || before == null || undo == null
-                    ? work
-                    : () -> new WaitingStep(log, row.step(), undo).run(connection, before, work, takesBack);
+            Callable<String> step = work == null ? null : watched(connection, row, before, work, undo);
             Row complete = step == null ? row : new Row(row.step(), row.name(), row.state(), result(row, step));
             if (before == null) {
                 log.table().insert(connection, log.call(), complete);
@@ -475,6 +507,17 @@ public final class RecordedSteps {
             }
             return complete;
         }));
+    }
+
+    /** The work of a step, which records its progress if it waits. */
+    private Callable<String> watched(Connection connection, Row row, @Nullable Row before, Callable<String> work,
+            @Nullable Undo undo) {
+        if (before == null) {
+            return () -> StepWithoutUndo.run(log, connection, row, work);
+        }
+        return undo == null
+                ? work
+                : () -> new WaitingStep(log, row.step(), undo).run(connection, before, work, takesBack);
     }
 
     private String result(Row row, Callable<String> work) throws Exception {

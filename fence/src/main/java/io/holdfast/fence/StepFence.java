@@ -35,9 +35,11 @@ final class StepFence extends InDatabase<StepTable> implements Fence, Routed {
         List<Row> rows = log.open(StepState.RUNNING);
         StepState state = rows.isEmpty() ? StepState.RUNNING : rows.get(0).state();
         if (state == StepState.RUNNING) {
-            new RecordedSteps(log, rows, false, delivery.timeout()).run(action);
+            RecordedSteps steps = new RecordedSteps(log, rows, false, delivery.timeout());
+            steps.run(action);
             state = Objects.requireNonNull(log.change(BUSY, (connection, now) -> {
                 if (now == StepState.RUNNING) {
+                    steps.runFinalChecks();
                     log.mark(connection, StepState.ENDED);
                 }
                 return now;

@@ -13,6 +13,8 @@ enum StepProgress {
     /** It has started a Saga, and written nothing. */
     STARTED("started"),
     WRITTEN("written"),
+    /** See {@link StepWithoutUndo}. */
+    WRITTEN_WITHOUT_UNDO("written-without-undo"),
     /** Cancelled without having written. The step never runs again. */
     CANCELLED_UNCHANGED("cancelled-unchanged"),
     /** Cancelled after having written. The step never runs again. */

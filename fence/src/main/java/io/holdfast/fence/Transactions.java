@@ -77,6 +77,11 @@ public interface Transactions {
         return false;
     }
 
+    /** The entity of the open transaction that has the id of this detached one; null if there is none, or no ORM knows its class. */
+    default @Nullable Object stored(Object entity) {
+        return null;
+    }
+
     /** Runs the statements that the open transaction has queued, which assigns generated keys. */
     default void flush() {
     }

@@ -387,6 +387,24 @@ abstract class StepsContract {
     }
 
     @Test
+    void aWaitingStepWithoutAnUndoCanBeCancelledButNotSkippedOnceItHasWritten() throws Exception {
+        Code waits = () -> steps().step("seat", () -> {
+            write(gid, "seat");
+            throw new OngoingException();
+        }, null);
+        assertThatThrownBy(() -> act(gid, waits)).isInstanceOf(OngoingException.class);
+        assertThatThrownBy(() -> act(gid, () -> {
+        })).hasMessageContaining("ends before step 1");
+        assertThatThrownBy(() -> act(gid, () -> step(gid, "hotel"))).hasMessageContaining("where \"seat\" is recorded");
+        assertThat(compensate(gid, waits)).isEqualTo(FenceResult.RAN);
+        assertThat(done(gid)).containsExactly("seat", "compensate");
+
+        String finishing = Participant.newGid();
+        assertThatThrownBy(() -> act(finishing, waits)).isInstanceOf(OngoingException.class);
+        assertThat(act(finishing, () -> step(finishing, "seat"))).isEqualTo(FenceResult.RAN);
+    }
+
+    @Test
     void eachCallDoesAStepHoweverLittleTimeItHas() throws Exception {
         Code code = () -> {
             for (String name : List.of("1", "2", "3")) {

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.util.ClassUtils;
 
 /**
  * Refuses bodies and operations that wait for effects on another thread, which no rollback or cancel undoes. At run time such a thread cannot
@@ -91,8 +90,8 @@ final class AwaitedTaskCheck {
 
     private static WrongSetupException refusal(AwaitedTask task, Call call, String problem, String action) {
         return new WrongSetupException("[holdfast " + CODE + "] " + task.path() + " waits for "
-                + task.handoff().description() + " that calls " + ClassUtils.getShortName(call.type()) + "."
-                + call.methodName() + ". That runs " + problem + ".",
+                + task.handoff().description() + " that calls " + WritingCalls.name(call) + ". That runs " + problem
+                + ".",
                 action + ". If the effect is meant to remain, run it in TransactionContext.independently, or switch"
                         + " the check off:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
     }

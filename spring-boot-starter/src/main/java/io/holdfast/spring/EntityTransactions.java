@@ -1,7 +1,10 @@
 package io.holdfast.spring;
 
+import jakarta.persistence.EntityManager;
 import java.util.List;
 import javax.sql.DataSource;
+import org.hibernate.Hibernate;
+import org.jspecify.annotations.Nullable;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -24,5 +27,19 @@ final class EntityTransactions {
     private static boolean mayUse(Object factory, DataSource database) {
         DataSource used = factory instanceof EntityManagerFactoryInfo info ? info.getDataSource() : null;
         return used == null || OtherDatabases.isSame(used, database);
+    }
+
+    /** See {@link io.holdfast.fence.Transactions#stored}. */
+    static @Nullable Object stored(Object entity) {
+        for (Object resource : TransactionSynchronizationManager.getResourceMap().values().toArray()) {
+            if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().getMetamodel().getEntities()
+                    .stream().anyMatch(type -> type.getJavaType() == entity.getClass())) {
+                EntityManager entities = holder.getEntityManager();
+                Object id = entities.getEntityManagerFactory().getPersistenceUnitUtil().getIdentifier(entity);
+                Object found = id == null ? null : entities.find(entity.getClass(), id);
+                return found == null ? null : Hibernate.unproxy(found);
+            }
+        }
+        return null;
     }
 }

@@ -206,6 +206,11 @@ final class VerifiedTransactions implements Transactions {
     }
 
     @Override
+    public @Nullable Object stored(Object entity) {
+        return HAS_HIBERNATE ? EntityTransactions.stored(entity) : null;
+    }
+
+    @Override
     public Runnable rejectWrites() {
         return transactions.rejectWrites();
     }

@@ -9,13 +9,16 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.util.ClassUtils;
 
 /** Recognises calls that write to a database, by the names of the libraries' types and methods. */
 final class WritingCalls {
 
+    private static final String REPOSITORY = "org.springframework.data.repository.Repository";
     private static final Pattern CHANGE = Pattern.compile("(save|insert|update|delete|remove).*");
     private static final Pattern QUERY = Pattern
-            .compile("(select|find|query|count|exists|list|fetch).*|get(One|ById|ResultList|SingleResult).*");
+            .compile(
+                    "(select|find|query|count|exists|list|fetch|one|page).*|get(One|Obj|Map|Opt|ById|ResultList|SingleResult).*");
     private static final Pattern ACCESSOR = Pattern
             .compile("(get|is|has|component)[A-Z0-9].*|toString|equals|hashCode");
     private static final Map<String, Pattern> PLAIN_JDBC = Map.of(
@@ -25,12 +28,22 @@ final class WritingCalls {
             Map.entry("org.springframework.jdbc.core.namedparam.NamedParameterJdbcOperations",
                     Pattern.compile("update|batchUpdate")),
             Map.entry("org.springframework.jdbc.core.simple.JdbcClient$StatementSpec", CHANGE),
-            Map.entry("org.springframework.data.repository.Repository", CHANGE),
+            Map.entry(REPOSITORY, CHANGE),
             Map.entry("jakarta.persistence.EntityManager", Pattern.compile("persist|merge|remove")),
             Map.entry("jakarta.persistence.Query", Pattern.compile("executeUpdate")),
             Map.entry("org.apache.ibatis.session.SqlSession", CHANGE),
             Map.entry("com.baomidou.mybatisplus.core.mapper.BaseMapper", CHANGE),
             Map.entry("com.baomidou.mybatisplus.extension.toolkit.Db", CHANGE),
+            Map.entry("com.baomidou.mybatisplus.extension.toolkit.SqlRunner", CHANGE),
+            Map.entry("com.baomidou.mybatisplus.extension.conditions.update.ChainUpdate", CHANGE),
+            Map.entry("com.baomidou.mybatisplus.extension.conditions.query.ChainQuery", CHANGE),
+            Map.entry("com.baomidou.mybatisplus.extension.activerecord.AbstractModel", CHANGE),
+            Map.entry("com.baomidou.mybatisplus.extension.activerecord.Model", CHANGE),
+            Map.entry("com.baomidou.mybatisplus.extension.repository.IRepository", CHANGE),
+            Map.entry("com.baomidou.mybatisplus.extension.service.IService", CHANGE),
+            Map.entry("org.springframework.jdbc.core.simple.SimpleJdbcInsertOperations", Pattern.compile("execute.*")),
+            Map.entry("com.querydsl.core.dml.DMLClause", Pattern.compile("execute")),
+            Map.entry("com.querydsl.core.Fetchable", CHANGE),
             Map.entry("org.jooq.DSLContext", Pattern.compile("insertInto|update|delete(From)?|mergeInto")));
     private static final Set<String> ANNOTATIONS = Set.of("Insert", "Update", "Delete", "InsertProvider",
             "UpdateProvider", "DeleteProvider", "Modifying");
@@ -44,8 +57,10 @@ final class WritingCalls {
 
     /** Whether it reads through one of these libraries. */
     static boolean isQuery(Call call) {
-        return QUERY.matcher(call.methodName()).matches() && (isMapper(call) || NonTransactionalClientCheck
-                .supertypes(call.type()).anyMatch(type -> LIBRARIES.containsKey(type.getName())));
+        List<String> types = NonTransactionalClientCheck.supertypes(call.type()).map(Class::getName).toList();
+        return isMapper(call) || types.contains(REPOSITORY)
+                ? !includes(call)
+                : QUERY.matcher(call.methodName()).matches() && types.stream().anyMatch(LIBRARIES::containsKey);
     }
 
     /** JPA writes such a change without a further call, if the entity belongs to a transaction. */
@@ -72,9 +87,9 @@ final class WritingCalls {
                 .anyMatch(names -> names != null && names.matcher(call.methodName()).matches());
     }
 
-    /** A method of a mapper or repository. The statement of a mapper may be in an XML file, which leaves only its name. */
+    /** A method of a mapper or repository. */
     private static boolean isDeclaredWrite(Call call) {
-        return isMapper(call) && CHANGE.matcher(call.methodName()).matches()
+        return isMapper(call) && (CHANGE.matcher(call.methodName()).matches() || MapperStatements.writes(call))
                 || annotations(call).stream().anyMatch(type -> ANNOTATIONS.contains(type.getSimpleName()));
     }
 
@@ -82,6 +97,12 @@ final class WritingCalls {
         Object receiver = call.receiver() == null ? null : AdviceChain.singletonTarget(call.receiver());
         return receiver != null && Proxy.isProxyClass(receiver.getClass())
                 && Proxy.getInvocationHandler(receiver).getClass().getName().endsWith("MapperProxy");
+    }
+
+    /** For messages: a proxy has the name of its interface. */
+    static String name(Call call) {
+        Class<?> type = Proxy.isProxyClass(call.type()) ? call.type().getInterfaces()[0] : call.type();
+        return ClassUtils.getShortName(type) + "." + call.methodName();
     }
 
     /** Of the called method, in all its supertypes. */

@@ -9,6 +9,7 @@ import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.Workflow;
 import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -70,6 +71,8 @@ class AwaitedTasksTest {
 
     @Entity
     static class Shelf {
+        @Id
+        long id;
         int free;
 
         void refill() {

@@ -8,20 +8,28 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
+import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.api.Try;
+import io.holdfast.client.BranchMethod;
+import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.link.Answer;
+import io.holdfast.client.link.BranchRequest;
 import io.holdfast.spring.MessagePhasesTest.Invoice;
 import io.holdfast.spring.MessagePhasesTest.Sender;
 import io.holdfast.spring.MessagesTest.Post;
 import io.holdfast.tenantrows.TenantRow;
+import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +38,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.hibernate.engine.jdbc.connections.spi.AbstractDataSourceBasedMultiTenantConnectionProviderImpl;
@@ -320,6 +329,39 @@ class JpaBranchesTest {
             };
             assertThat(runJob(context)).isInstanceOf(Outcome.Confirmed.class);
             assertThat(gids).containsExactly(gids.get(0), gids.get(0));
+        });
+    }
+
+    @Entity(name = "Voucher")
+    static class Voucher {
+        @Id
+        public long id = 1;
+        public String status = "open";
+    }
+
+    private static Answer deliver(ApplicationContext context, Operation operation) {
+        return Objects.requireNonNull(context.getBean(Client.class).participant("job")).call(new BranchRequest("order",
+                "job.1", operation, "branch:job", BranchMethod.payload(1), Duration.ofSeconds(20)));
+    }
+
+    @Test
+    void aChangeToTheResultOfAStepHasToBeSaved() {
+        application(Voucher.class).withPropertyValues("holdfast.branches.job.fence=steps").run(context -> {
+            JdbcTemplate db = new JdbcTemplate(pool);
+            AtomicBoolean saves = new AtomicBoolean();
+            code = () -> step("issue", Voucher.class, () -> entities(context).merge(new Voucher()), voucher -> {
+                db.update("insert into Voucher values (2, 'refund')");
+                voucher.status = "void";
+                if (saves.get()) {
+                    entities(context).merge(voucher);
+                }
+            }).status = "sent";
+            assertThat(deliver(context, Operation.ACTION)).asString().contains("not saved");
+            assertThat(deliver(context, Operation.COMPENSATE)).asString().contains("not saved");
+            saves.set(true);
+            assertThat(deliver(context, Operation.COMPENSATE)).isInstanceOf(Answer.Done.class);
+            assertThat(db.queryForList("select status from Voucher order by id", String.class))
+                    .containsExactly("void", "refund");
         });
     }
 }

@@ -2,14 +2,24 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.baomidou.mybatisplus.extension.toolkit.ChainWrappers;
 import io.holdfast.client.Workflow;
 import io.holdfast.spring.Banks.Till;
+import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.sql.DataSource;
+import org.apache.ibatis.builder.StaticSqlSource;
+import org.apache.ibatis.mapping.Environment;
+import org.apache.ibatis.mapping.MappedStatement;
+import org.apache.ibatis.mapping.SqlCommandType;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.defaults.DefaultSqlSessionFactory;
+import org.apache.ibatis.transaction.jdbc.JdbcTransactionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mybatis.spring.SqlSessionTemplate;
 
 /** Start-up refuses a read and a write whose only protection ends before the fence commits. */
 class ReleasedLocksTest {
@@ -72,6 +82,45 @@ class ReleasedLocksTest {
         }
     }
 
+    static class LockedChains extends Base {
+        LockedChains(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public synchronized void pay(int amount) {
+            ChainWrappers.lambdaUpdateChain(String.class).update(ChainWrappers.lambdaQueryChain(String.class).one());
+        }
+    }
+
+    /** Has neither annotations nor telling names, like a mapper with an XML file. */
+    interface Accounts {
+        int balance();
+
+        void deduct();
+    }
+
+    static class LockedMapper extends Base {
+        private final Accounts accounts;
+
+        LockedMapper(DataSource db) {
+            super(db);
+            Configuration mybatis = new Configuration(new Environment("test", new JdbcTransactionFactory(), db));
+            Map.of("balance", SqlCommandType.SELECT, "deduct", SqlCommandType.UPDATE)
+                    .forEach((name, kind) -> mybatis.addMappedStatement(new MappedStatement.Builder(mybatis,
+                            Accounts.class.getName() + "." + name, new StaticSqlSource(mybatis, ""), kind).build()));
+            mybatis.addMapper(Accounts.class);
+            accounts = new SqlSessionTemplate(new DefaultSqlSessionFactory(mybatis)).getMapper(Accounts.class);
+        }
+
+        @Override
+        public synchronized void pay(int amount) {
+            if (accounts.balance() > amount) {
+                accounts.deduct();
+            }
+        }
+    }
+
     static class HarmlessLocks extends Base {
         HarmlessLocks(DataSource db) {
             super(db);
@@ -103,7 +152,8 @@ class ReleasedLocksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {SynchronizedMethod.class, SynchronizedBlock.class, LockingHelper.class})
+    @ValueSource(classes = {SynchronizedMethod.class, SynchronizedBlock.class, LockingHelper.class, LockedChains.class,
+            LockedMapper.class})
     void aReadAndAWriteUnderALockAreRefused(Class<?> participant) {
         Banks.with(participant)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast P13]"));

@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
+import kotlin.jvm.internal.Ref;
 import org.junit.jupiter.api.Test;
 
 /** A value that differs between the runs of a workflow is refused where a step or undo depends on it. */
@@ -71,6 +72,20 @@ class WorkflowDeterminismTest {
         }
     }
 
+    static class CapturesAVariable extends Base {
+        CapturesAVariable(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            Ref.IntRef price = new Ref.IntRef();
+            price.element = runs.incrementAndGet();
+            step("pay", () -> effects.add("paid"), () -> effects.add("refund " + price.element));
+            throw new RejectedException("no");
+        }
+    }
+
     static class GeneratesAnId extends Base {
         GeneratesAnId(DataSource db) {
             super(db);
@@ -108,6 +123,8 @@ class WorkflowDeterminismTest {
     @Test
     void anUndoFailsIfAFieldThatItReadsDiffers() {
         assertThat(deliver(RestoresAStatus.class, 1, Operation.COMPENSATE, "paid")).asString()
+                .contains("has other values");
+        assertThat(deliver(CapturesAVariable.class, 1, Operation.COMPENSATE, "paid")).asString()
                 .contains("has other values");
         assertThat(deliver(UndoesByTheId.class, 1, Operation.COMPENSATE, "was new", "undo 7"))
                 .isInstanceOf(Answer.Done.class);

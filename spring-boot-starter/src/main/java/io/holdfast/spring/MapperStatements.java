@@ -1,0 +1,30 @@
+package io.holdfast.spring;
+
+import io.holdfast.spring.ReachableCode.Call;
+import java.lang.reflect.Proxy;
+import java.util.Objects;
+import org.apache.ibatis.mapping.SqlCommandType;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.SqlSession;
+import org.springframework.beans.DirectFieldAccessor;
+
+/** Looks up the statement of a mapper's method, which may be in an XML file. Loaded only if MyBatis is present. */
+final class MapperStatements {
+
+    private MapperStatements() {
+    }
+
+    static boolean writes(Call call) {
+        DirectFieldAccessor handler = new DirectFieldAccessor(
+                Proxy.getInvocationHandler(AdviceChain.singletonTarget(Objects.requireNonNull(call.receiver()))));
+        if (!handler.isReadableProperty("sqlSession")
+                || !(handler.getPropertyValue("sqlSession") instanceof SqlSession session)) {
+            return false;
+        }
+        Configuration configuration = session.getConfiguration();
+        return NonTransactionalClientCheck.supertypes(call.type()).map(type -> type.getName() + "." + call.methodName())
+                .filter(id -> configuration.hasStatement(id, false))
+                .anyMatch(
+                        id -> configuration.getMappedStatement(id, false).getSqlCommandType() != SqlCommandType.SELECT);
+    }
+}
