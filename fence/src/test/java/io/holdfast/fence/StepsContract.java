@@ -405,6 +405,30 @@ abstract class StepsContract {
     }
 
     @Test
+    void theUndoOfAWaitingStepThatHasOnlyStartedASagaKeepsItsWrites() throws Exception {
+        Code code = waitingAfterFlight(() -> {
+        }, new RecordedSteps.Undo() {
+            @Override
+            public void run(String result) throws Exception {
+                write(gid, "-seat");
+            }
+
+            @Override
+            public boolean needsResult() {
+                return false;
+            }
+
+            @Override
+            public boolean hasStartedTransaction() {
+                return true;
+            }
+        });
+        assertThatThrownBy(() -> act(gid, code)).isInstanceOf(OngoingException.class);
+        assertThat(compensate(gid, code)).isEqualTo(FenceResult.RAN);
+        assertThat(done(gid)).containsExactly("flight", "-seat", "-flight", "compensate");
+    }
+
+    @Test
     void eachCallDoesAStepHoweverLittleTimeItHas() throws Exception {
         Code code = () -> {
             for (String name : List.of("1", "2", "3")) {

@@ -35,7 +35,8 @@ class ChecksPageTest {
             | Gradle | `annotationProcessor("io.holdfast:holdfast-processor:VERSION")` |
 
             With other compilers, such as that of Eclipse, it checks declarations only: C, D, P01 to P05 and T01 to T09. A Spring Boot
-            application checks these again when it starts, in case the compiler did not.
+            application checks these again when it starts, in case the compiler did not. It also reads the class files for P03, P10, T11, T12, T13,
+            T15 and K05, and for P13: an operation that reads and writes [under a lock](java.md#rules) outside the database.
 
             ## Switch it off
 

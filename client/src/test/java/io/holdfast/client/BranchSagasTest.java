@@ -1,0 +1,25 @@
+package io.holdfast.client;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.client.link.Link;
+import io.holdfast.client.link.RefusedException;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class BranchSagasTest {
+
+    @Test
+    void anUndoCannotAssumeThatAnExpiredSagaWasConfirmed() {
+        Link link = (Link) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{Link.class},
+                (proxy, method, arguments) -> {
+                    throw new RefusedException(ErrorCode.NOT_FOUND, "no such transaction", null);
+                });
+        BranchSagas sagas = new BranchSagas();
+        sagas.undoing(List.of("debit"));
+
+        assertThatThrownBy(() -> sagas.requireSomethingToUndo(link)).hasMessageContaining("past the retention");
+    }
+}
