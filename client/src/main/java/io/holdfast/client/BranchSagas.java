@@ -54,6 +54,21 @@ final class BranchSagas {
         return pending;
     }
 
+    /** An undo, Cancel or Compensate that has found a Saga undecided cannot know what to revert. It is retried. */
+    void requireNoUndecided() {
+        for (Outcome<Void> outcome : asked.values()) {
+            if (outcome instanceof Outcome.Pending && !started.containsKey(outcome.gid())) {
+                throw new IllegalStateException("this compensation has asked for " + outcome.gid()
+                        + ", which may still be confirmed. It runs again until that is decided");
+            }
+        }
+    }
+
+    /** For an attempt that starts over. */
+    void forgetAsked() {
+        asked.clear();
+    }
+
     /** What a step records. */
     StepSagas notes() {
         return new StepSagas(started.keySet().stream().filter(gid -> !isDecided(gid)).toList(), asked.values().stream()

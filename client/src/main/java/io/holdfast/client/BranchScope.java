@@ -156,6 +156,7 @@ final class BranchScope extends Scope {
     void restart() {
         begun.set(0);
         stepInputs = null;
+        sagas.forgetAsked();
     }
 
     /**

@@ -24,7 +24,7 @@ public final class CallerState {
 
     /**
      * @param name      for the error message
-     * @param reader    describes the state of the thread that calls it
+     * @param reader    describes the state of the thread that calls it; empty if there is none on any thread
      * @param appliesTo selects branches by their names
      */
     public CallerState(String name, Supplier<String> reader, Predicate<String> appliesTo) {
@@ -39,7 +39,7 @@ public final class CallerState {
             return;
         }
         Restored expected = new Restored(tenants.ofCall(), reader.get());
-        if (restored.contains(expected)) {
+        if (expected.value().isEmpty() || restored.contains(expected)) {
             return;
         }
         try {

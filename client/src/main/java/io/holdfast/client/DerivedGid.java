@@ -21,4 +21,9 @@ record DerivedGid(String prefix, String role, boolean isForward, int position) {
     String qualified() {
         return prefix + role + "-" + position;
     }
+
+    /** Whether a Confirm, Cancel, Compensate or undo has derived this gid. */
+    static boolean isFromPhaseTwo(String gid) {
+        return gid.matches("(.*:)?b-.*-(confirm|cancel|compensate|undo)-\\d.*");
+    }
 }

@@ -108,6 +108,11 @@ final class Offer implements Participant {
         } catch (OngoingException e) {
             return new Answer.Ongoing(e.askAgain());
         } catch (RejectedException e) {
+            if (DerivedGid.isFromPhaseTwo(request.gid())) {
+                LOG.atError().addKeyValue("gid", request.gid()).log("branch {} rejects transaction {}, which a Confirm,"
+                        + " Cancel, Compensate or undo has started. Unless that one asks for the outcome, the effect is"
+                        + " missing: {}", contract.name(), request.gid(), e.getMessage());
+            }
             return new Answer.Rejected(e.code(), String.valueOf(e.getMessage()));
         } catch (Throwable e) {
             // An Error too: without an answer the call would never be repeated.
@@ -170,6 +175,9 @@ final class Offer implements Participant {
             throws Exception {
         scope.restart();
         Object result = deliveries.run(request, method);
+        if (request.operation() == Operation.CANCEL || request.operation() == Operation.COMPENSATE) {
+            scope.sagas().requireNoUndecided();
+        }
         if (request.operation() == Operation.TRY && contract.returnsHold()) {
             var unused = contract.result(result);
         }

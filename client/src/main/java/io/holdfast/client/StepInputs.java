@@ -99,6 +99,13 @@ final class StepInputs {
 
     private final Set<String> confirmedSagas = new HashSet<>();
 
+    private final Set<String> sagasWithoutUndo = new HashSet<>();
+
+    /** Whether a step without an undo has started this Saga, so that only the undo of a later step can revert it. */
+    boolean isWithoutUndo(@Nullable String gid) {
+        return sagasWithoutUndo.contains(gid);
+    }
+
     static String json(String stored) {
         return StepSagas.json(withoutInput(stored));
     }
@@ -130,6 +137,9 @@ final class StepInputs {
 
     void replayed(Input input, String stored) {
         confirmedSagas.addAll(StepSagas.in(withoutInput(stored)).confirmed());
+        if (input.undoing() == Undoing.ABSENT) {
+            sagasWithoutUndo.addAll(StepSagas.in(withoutInput(stored)).open());
+        }
         Input recorded = Input.in(stored, input.name());
         if (recorded != null && recorded.ofStep().contradicts(input.ofStep())) {
             changed.add(input.name());

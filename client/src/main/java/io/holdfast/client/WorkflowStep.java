@@ -214,6 +214,7 @@ final class WorkflowStep<T extends @Nullable Object> {
                     T argument = read(result);
                     DetachedResult detached = detached(argument);
                     undo.accept(argument);
+                    undoScope.sagas().requireNoUndecided();
                     if (detached != null) {
                         detached.requireSaved(steps);
                     }
@@ -244,7 +245,7 @@ final class WorkflowStep<T extends @Nullable Object> {
 
             @Override
             public boolean awaitsOwnTransaction() {
-                return !scope.sagas().areConfirmed();
+                return !scope.sagas().areConfirmed() || inputs.isWithoutUndo(scope.sagas().pending());
             }
         };
     }

@@ -356,8 +356,8 @@ public final class RecordedSteps {
 
     private IllegalStateException changed(String how) {
         return new IllegalStateException("the workflow of " + log.call() + " " + how + ". Its code has changed, or"
-                + " depends on something that no step has recorded. Put the old order of steps back until it has ended,"
-                + " and give the new one another branch");
+                + " depends on something that no step has recorded. Read changing data in a step. If the code has changed, put the"
+                + " old order of steps back until it has ended, and give the new one another branch");
     }
 
     /**

@@ -74,7 +74,8 @@ final class ShardedConnections {
         if (written.size() > 1) {
             throw new IllegalStateException(subject(call) + " uses the databases " + written
                     + ", which ShardingSphere commits one after the other: a failure in between would lose or repeat"
-                    + " it. Keep its data and the fence table in one database, use ShardingSphere's XA transactions,"
+                    + " it. On MariaDB and MySQL a read counts too, as does a statement that is sent to all shards."
+                    + " Keep its data and the fence table in one database, use ShardingSphere's XA transactions,"
                     + " or give a branch the fence intent and idempotent methods. Read/write splitting needs"
                     + " transactionalReadQueryStrategy: PRIMARY");
         }

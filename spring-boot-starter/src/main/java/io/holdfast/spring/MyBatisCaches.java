@@ -13,6 +13,7 @@ import org.apache.ibatis.plugin.Signature;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.jspecify.annotations.Nullable;
+import org.mybatis.spring.SqlSessionHolder;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -38,6 +39,15 @@ final class MyBatisCaches implements TransactionSynchronization {
     static void register(boolean isXa) {
         if (HAS_MYBATIS && TransactionSynchronizationManager.isSynchronizationActive()) {
             TransactionSynchronizationManager.registerSynchronization(new MyBatisCaches(isXa));
+        }
+    }
+
+    /** A scope without a transaction, such as {@code NOT_SUPPORTED}, keeps one session, whose cache would hide what branches write. */
+    static void clearSessions() {
+        for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
+            if (resource instanceof SqlSessionHolder holder) {
+                holder.getSqlSession().clearCache();
+            }
         }
     }
 

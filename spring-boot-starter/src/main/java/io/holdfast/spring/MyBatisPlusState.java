@@ -2,12 +2,13 @@ package io.holdfast.spring;
 
 import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +28,10 @@ final class MyBatisPlusState implements Supplier<String> {
 
     private final Set<String> tables = new TreeSet<>();
     private final boolean hasUnknownTables;
+    private final List<Object> plugins;
 
-    private MyBatisPlusState(List<Configuration> configurations) {
+    private MyBatisPlusState(List<Configuration> configurations, List<Object> plugins) {
+        this.plugins = plugins;
         Object entities = call(type("com.baomidou.mybatisplus.core.metadata.TableInfoHelper"), null, "getTableInfos");
         ((List<?>) Objects.requireNonNull(entities))
                 .forEach(table -> tables.add((String) property(table, "tableName")));
@@ -36,23 +39,36 @@ final class MyBatisPlusState implements Supplier<String> {
         hasUnknownTables = tables.remove(MappedTables.UNKNOWN);
         // A handler usually treats only certain tables. This name is for one that treats all.
         tables.add("holdfast");
+        plugins.forEach(this::add);
     }
 
-    /** Null if the application has no such plugin. */
-    static @Nullable MyBatisPlusState of(ListableBeanFactory beans) {
+    /** Follows the plugins, which an application may add at any time. Null without MyBatis-Plus. */
+    static @Nullable Supplier<String> of(ListableBeanFactory beans) {
         if (!ClassUtils.isPresent(INTERCEPTOR, LOADER)) {
             return null;
         }
+        Class<?> type = type(INTERCEPTOR);
         List<Configuration> configurations = beans.getBeansOfType(SqlSessionFactory.class).values().stream()
                 .map(SqlSessionFactory::getConfiguration).filter(Objects::nonNull).toList();
-        MyBatisPlusState state = new MyBatisPlusState(configurations);
-        Set<Object> interceptors = new LinkedHashSet<>(beans.getBeansOfType(type(INTERCEPTOR)).values());
-        configurations.stream().flatMap(configuration -> configuration.getInterceptors().stream())
-                .filter(type(INTERCEPTOR)::isInstance).forEach(interceptors::add);
-        for (Object interceptor : interceptors) {
-            ((List<?>) property(interceptor, "interceptors")).forEach(state::add);
-        }
-        return state.values.isEmpty() ? null : state;
+        List<Object> declared = List.copyOf(beans.getBeansOfType(type).values());
+        Method inner = Objects.requireNonNull(ReflectionUtils.findMethod(type, "getInterceptors"));
+        AtomicReference<@Nullable MyBatisPlusState> known = new AtomicReference<>();
+        return () -> {
+            List<Object> plugins = Stream.concat(declared.stream(),
+                    configurations.stream().flatMap(configuration -> configuration.getInterceptors().stream()))
+                    .filter(type::isInstance).distinct()
+                    .<Object>flatMap(
+                            interceptor -> ReflectionUtils.invokeMethod(inner, interceptor) instanceof List<?> all
+                                    ? all.stream()
+                                    : Stream.empty())
+                    .toList();
+            MyBatisPlusState state = known.get();
+            if (state == null || !state.plugins.equals(plugins)) {
+                state = new MyBatisPlusState(configurations, plugins);
+                known.set(state);
+            }
+            return state.get();
+        };
     }
 
     private void add(Object plugin) {

@@ -4,6 +4,7 @@ import io.holdfast.client.Client;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
 import java.security.CodeSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -243,7 +244,7 @@ final class ReachableCode {
 
     private List<Call> callsOf(Call caller) {
         Object self = self(caller);
-        if (self != null && self.getClass().isHidden()) {
+        if (self != null && self.getClass().isHidden() && !caller.type().isInterface()) {
             // A lambda has no class file. It may use whatever it has captured.
             return Stream.of(self.getClass().getDeclaredFields()).flatMap(field -> values(field, self))
                     .map(value -> callOn(pathThrough(caller), value, caller.signature())).toList();
@@ -257,8 +258,10 @@ final class ReachableCode {
         String path = pathThrough(caller);
         Object self = self(caller);
         List<Call> calls = new ArrayList<>();
-        List<Object> values = context.stream().flatMap(body -> body.fields().stream()).distinct()
-                .flatMap(field -> values(field, self)).toList();
+        List<Object> values = Stream.concat(Stream.ofNullable(caller.type().isInterface() ? caller.receiver() : null),
+                context.stream().flatMap(body -> body.fields().stream()).distinct()
+                        .flatMap(field -> values(field, self)))
+                .toList();
         bodies.stream().flatMap(body -> body.calls().stream()).distinct().forEach(member -> {
             Class<?> owner = code.load(member.owner());
             if (owner != null && owner != Object.class && !Client.isContract(owner)) {
@@ -292,7 +295,20 @@ final class ReachableCode {
     }
 
     private static Call callOn(String path, Object receiver, String signature) {
-        return new Call(path, ClassUtils.getUserClass(AdviceChain.singletonTarget(receiver)), receiver, signature);
+        Class<?> type = ClassUtils.getUserClass(AdviceChain.singletonTarget(receiver));
+        if (Proxy.isProxyClass(receiver.getClass()) && (isLibrary(type) || Proxy.isProxyClass(type))) {
+            // A mapper or repository: the application has written only its interface.
+            for (Class<?> declared : receiver.getClass().getInterfaces()) {
+                for (Method method : isLibrary(declared) ? new Method[0] : declared.getMethods()) {
+                    if (!isLibrary(method.getDeclaringClass()) && ClassCode.signature(method).equals(signature)
+                            && (method.isDefault() || !Proxy.isProxyClass(type))) {
+                        return new Call(path, method.isDefault() ? method.getDeclaringClass() : declared, receiver,
+                                signature);
+                    }
+                }
+            }
+        }
+        return new Call(path, type, receiver, signature);
     }
 
     private Stream<Object> values(ClassCode.Member member, @Nullable Object self) {

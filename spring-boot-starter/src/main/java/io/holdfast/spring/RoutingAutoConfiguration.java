@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import io.holdfast.client.CallerState;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.TenantSource;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -53,7 +54,7 @@ public class RoutingAutoConfiguration {
         SmartInitializingSingleton holdfastMyBatisPlusState(ObjectProvider<Holdfast> client, HoldfastSettings settings,
                 ListableBeanFactory beans) {
             return () -> {
-                MyBatisPlusState state = MyBatisPlusState.of(beans);
+                Supplier<String> state = MyBatisPlusState.of(beans);
                 if (state != null) {
                     HoldfastAutoConfiguration.client(client).verify(new CallerState(
                             "the tenant or table name of MyBatis-Plus", state, settings::verifiesThreadLocals));

@@ -21,6 +21,7 @@ import org.springframework.util.ClassUtils;
  */
 final class SpringSurroundings implements Surroundings {
 
+    private static final boolean HAS_MYBATIS = isPresent("org.mybatis.spring.SqlSessionHolder");
     private static final boolean HAS_HIBERNATE = isPresent("org.springframework.orm.jpa.EntityManagerHolder")
             && isPresent("org.hibernate.engine.spi.SharedSessionContractImplementor");
 
@@ -88,11 +89,18 @@ final class SpringSurroundings implements Surroundings {
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
             return TransactionProgress.isBetweenTransactions() ? afterCompletion(transaction) : transaction.get();
         }
+        clearMapperCaches();
         List<TransactionSynchronization> synchronizations = suspendSynchronizations();
         try {
             return transaction.get();
         } finally {
             resumeSynchronizations(synchronizations);
+        }
+    }
+
+    private static void clearMapperCaches() {
+        if (HAS_MYBATIS && !TransactionSynchronizationManager.isActualTransactionActive()) {
+            MyBatisCaches.clearSessions();
         }
     }
 
@@ -139,6 +147,7 @@ final class SpringSurroundings implements Surroundings {
 
     @Override
     public void beforeWaiting() {
+        clearMapperCaches();
         if (HAS_HIBERNATE && !TransactionSynchronizationManager.isActualTransactionActive()) {
             OpenSessions.giveBackConnections(TransactionSynchronizationManager.getResourceMap().values());
         }

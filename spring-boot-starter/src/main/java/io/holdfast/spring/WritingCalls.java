@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import io.holdfast.spring.ReachableCode.Call;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ final class WritingCalls {
     private static final Pattern CHANGE = Pattern.compile("(save|insert|update|delete|remove).*");
     private static final Pattern QUERY = Pattern
             .compile(
-                    "(select|find|query|count|exists|list|fetch|one|page).*|get(One|Obj|Map|Opt|ById|ResultList|SingleResult).*");
+                    "(select|find|query|count|exists|list|fetch|one|page|keyMap|group|map).*|get(One|Obj|Map|Opt|ById|ResultList|SingleResult).*");
     private static final Pattern ACCESSOR = Pattern
             .compile("(get|is|has|component)[A-Z0-9].*|toString|equals|hashCode");
     private static final Map<String, Pattern> PLAIN_JDBC = Map.of(
@@ -34,6 +35,7 @@ final class WritingCalls {
             Map.entry("org.apache.ibatis.session.SqlSession", CHANGE),
             Map.entry("com.baomidou.mybatisplus.core.mapper.BaseMapper", CHANGE),
             Map.entry("com.baomidou.mybatisplus.extension.toolkit.Db", CHANGE),
+            Map.entry("com.baomidou.mybatisplus.extension.toolkit.SimpleQuery", CHANGE),
             Map.entry("com.baomidou.mybatisplus.extension.toolkit.SqlRunner", CHANGE),
             Map.entry("com.baomidou.mybatisplus.extension.conditions.update.ChainUpdate", CHANGE),
             Map.entry("com.baomidou.mybatisplus.extension.conditions.query.ChainQuery", CHANGE),
@@ -59,7 +61,7 @@ final class WritingCalls {
     static boolean isQuery(Call call) {
         List<String> types = NonTransactionalClientCheck.supertypes(call.type()).map(Class::getName).toList();
         return isMapper(call) || types.contains(REPOSITORY)
-                ? !includes(call)
+                ? !includes(call) && !(call.type().isInterface() && call.method().filter(Method::isDefault).isPresent())
                 : QUERY.matcher(call.methodName()).matches() && types.stream().anyMatch(LIBRARIES::containsKey);
     }
 

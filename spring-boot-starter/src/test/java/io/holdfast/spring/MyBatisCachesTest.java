@@ -88,4 +88,29 @@ class MyBatisCachesTest {
                 })).hasStackTraceContaining(isXa ? "second-level cache" : "rejected");
         assertThat(mapper.free()).isEqualTo(5);
     }
+
+    interface Plain {
+        @Select("select free from stock")
+        int free();
+    }
+
+    @Test
+    void aCallerWithoutATransactionSeesWhatItsBranchHasWritten() throws Exception {
+        DataSource database = Databases.fresh();
+        SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
+        factory.setDataSource(database);
+        SqlSessionFactory sessions = Objects.requireNonNull(factory.getObject());
+        sessions.getConfiguration().addMapper(Plain.class);
+        Plain mapper = new SqlSessionTemplate(sessions).getMapper(Plain.class);
+        TransactionTemplate scope = new TransactionTemplate(new DataSourceTransactionManager(database));
+        scope.setPropagationBehavior(TransactionTemplate.PROPAGATION_NOT_SUPPORTED);
+
+        Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=embedded")
+                .withBean(DataSource.class, () -> database).withBean(Warehouse.class)
+                .run(context -> scope.executeWithoutResult(status -> {
+                    assertThat(mapper.free()).isEqualTo(5);
+                    context.getBean(Holdfast.class).tcc().and(context.getBean(Stock.class)::reserve, "tea").run().get();
+                    assertThat(mapper.free()).isEqualTo(4);
+                }));
+    }
 }

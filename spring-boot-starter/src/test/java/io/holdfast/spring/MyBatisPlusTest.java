@@ -162,4 +162,18 @@ class MyBatisPlusTest {
         application("tenant").withPropertyValues("holdfast.branches.stock.thread-locals=ignore")
                 .run(context -> assertThat(orderAsTenant(context)).isInstanceOf(Outcome.Confirmed.class));
     }
+
+    @Test
+    void aPluginThatIsAddedLaterIsVerifiedToo() {
+        MybatisPlusInterceptor interceptor = new MybatisPlusInterceptor();
+        Applications.with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=test").withBean(DataSource.class, Databases::fresh)
+                .withBean(MybatisPlusInterceptor.class, () -> interceptor).withBean(Warehouse.class).run(context -> {
+                    assertThat(orderAsTenant(context)).isInstanceOf(Outcome.Confirmed.class);
+                    interceptor.addInnerInterceptor(
+                            new TenantLineInnerInterceptor(
+                                    () -> new StringValue(String.valueOf(TwoTenants.KEY.get()))));
+                    assertThatThrownBy(() -> orderAsTenant(context)).hasMessageContaining("MyBatis-Plus");
+                });
+    }
 }

@@ -98,6 +98,12 @@ class ReleasedLocksTest {
         int balance();
 
         void deduct();
+
+        default void pay(int amount) {
+            if (balance() > amount) {
+                deduct();
+            }
+        }
     }
 
     static class LockedMapper extends Base {
@@ -115,9 +121,7 @@ class ReleasedLocksTest {
 
         @Override
         public synchronized void pay(int amount) {
-            if (accounts.balance() > amount) {
-                accounts.deduct();
-            }
+            accounts.pay(amount);
         }
     }
 

@@ -360,6 +360,18 @@ class WorkflowsTest {
                                     .then(mail::send, holdfast.ask(debit).getClass().getSimpleName()).start());
                     step("paid", () -> holdfast.ask(gid).get());
                 }
+                case "a refund only if paid" -> {
+                    step("pay", String.class, () -> holdfast.saga().then(mail::send, SLOW).start(), debit -> {
+                        if (holdfast.ask(debit) instanceof Outcome.Confirmed) {
+                            UNDOS.add("refund");
+                        }
+                    });
+                    throw new RejectedException("undo it");
+                }
+                case "a refund on the waiting step" -> {
+                    String gid = step("pay", String.class, () -> holdfast.saga().then(mail::send, SLOW).start());
+                    step("paid", () -> holdfast.ask(gid).get(), () -> UNDOS.add("refund"));
+                }
                 case "its own field" -> refused(new Progress()::issue);
                 case "an iterator" -> {
                     Iterator<String> tickets = Arrays.asList("7").iterator();
@@ -668,7 +680,7 @@ class WorkflowsTest {
             "a growing list in an undo, (ArrayList) that has changed", "a map in an undo, (HashMap) that has changed",
             "a wrapper in an undo, that has changed", "a flag in an undo, (BooleanRef) that has changed",
             "a quote in an undo, (Account) that has changed",
-            "a copy in an undo, detached copy"})
+            "a copy in an undo, detached copy", "a refund only if paid, may still be confirmed"})
     void anUndoThatWouldRevertSomethingElseFails(String way, String advice) {
         run("steps", test -> {
             assertThat(call(test, way, Operation.ACTION)).isInstanceOf(Answer.Rejected.class);
@@ -678,7 +690,7 @@ class WorkflowsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a write after the commit", "a write that is rolled back"})
+    @CsvSource({"a write after the commit", "a write that is rolled back", "a refund on the waiting step"})
     void aWaitingStepWhoseEffectIsUnknownHasToFinish(String way) {
         UNDOS.clear();
         run("steps", test -> {
