@@ -38,7 +38,7 @@ final class CapturedValues {
     }
 
     private static Stream<Object> id(Object object) {
-        return Stream.<Object>of(Fingerprint.idOf(object, 0)).filter(id -> !id.equals(""));
+        return Stream.<Object>of(Fingerprint.idOf(object)).filter(id -> !id.equals(""));
     }
 
     /** One text, so that a field that is null in one run does not look like changed code. */

@@ -139,8 +139,12 @@ public final class Fingerprint {
         return values.stream().map(one -> describe(one, depth + 1)).filter(part -> !part.isEmpty());
     }
 
-    /** Empty if it has none. */
-    static String idOf(Object value, int depth) {
+    /** The id of an entity as text; empty if it has none. */
+    public static String idOf(Object entity) {
+        return idOf(entity, 0);
+    }
+
+    private static String idOf(Object value, int depth) {
         // Kotlin adds a suffix to the getter of a value class.
         String name = value.getClass().isRecord() ? "id" : "getId";
         for (Method getter : value.getClass().getMethods()) {

@@ -47,8 +47,8 @@ final class WorkflowStep<T extends @Nullable Object> {
             }
             inputs.replayed(input, stored);
             T result = read(stored);
-            DetachedResult detached = detached(result);
-            if (detached != null) {
+            DetachedResult detached = new DetachedResult(name, result, () -> read(stored));
+            if (detached.isPossible()) {
                 steps.checkAtEnd(() -> detached.requireSaved(steps));
             }
             return result;
@@ -56,10 +56,6 @@ final class WorkflowStep<T extends @Nullable Object> {
             steps.endWith(e);
             throw e;
         }
-    }
-
-    private @Nullable DetachedResult detached(@Nullable Object result) {
-        return result != null && Fingerprint.isEntity(result.getClass()) ? new DetachedResult(name, result) : null;
     }
 
     /** Returns the result as JSON. A result that a later run could not restore is refused in this one. */
@@ -212,12 +208,9 @@ final class WorkflowStep<T extends @Nullable Object> {
                 Scope.call(undoScope, () -> {
                     CapturedState variables = new CapturedState(undo, workflow.participant(), steps);
                     T argument = read(result);
-                    DetachedResult detached = detached(argument);
                     undo.accept(argument);
                     undoScope.sagas().requireNoUndecided();
-                    if (detached != null) {
-                        detached.requireSaved(steps);
-                    }
+                    new DetachedResult(name, argument, () -> read(result)).requireSaved(steps);
                     hasChangedEntity = takesEntity() && !PayloadComparison.isExact(read(result), argument);
                     requireUnchanged(variables);
                     return number;

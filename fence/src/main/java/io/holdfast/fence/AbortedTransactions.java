@@ -22,7 +22,7 @@ public final class AbortedTransactions {
     public static void refuse(Connection transaction, BranchCall call) {
         try {
             if (!transaction.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
-                requireNoRollback(transaction, call);
+                requireNoRollback(transaction, "a transaction of " + call + " cannot commit");
                 return;
             }
             for (Connection physical : ShardedConnections.physical(transaction, call)) {
@@ -41,10 +41,17 @@ public final class AbortedTransactions {
         }
     }
 
-    private static void requireNoRollback(Connection transaction, BranchCall call) {
+    /** @throws IllegalStateException if the writes before a message are lost. On PostgreSQL its marker cannot be written then */
+    public static void refuseMessage(Connection transaction) throws SQLException {
+        if (RollbackObserver.rollbackOf(transaction) != null && Dialect.of(transaction) != Dialect.POSTGRESQL) {
+            requireNoRollback(transaction, "this transaction cannot send a message");
+        }
+    }
+
+    private static void requireNoRollback(Connection transaction, String refusal) {
         SQLException rollback = RollbackObserver.rollbackOf(transaction);
         if (rollback != null) {
-            throw new IllegalStateException("a transaction of " + call + " cannot commit, because the database has"
+            throw new IllegalStateException(refusal + ", because the database has"
                     + " rolled back its earlier writes. Let the exception of a deadlock propagate", rollback);
         }
     }

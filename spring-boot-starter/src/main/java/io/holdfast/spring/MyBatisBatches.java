@@ -9,11 +9,8 @@ import org.apache.ibatis.plugin.Invocation;
 import org.apache.ibatis.plugin.Signature;
 import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSession;
-import org.apache.ibatis.session.SqlSessionFactory;
 import org.jspecify.annotations.Nullable;
 import org.mybatis.spring.SqlSessionHolder;
-import org.mybatis.spring.SqlSessionTemplate;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -85,25 +82,9 @@ final class MyBatisBatches implements TransactionSynchronization {
         }
     }
 
-    /** Makes the session factories that batch flush each statement of a callback at once. */
-    static final class Installer implements BeanPostProcessor {
-
-        @Override
-        public Object postProcessAfterInitialization(Object bean, String name) {
-            // A mock has no configuration.
-            if (bean instanceof SqlSessionFactory sessions && sessions.getConfiguration() != null
-                    && sessions.getConfiguration().getDefaultExecutorType() == ExecutorType.BATCH) {
-                sessions.getConfiguration().addInterceptor(new FlushInCallbacks());
-            } else if (bean instanceof SqlSessionTemplate template && template.getExecutorType() == ExecutorType.BATCH
-                    && template.getConfiguration().getDefaultExecutorType() != ExecutorType.BATCH) {
-                template.getConfiguration().addInterceptor(new FlushInCallbacks());
-            }
-            return bean;
-        }
-    }
-
+    /** Flushes each statement of a callback at once. */
     @Intercepts(@Signature(type = Executor.class, method = "update", args = {MappedStatement.class, Object.class}))
-    private static final class FlushInCallbacks implements Interceptor {
+    static final class FlushInCallbacks implements Interceptor {
 
         @Override
         public @Nullable Object intercept(Invocation invocation) throws Throwable {

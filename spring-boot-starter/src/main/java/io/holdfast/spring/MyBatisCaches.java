@@ -14,7 +14,6 @@ import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.jspecify.annotations.Nullable;
 import org.mybatis.spring.SqlSessionHolder;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -83,20 +82,8 @@ final class MyBatisCaches implements TransactionSynchronization {
     }
 
     /** Reports the writes of cached mappers to the transaction of their thread. */
-    static final class Installer implements BeanPostProcessor {
-
-        @Override
-        public Object postProcessAfterInitialization(Object bean, String name) {
-            // A mock has no configuration.
-            if (bean instanceof SqlSessionFactory sessions && sessions.getConfiguration() != null) {
-                sessions.getConfiguration().addInterceptor(new CachedWrites(sessions.getConfiguration()));
-            }
-            return bean;
-        }
-    }
-
     @Intercepts(@Signature(type = Executor.class, method = "update", args = {MappedStatement.class, Object.class}))
-    private record CachedWrites(Configuration configuration) implements Interceptor {
+    record CachedWrites(Configuration configuration) implements Interceptor {
 
         @Override
         public Object plugin(Object target) {

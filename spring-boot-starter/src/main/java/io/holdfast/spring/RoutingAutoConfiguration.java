@@ -36,13 +36,8 @@ public class RoutingAutoConfiguration {
 
         @Bean
         @ConditionalOnClass(name = "org.mybatis.spring.SqlSessionHolder")
-        static BeanPostProcessor holdfastMyBatisBatches() {
-            return new MyBatisBatches.Installer();
-        }
-
-        @Bean
-        static BeanPostProcessor holdfastMyBatisCaches() {
-            return new MyBatisCaches.Installer();
+        static BeanPostProcessor holdfastMyBatisPlugins() {
+            return new MyBatisPlugins();
         }
 
         @Bean

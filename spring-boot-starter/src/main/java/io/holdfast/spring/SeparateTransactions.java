@@ -5,17 +5,30 @@ import io.holdfast.client.CurrentScope;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.fence.AbortedTransactions;
 import io.holdfast.fence.BranchCall;
+import java.util.Collections;
 import java.util.Objects;
+import java.util.Set;
+import java.util.WeakHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.SmartDataSource;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** The transactions that an operation opens itself, under a fence that has none to verify. */
+/** The transactions that no fence row verifies: those that an operation opens itself, and those of the senders of messages. */
 final class SeparateTransactions {
 
+    private static final Set<DataSource> WITH_MESSAGES = Collections
+            .synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     private SeparateTransactions() {
+    }
+
+    /** Their transactions may send a message, which must not outlive the writes before it. */
+    static void observeAllOn(DataSource database) {
+        WITH_MESSAGES.add(database);
     }
 
     /** Called when a writing transaction has begun. */
@@ -23,6 +36,13 @@ final class SeparateTransactions {
         ConnectionHolder holder = unverified(manager);
         if (holder != null) {
             MyBatisBatches.register();
+            VersionConflicts.register();
+        } else if (!VerifiedTransactions.isRunning() && manager instanceof DataSourceTransactionManager jdbc
+                && WITH_MESSAGES.contains(jdbc.getDataSource())) {
+            // JPA marks its transaction as rollback-only itself.
+            holder = holderOn(jdbc.getDataSource());
+        }
+        if (holder != null) {
             holder.requested();
             BoundConnections.replace(holder, AbortedTransactions.observed(holder.getConnection()));
         }
@@ -43,8 +63,12 @@ final class SeparateTransactions {
         if (!CurrentScope.isActive() || Client.operation() == null || VerifiedTransactions.isRunning()) {
             return null;
         }
-        DataSource database = TransactionGuard.databaseOf(manager);
-        return database != null
+        return holderOn(TransactionGuard.databaseOf(manager));
+    }
+
+    private static @Nullable ConnectionHolder holderOn(@Nullable DataSource database) {
+        // A data source that shares one connection would close it if it got a proxy back.
+        return database != null && !(database instanceof SmartDataSource)
                 && TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder
                         ? holder
                         : null;

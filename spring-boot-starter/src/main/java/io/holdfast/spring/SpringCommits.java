@@ -1,9 +1,11 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.Commits;
+import io.holdfast.fence.AbortedTransactions;
 import io.holdfast.fence.MessageMarkers;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -36,6 +38,7 @@ final class SpringCommits implements Commits {
         this.jdbc = new JdbcTransactions(database);
         // Spring binds connections to the target of a TransactionAwareDataSourceProxy.
         this.database = Objects.requireNonNull(jdbc.getDataSource());
+        SeparateTransactions.observeAllOn(this.database);
     }
 
     @Override
@@ -162,6 +165,7 @@ final class SpringCommits implements Commits {
         if (connection.getAutoCommit()) {
             throw otherDatabase();
         }
+        AbortedTransactions.refuseMessage(connection);
         boolean canDefer = progress == TransactionProgress.RUNNING
                 && TransactionSynchronizationManager.isSynchronizationActive();
         Part message = sender.write(connection, canDefer ? Phase.BODY : Phase.CALLBACK);
@@ -194,13 +198,25 @@ final class SpringCommits implements Commits {
         }
         if (!connection.getAutoCommit() && !hasJpaEnded && TransactionSynchronizationManager.isSynchronizationActive()
                 && !TransactionProgress.isBetweenTransactions()) {
-            Part message = sender.write(connection, Phase.CALLBACK);
-            LateCommit commit = new LateCommit(message, connection);
-            TransactionSynchronizationManager.registerSynchronization(commit);
-            commit.requireAtomic();
-            return message.gid();
+            return withLateCommit(sender, connection);
         }
         return commitAtOnce(sender, connection);
+    }
+
+    /** Nothing may roll this scope back, so a message that is refused removes its marker itself. */
+    private static String withLateCommit(Sender sender, Connection connection) throws SQLException {
+        Savepoint before = connection.setSavepoint("holdfast_late_message");
+        Part message = sender.write(connection, Phase.CALLBACK);
+        LateCommit commit = new LateCommit(message, connection);
+        TransactionSynchronizationManager.registerSynchronization(commit);
+        try {
+            commit.requireAtomic();
+        } catch (IllegalStateException refusal) {
+            connection.rollback(before);
+            throw refusal;
+        }
+        connection.releaseSavepoint(before);
+        return message.gid();
     }
 
     private static String commitAtOnce(Sender sender, Connection connection) throws SQLException {

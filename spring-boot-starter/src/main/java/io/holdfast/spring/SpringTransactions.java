@@ -116,6 +116,7 @@ final class SpringTransactions implements Transactions {
                 declared.requiresAtomicity() ? SecondTransaction.REFUSED_IN_OPERATION : second)) {
             MyBatisCaches.register(isPrepared);
             MyBatisBatches.register();
+            VersionConflicts.register();
             Connection connection = DataSourceUtils.getConnection(database);
             T result;
             try {

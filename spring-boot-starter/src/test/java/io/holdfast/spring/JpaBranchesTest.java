@@ -339,6 +339,8 @@ class JpaBranchesTest {
         public String status = "open";
     }
 
+    record Issued(List<Voucher> vouchers) {}
+
     private static Answer deliver(ApplicationContext context, Operation operation) {
         return Objects.requireNonNull(context.getBean(Client.class).participant("job")).call(new BranchRequest("order",
                 "job.1", operation, "branch:job", BranchMethod.payload(1), Duration.ofSeconds(20)));
@@ -349,13 +351,15 @@ class JpaBranchesTest {
         application(Voucher.class).withPropertyValues("holdfast.branches.job.fence=steps").run(context -> {
             JdbcTemplate db = new JdbcTemplate(pool);
             AtomicBoolean saves = new AtomicBoolean();
-            code = () -> step("issue", Voucher.class, () -> entities(context).merge(new Voucher()), voucher -> {
-                db.update("insert into Voucher values (2, 'refund')");
-                voucher.status = "void";
-                if (saves.get()) {
-                    entities(context).merge(voucher);
-                }
-            }).status = "sent";
+            code = () -> step("issue", Issued.class, () -> new Issued(List.of(entities(context).merge(new Voucher()))),
+                    issued -> {
+                        Voucher voucher = issued.vouchers().get(0);
+                        db.update("insert into Voucher values (2, 'refund')");
+                        voucher.status = "void";
+                        if (saves.get()) {
+                            entities(context).merge(voucher);
+                        }
+                    }).vouchers().get(0).status = "sent";
             assertThat(deliver(context, Operation.ACTION)).asString().contains("not saved");
             assertThat(deliver(context, Operation.COMPENSATE)).asString().contains("not saved");
             saves.set(true);

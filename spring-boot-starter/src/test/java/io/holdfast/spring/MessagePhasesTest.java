@@ -353,4 +353,21 @@ class MessagePhasesTest {
             assertDelivered("before");
         });
     }
+
+    @Test
+    void aMessageIsRefusedAfterACaughtDeadlock() {
+        DataSource database = Databases.fresh();
+        PlatformTransactionManager manager = new DataSourceTransactionManager(database);
+        run(database, manager, context -> {
+            Sender sender = context.getBean(Sender.class);
+            TransactionTemplate transaction = new TransactionTemplate(manager);
+            transaction.executeWithoutResult(status -> {
+                assertThatThrownBy(() -> new JdbcTemplate(database).execute("call signal('40001', 'deadlock')"))
+                        .hasStackTraceContaining("deadlock");
+                assertThatThrownBy(() -> sender.send("lost")).hasMessageContaining("rolled back its earlier writes");
+            });
+            transaction.executeWithoutResult(status -> sender.send("next"));
+            assertDelivered("next");
+        });
+    }
 }

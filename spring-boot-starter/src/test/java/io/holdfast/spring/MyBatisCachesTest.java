@@ -74,7 +74,7 @@ class MyBatisCachesTest {
         SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
         factory.setDataSource(database);
         SqlSessionFactory sessions = Objects.requireNonNull(factory.getObject());
-        new MyBatisCaches.Installer().postProcessAfterInitialization(sessions, "sessions");
+        new MyBatisPlugins().postProcessAfterInitialization(sessions, "sessions");
         sessions.getConfiguration().addMapper(StockMapper.class);
         StockMapper mapper = new SqlSessionTemplate(sessions).getMapper(StockMapper.class);
         assertThatThrownBy(() -> new TransactionTemplate(new DataSourceTransactionManager(database))

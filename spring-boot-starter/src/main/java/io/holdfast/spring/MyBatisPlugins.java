@@ -1,0 +1,33 @@
+package io.holdfast.spring;
+
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.ExecutorType;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+
+/** Adds the plugins that keep the caches, batches and versions of MyBatis consistent with the transaction of a branch or message. */
+final class MyBatisPlugins implements BeanPostProcessor {
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        // A mock has no configuration.
+        if (bean instanceof SqlSessionFactory sessions && sessions.getConfiguration() != null) {
+            install(sessions.getConfiguration());
+        } else if (bean instanceof SqlSessionTemplate template && template.getExecutorType() == ExecutorType.BATCH
+                && template.getConfiguration().getDefaultExecutorType() != ExecutorType.BATCH) {
+            template.getConfiguration().addInterceptor(new MyBatisBatches.FlushInCallbacks());
+        }
+        return bean;
+    }
+
+    private static void install(Configuration configuration) {
+        if (VersionConflicts.HAS_MYBATIS_PLUS) {
+            configuration.addInterceptor(new VersionConflicts.Counts());
+        }
+        if (configuration.getDefaultExecutorType() == ExecutorType.BATCH) {
+            configuration.addInterceptor(new MyBatisBatches.FlushInCallbacks());
+        }
+        configuration.addInterceptor(new MyBatisCaches.CachedWrites(configuration));
+    }
+}

@@ -1,0 +1,70 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.baomidou.mybatisplus.annotation.TableId;
+import com.baomidou.mybatisplus.annotation.TableName;
+import com.baomidou.mybatisplus.annotation.Version;
+import com.baomidou.mybatisplus.core.MybatisConfiguration;
+import com.baomidou.mybatisplus.core.MybatisSqlSessionFactoryBuilder;
+import com.baomidou.mybatisplus.core.mapper.BaseMapper;
+import com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor;
+import com.baomidou.mybatisplus.extension.plugins.inner.OptimisticLockerInnerInterceptor;
+import javax.sql.DataSource;
+import org.apache.ibatis.mapping.Environment;
+import org.apache.ibatis.session.ExecutorType;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** An update that MyBatis-Plus skips for its version fails the operation, unless that repeats it successfully. */
+class VersionConflictsTest {
+
+    @TableName("purse")
+    static class Purse {
+        @TableId
+        public Long id = 1L;
+        public Integer held = 30;
+        @Version
+        public Integer version;
+
+        Purse(Integer version) {
+            this.version = version;
+        }
+    }
+
+    interface Purses extends BaseMapper<Purse> {}
+
+    @ParameterizedTest
+    @EnumSource(names = {"SIMPLE", "BATCH"})
+    void anIgnoredConflictFailsTheOperation(ExecutorType executor) {
+        DataSource database = Banks.database();
+        JdbcTemplate db = new JdbcTemplate(database);
+        db.execute("create table purse (id bigint, held int, version int); insert into purse values (1, 0, 7)");
+        MybatisPlusInterceptor plugins = new MybatisPlusInterceptor();
+        plugins.addInnerInterceptor(new OptimisticLockerInnerInterceptor());
+        MybatisConfiguration configuration = new MybatisConfiguration(
+                new Environment("test", new SpringManagedTransactionFactory(), database));
+        configuration.addInterceptor(plugins);
+        configuration.addMapper(Purses.class);
+        SqlSessionFactory sessions = new MybatisSqlSessionFactoryBuilder().build(configuration);
+        new MyBatisPlugins().postProcessAfterInitialization(sessions, "sessions");
+        Purses purses = new SqlSessionTemplate(sessions, executor).getMapper(Purses.class);
+
+        Banks.on(database).withBean(Banks.Bank.class, () -> new Banks.Bank(database) {
+            @Override
+            public void hold(int lastVersion) {
+                purses.updateById(new Purse(1));
+                purses.updateById(new Purse(lastVersion));
+            }
+        }).run(context -> {
+            assertThatThrownBy(Banks.hold(context, 6)::get).hasStackTraceContaining("another @Version");
+            Banks.hold(context, 7).get();
+            assertThat(db.queryForObject("select held from purse", Integer.class)).isEqualTo(30);
+        });
+    }
+}
