@@ -3,12 +3,15 @@ package io.holdfast.spring;
 import io.holdfast.client.CurrentScope;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.OutcomeCallback;
+import io.holdfast.client.StrayWrite;
+import io.holdfast.fence.RecordedSteps;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalApplicationListener;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Binds the transactional listeners of an event that a body publishes to its global transaction. Spring would skip them, run them at once, or
@@ -27,6 +30,24 @@ final class TransactionalEvents {
         return CurrentScope.isInBody()
                 && CurrentScope.register("a transactional listener of " + nameOf(event),
                         new Deferred<>(listener, event));
+    }
+
+    /**
+     * Refuses an event of the application that is left to Spring in a joined request or between steps, where no transaction commits.
+     *
+     * @param hasFallback whether its listener also runs without a transaction
+     */
+    static void refuseSkipped(ApplicationEvent event, boolean hasFallback) {
+        boolean isJoined = CurrentScope.isInBody();
+        if (!isJoined && !RecordedSteps.isBetweenSteps() || ReachableCode.isLibrary(nameOf(event))
+                || hasFallback && !TransactionSynchronizationManager.isActualTransactionActive()) {
+            return;
+        }
+        String problem = "a transactional listener of " + nameOf(event) + " would never run";
+        throw isJoined
+                ? StrayWrite.IN_BODY.refusal(problem
+                        + ": another service decides this transaction. Publish the event in the Confirm or Cancel of a branch")
+                : RecordedSteps.refusal(problem + " between the steps of a workflow. Publish the event in a step");
     }
 
     private static String nameOf(ApplicationEvent event) {

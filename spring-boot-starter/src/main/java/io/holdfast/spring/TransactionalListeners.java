@@ -12,10 +12,12 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.NativeDetector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.transaction.annotation.RestrictedTransactionalEventListenerFactory;
 import org.springframework.transaction.config.TransactionManagementConfigUtils;
 import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.event.TransactionalApplicationListenerMethodAdapter;
+import org.springframework.transaction.event.TransactionalEventListener;
 
 /** Passes the events of every transactional listener, annotated method or bean, through {@link TransactionalEvents}. */
 final class TransactionalListeners implements BeanDefinitionRegistryPostProcessor, BeanPostProcessor {
@@ -61,13 +63,21 @@ final class TransactionalListeners implements BeanDefinitionRegistryPostProcesso
 
     private static final class Adapter extends TransactionalApplicationListenerMethodAdapter {
 
+        private final boolean hasFallback;
+
         Adapter(String beanName, Class<?> type, Method method) {
             super(beanName, type, method);
+            TransactionalEventListener declared = AnnotatedElementUtils.findMergedAnnotation(method,
+                    TransactionalEventListener.class);
+            hasFallback = declared != null && declared.fallbackExecution();
         }
 
         @Override
         public void onApplicationEvent(ApplicationEvent event) {
             if (!TransactionalEvents.defer(this, event)) {
+                if (resolveArguments(event) != null) {
+                    TransactionalEvents.refuseSkipped(event, hasFallback);
+                }
                 super.onApplicationEvent(event);
             }
         }

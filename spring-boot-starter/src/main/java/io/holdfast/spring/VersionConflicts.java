@@ -1,17 +1,23 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.Fingerprint;
-import java.util.LinkedHashSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import org.apache.ibatis.cache.CacheKey;
+import org.apache.ibatis.executor.BatchExecutor;
 import org.apache.ibatis.executor.BatchResult;
 import org.apache.ibatis.executor.Executor;
+import org.apache.ibatis.mapping.BoundSql;
 import org.apache.ibatis.mapping.MappedStatement;
 import org.apache.ibatis.plugin.Interceptor;
 import org.apache.ibatis.plugin.Intercepts;
 import org.apache.ibatis.plugin.Invocation;
 import org.apache.ibatis.plugin.Signature;
+import org.apache.ibatis.session.ResultHandler;
+import org.apache.ibatis.session.RowBounds;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -32,8 +38,10 @@ final class VersionConflicts implements TransactionSynchronization {
 
     private record Row(Class<?> entity, String id) {}
 
-    /** Those whose last update has failed. */
-    private final Set<Row> lost = new LinkedHashSet<>();
+    /** The objects whose update has failed. MyBatis-Plus raises their version all the same, so only an object that is loaded anew repairs it. */
+    private final Map<Row, Object> lost = new LinkedHashMap<>();
+    private boolean hasBatched;
+    private boolean isCommitting;
 
     private VersionConflicts() {
     }
@@ -54,53 +62,88 @@ final class VersionConflicts implements TransactionSynchronization {
     @Override
     public void beforeCommit(boolean isReadOnly) {
         MyBatisBatches.runQueued();
-        lost.stream().findFirst().ifPresent(row -> {
+        isCommitting = true;
+        requireNoneLost();
+    }
+
+    private void requireNoneLost() {
+        lost.keySet().stream().findFirst().ifPresent(row -> {
             throw new OptimisticLockingFailureException("the update of " + row.entity().getSimpleName() + " "
                     + row.id() + " has found another @Version, or no row, and the operation has continued without it");
         });
     }
 
-    private static void counted(@Nullable Object parameter, int rows) {
-        if (parameter instanceof Map<?, ?> values && values.containsKey(ORIGINAL_VERSION) && values.containsKey(ENTITY)
-                && TransactionSynchronizationManager.isSynchronizationActive()) {
-            Object entity = values.get(ENTITY);
-            for (TransactionSynchronization callback : TransactionSynchronizationManager.getSynchronizations()) {
-                if (entity != null && callback instanceof VersionConflicts conflicts) {
-                    conflicts.counted(new Row(entity.getClass(), Fingerprint.idOf(entity)), rows);
-                }
-            }
-        }
+    private static @Nullable VersionConflicts current() {
+        return !TransactionSynchronizationManager.isSynchronizationActive()
+                ? null
+                : TransactionSynchronizationManager.getSynchronizations().stream()
+                        .filter(VersionConflicts.class::isInstance).map(VersionConflicts.class::cast).findFirst()
+                        .orElse(null);
     }
 
-    private void counted(Row row, int rows) {
-        if (rows == 0) {
-            lost.add(row);
-        } else if (rows > 0) {
+    @SuppressWarnings("ReferenceEquality") // this very object
+    private void counted(@Nullable Object parameter, int rows) {
+        Object entity = parameter instanceof Map<?, ?> values && values.containsKey(ORIGINAL_VERSION)
+                && values.containsKey(ENTITY) ? values.get(ENTITY) : null;
+        if (entity == null) {
+            return;
+        }
+        Row row = new Row(entity.getClass(), Fingerprint.idOf(entity));
+        hasBatched |= rows == BatchExecutor.BATCH_UPDATE_RETURN_VALUE;
+        if (rows == Statement.SUCCESS_NO_INFO) {
+            throw new IllegalStateException("the driver reports no update counts for this batch, so a conflict of"
+                    + " @Version would be lost. Switch off useBulkStmts, or update the rows one by one");
+        } else if (rows == 0) {
+            lost.put(row, entity);
+        } else if (rows > 0 && lost.get(row) != entity) {
             lost.remove(row);
+        }
+        // No later check follows a listener.
+        if (isCommitting) {
+            requireNoneLost();
         }
     }
 
     /** Reports update counts to the transaction of their thread. */
     @Intercepts({@Signature(type = Executor.class, method = "update", args = {MappedStatement.class, Object.class}),
-            @Signature(type = Executor.class, method = "flushStatements", args = {})})
+            @Signature(type = Executor.class, method = "flushStatements", args = {}),
+            @Signature(type = Executor.class, method = "commit", args = boolean.class),
+            @Signature(type = Executor.class, method = "query", args = {MappedStatement.class, Object.class,
+                    RowBounds.class, ResultHandler.class}),
+            @Signature(type = Executor.class, method = "query", args = {MappedStatement.class, Object.class,
+                    RowBounds.class, ResultHandler.class, CacheKey.class, BoundSql.class})})
     static final class Counts implements Interceptor {
 
         @Override
         public @Nullable Object intercept(Invocation invocation) throws Throwable {
-            Object result = invocation.proceed();
-            if (result instanceof Integer rows) {
-                counted(invocation.getArgs()[1], rows);
-            } else if (result instanceof List<?> batches) {
-                batches.forEach(batch -> countedBatch((BatchResult) batch));
+            VersionConflicts conflicts = current();
+            if (conflicts == null) {
+                return invocation.proceed();
             }
-            return result;
+            Executor executor = (Executor) invocation.getTarget();
+            String method = invocation.getMethod().getName();
+            if (method.equals("update")) {
+                Object rows = invocation.proceed();
+                conflicts.counted(invocation.getArgs()[1], (Integer) rows);
+                return rows;
+            }
+            if (!conflicts.hasBatched) {
+                return invocation.proceed();
+            }
+            // A query or commit would flush a batch itself, and discard its counts.
+            List<BatchResult> batches = flush(executor, conflicts);
+            return method.equals("flushStatements") ? batches : invocation.proceed();
         }
 
-        private static void countedBatch(BatchResult batch) {
-            int[] counts = batch.getUpdateCounts();
-            for (int i = 0; i < Math.min(counts.length, batch.getParameterObjects().size()); i++) {
-                counted(batch.getParameterObjects().get(i), counts[i]);
+        private static List<BatchResult> flush(Executor executor, VersionConflicts conflicts) throws SQLException {
+            List<BatchResult> batches = executor.flushStatements();
+            for (BatchResult batch : batches) {
+                int[] counts = batch.getUpdateCounts();
+                for (int i = 0; i < Math.min(counts.length, batch.getParameterObjects().size()); i++) {
+                    conflicts.counted(batch.getParameterObjects().get(i), counts[i]);
+                }
             }
+            return batches;
         }
     }
 }

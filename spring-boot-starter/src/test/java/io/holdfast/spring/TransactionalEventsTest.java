@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.api.RejectedException;
 import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Incoming;
@@ -14,6 +15,7 @@ import io.holdfast.spring.MessagesTest.Post;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
@@ -147,6 +149,35 @@ class TransactionalEventsTest {
                     .handle(() -> assertThatThrownBy(order(context, "a", "tea")::get)
                             .hasMessageContaining("would never run"));
         })).isInstanceOf(Outcome.Cancelled.class));
+    }
+
+    @Test
+    void neitherCanAPlainHandler() {
+        application().run(context -> assertThat(context.getBean(Holdfast.class).tcc().run(() -> {
+            String header = Objects.requireNonNull(Outgoing.begin()).header();
+            Incoming.of(context.getBean(Client.class), header)
+                    .handle(() -> assertThatThrownBy(() -> context.publishEvent(new Ordered("a")))
+                            .hasMessageContaining("would never run"));
+        })).isInstanceOf(Outcome.Cancelled.class));
+    }
+
+    @Test
+    void anEventBetweenStepsIsRefused() {
+        CompletableFuture<ApplicationContext> publisher = new CompletableFuture<>();
+        application().withPropertyValues("holdfast.branches.payment.fence=steps")
+                .withBean(Banks.Till.class, () -> new Banks.Till(database) {
+                    @Override
+                    public void pay(int amount) {
+                        try {
+                            publisher.join().publishEvent(new Ordered("a"));
+                        } catch (IllegalStateException e) {
+                            throw new RejectedException(String.valueOf(e.getMessage()));
+                        }
+                    }
+                }).run(context -> {
+                    publisher.complete(context);
+                    assertThatThrownBy(Banks.pay(context, 1)::get).hasMessageContaining("between the steps");
+                });
     }
 
     @Test

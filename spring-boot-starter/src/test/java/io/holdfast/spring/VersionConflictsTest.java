@@ -11,6 +11,7 @@ import com.baomidou.mybatisplus.core.MybatisSqlSessionFactoryBuilder;
 import com.baomidou.mybatisplus.core.mapper.BaseMapper;
 import com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.inner.OptimisticLockerInnerInterceptor;
+import java.util.List;
 import javax.sql.DataSource;
 import org.apache.ibatis.mapping.Environment;
 import org.apache.ibatis.session.ExecutorType;
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** An update that MyBatis-Plus skips for its version fails the operation, unless that repeats it successfully. */
 class VersionConflictsTest {
@@ -39,6 +42,10 @@ class VersionConflictsTest {
 
     interface Purses extends BaseMapper<Purse> {}
 
+    private static final int QUERIES = 100;
+    private static final int SAVES_TWICE = 101;
+    private static final int IN_A_LISTENER = 102;
+
     @ParameterizedTest
     @EnumSource(names = {"SIMPLE", "BATCH"})
     void anIgnoredConflictFailsTheOperation(ExecutorType executor) {
@@ -49,6 +56,7 @@ class VersionConflictsTest {
         plugins.addInnerInterceptor(new OptimisticLockerInnerInterceptor());
         MybatisConfiguration configuration = new MybatisConfiguration(
                 new Environment("test", new SpringManagedTransactionFactory(), database));
+        configuration.setDefaultExecutorType(executor);
         configuration.addInterceptor(plugins);
         configuration.addMapper(Purses.class);
         SqlSessionFactory sessions = new MybatisSqlSessionFactoryBuilder().build(configuration);
@@ -58,11 +66,27 @@ class VersionConflictsTest {
         Banks.on(database).withBean(Banks.Bank.class, () -> new Banks.Bank(database) {
             @Override
             public void hold(int lastVersion) {
-                purses.updateById(new Purse(1));
-                purses.updateById(new Purse(lastVersion));
+                Purse stale = new Purse(6);
+                if (lastVersion == IN_A_LISTENER) {
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void beforeCommit(boolean isReadOnly) {
+                            purses.updateById(stale);
+                        }
+                    });
+                    return;
+                }
+                purses.updateById(stale);
+                switch (lastVersion) {
+                    case QUERIES -> purses.selectCount(null);
+                    case SAVES_TWICE -> purses.updateById(stale);
+                    default -> purses.updateById(new Purse(lastVersion));
+                }
             }
         }).run(context -> {
-            assertThatThrownBy(Banks.hold(context, 6)::get).hasStackTraceContaining("another @Version");
+            for (int way : List.of(6, QUERIES, SAVES_TWICE, IN_A_LISTENER)) {
+                assertThatThrownBy(Banks.hold(context, way)::get).hasStackTraceContaining("another @Version");
+            }
             Banks.hold(context, 7).get();
             assertThat(db.queryForObject("select held from purse", Integer.class)).isEqualTo(30);
         });
