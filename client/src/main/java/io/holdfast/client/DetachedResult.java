@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * What a step has returned. Its entities are copies, so JPA saves no change to them. For one thread.
  *
  * @param original reads the result again, as it was recorded
+ * @param isOfUndo whether it is the argument of an undo, after which no other step can have changed the same field
  */
-record DetachedResult(String step, @Nullable Object result, Supplier<@Nullable Object> original) {
+record DetachedResult(String step, @Nullable Object result, Supplier<@Nullable Object> original, boolean isOfUndo) {
 
     private static final int MAX_DEPTH = 6;
 
@@ -29,7 +30,7 @@ record DetachedResult(String step, @Nullable Object result, Supplier<@Nullable O
         }
     }
 
-    private static boolean isUnsaved(@Nullable Object now, @Nullable Object before, RecordedSteps steps, int depth) {
+    private boolean isUnsaved(@Nullable Object now, @Nullable Object before, RecordedSteps steps, int depth) {
         if (now == null || before == null || depth == MAX_DEPTH || now.getClass() != before.getClass()
                 || PayloadComparison.isExact(before, now)) {
             return false;
@@ -54,12 +55,15 @@ record DetachedResult(String step, @Nullable Object result, Supplier<@Nullable O
     }
 
     /** The elements of a collection are compared as entities of their own. */
-    private static boolean isLost(@Nullable Object now, @Nullable Object before, @Nullable Object saved) {
+    private boolean isLost(@Nullable Object now, @Nullable Object before, @Nullable Object saved) {
         if (now instanceof Collection<?> items && before instanceof Collection<?> original) {
             return items.size() != original.size() && saved instanceof Collection<?> kept
                     && kept.size() == original.size();
         }
-        return !PayloadComparison.isExact(before, now) && PayloadComparison.isExact(before, saved);
+        // A child entity is compared on its own.
+        boolean isStrict = isOfUndo && (now == null || !Fingerprint.isEntity(now.getClass()));
+        return !PayloadComparison.isExact(before, now)
+                && (isStrict ? !PayloadComparison.isExact(now, saved) : PayloadComparison.isExact(before, saved));
     }
 
     private static List<@Nullable Object> parts(Object value) {

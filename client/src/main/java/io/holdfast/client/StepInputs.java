@@ -97,6 +97,10 @@ final class StepInputs {
     /** The hashes of the ids that this run has passed to recorded steps in place of others. */
     private final Set<String> unstableIds = new HashSet<>();
 
+    private boolean hasRunAStep;
+    /** The name of the last step so far, if this run has passed it with other scalars. */
+    private @Nullable String lastChanged;
+
     private final Set<String> confirmedSagas = new HashSet<>();
 
     private final Set<String> sagasWithoutUndo = new HashSet<>();
@@ -121,6 +125,7 @@ final class StepInputs {
 
     /** Called before a step runs. */
     void requireConsistent(Input input) {
+        hasRunAStep = true;
         if (input.ids().hashes().stream().anyMatch(unstableIds::contains)) {
             throw refusal(
                     "step \"" + input.name() + "\" shares an id with an earlier step, which ran with another one");
@@ -147,6 +152,7 @@ final class StepInputs {
         if (recorded != null) {
             unstableIds.addAll(input.ids().replacing(recorded.ids()));
         }
+        lastChanged = recorded != null && recorded.ofStep().contradicts(input.ofStep()) ? input.name() : null;
         requireStableLoop(input);
         passed.add(input.name());
         if (recorded != null && !recorded.step().equals(input.step())) {
@@ -155,6 +161,13 @@ final class StepInputs {
                 requireNotRecorded(input);
             }
             displaced.add(recorded.key());
+        }
+    }
+
+    /** A loop over the items that are still open has one left, which has taken the record of a finished one. */
+    void requireLastStepDone() {
+        if (lastChanged != null && !hasRunAStep) {
+            throw refusal("the last step, \"" + lastChanged + "\", has other values than when it ran");
         }
     }
 

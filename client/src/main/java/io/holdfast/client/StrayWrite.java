@@ -16,8 +16,8 @@ public enum StrayWrite {
             + " operation fails. Write on the thread of the branch, or name the fence in holdfast.branches.NAME.fence"
             + " if it may stay"),
     /** Of a method reference that a plan calls to find out which branch it names. */
-    IN_REFERENCE("in a method reference that names no branch. Take the reference from the injected contract or from"
-            + " holdfast.branch(...), not from this");
+    IN_REFERENCE("in a method reference that names no branch, or in the lambda of a plan. Move the write into a branch,"
+            + " and take the reference from the injected contract or from holdfast.branch(...), not from this");
 
     private final String explanation;
 

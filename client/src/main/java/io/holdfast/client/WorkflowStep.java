@@ -46,8 +46,11 @@ final class WorkflowStep<T extends @Nullable Object> {
                 StepInputs.requireSameUndoing(input, stored);
             }
             inputs.replayed(input, stored);
+            if (number == 1) {
+                steps.checkAtEnd(inputs::requireLastStepDone);
+            }
             T result = read(stored);
-            DetachedResult detached = new DetachedResult(name, result, () -> read(stored));
+            DetachedResult detached = new DetachedResult(name, result, () -> read(stored), false);
             if (detached.isPossible()) {
                 steps.checkAtEnd(() -> detached.requireSaved(steps));
             }
@@ -210,7 +213,7 @@ final class WorkflowStep<T extends @Nullable Object> {
                     T argument = read(result);
                     undo.accept(argument);
                     undoScope.sagas().requireNoUndecided();
-                    new DetachedResult(name, argument, () -> read(result)).requireSaved(steps);
+                    new DetachedResult(name, argument, () -> read(result), true).requireSaved(steps);
                     hasChangedEntity = takesEntity() && !PayloadComparison.isExact(read(result), argument);
                     requireUnchanged(variables);
                     return number;

@@ -27,6 +27,15 @@ final class BodyWritesOfHibernate implements BeanPostProcessor {
         return bean;
     }
 
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        // A factory that starts in the background would be waited for.
+        if (bean instanceof AbstractEntityManagerFactoryBean factory && factory.getBootstrapExecutor() == null) {
+            EntitiesBetweenSteps.watch(factory.getNativeEntityManagerFactory());
+        }
+        return bean;
+    }
+
     private static void check(String sql) {
         BodyWrites.check(sql);
         if (RecordedSteps.isBetweenSteps() && SqlText.mayChangeData(sql)) {

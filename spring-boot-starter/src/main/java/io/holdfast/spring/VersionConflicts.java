@@ -1,11 +1,14 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.Client;
 import io.holdfast.client.Fingerprint;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.ibatis.cache.CacheKey;
 import org.apache.ibatis.executor.BatchExecutor;
 import org.apache.ibatis.executor.BatchResult;
@@ -19,6 +22,7 @@ import org.apache.ibatis.plugin.Signature;
 import org.apache.ibatis.session.ResultHandler;
 import org.apache.ibatis.session.RowBounds;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -38,18 +42,24 @@ final class VersionConflicts implements TransactionSynchronization {
 
     private record Row(Class<?> entity, String id) {}
 
-    /** The objects whose update has failed. MyBatis-Plus raises their version all the same, so only an object that is loaded anew repairs it. */
-    private final Map<Row, Object> lost = new LinkedHashMap<>();
+    /** Conflicts that the application has seen, until it repeats the update. */
+    private final Set<Row> seen = new LinkedHashSet<>();
+    /** Conflicts whose count it has discarded. A later update of the row is another one. */
+    private final Set<Row> ignored = new LinkedHashSet<>();
     private boolean hasBatched;
     private boolean isCommitting;
 
-    private VersionConflicts() {
+    private final boolean hasTransaction;
+
+    private VersionConflicts(boolean hasTransaction) {
+        this.hasTransaction = hasTransaction;
+        hasBatched = !hasTransaction;
     }
 
     /** Watches the transaction of this thread. */
     static void register() {
         if (HAS_MYBATIS_PLUS && TransactionSynchronizationManager.isSynchronizationActive()) {
-            TransactionSynchronizationManager.registerSynchronization(new VersionConflicts());
+            TransactionSynchronizationManager.registerSynchronization(new VersionConflicts(true));
         }
     }
 
@@ -67,13 +77,19 @@ final class VersionConflicts implements TransactionSynchronization {
     }
 
     private void requireNoneLost() {
-        lost.keySet().stream().findFirst().ifPresent(row -> {
+        Stream.concat(ignored.stream(), seen.stream()).findFirst().ifPresent(row -> {
             throw new OptimisticLockingFailureException("the update of " + row.entity().getSimpleName() + " "
-                    + row.id() + " has found another @Version, or no row, and the operation has continued without it");
+                    + row.id()
+                    + " has found another @Version, or no row, and the operation has continued without it. Let the operation fail, or examine the count and"
+                    + " repeat the update");
         });
     }
 
+    /** Null outside an operation. */
     private static @Nullable VersionConflicts current() {
+        if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+            return Client.operation() == null ? null : new VersionConflicts(false);
+        }
         return !TransactionSynchronizationManager.isSynchronizationActive()
                 ? null
                 : TransactionSynchronizationManager.getSynchronizations().stream()
@@ -81,27 +97,33 @@ final class VersionConflicts implements TransactionSynchronization {
                         .orElse(null);
     }
 
-    @SuppressWarnings("ReferenceEquality") // this very object
-    private void counted(@Nullable Object parameter, int rows) {
+    /** @param isReturned whether the caller of the mapper gets the count, which it does not from a batch */
+    private void counted(@Nullable Object parameter, int rows, boolean isReturned) {
         Object entity = parameter instanceof Map<?, ?> values && values.containsKey(ORIGINAL_VERSION)
                 && values.containsKey(ENTITY) ? values.get(ENTITY) : null;
         if (entity == null) {
             return;
         }
-        Row row = new Row(entity.getClass(), Fingerprint.idOf(entity));
+        Row row = new Row(entity.getClass(), idOf(entity));
         hasBatched |= rows == BatchExecutor.BATCH_UPDATE_RETURN_VALUE;
         if (rows == Statement.SUCCESS_NO_INFO) {
             throw new IllegalStateException("the driver reports no update counts for this batch, so a conflict of"
                     + " @Version would be lost. Switch off useBulkStmts, or update the rows one by one");
         } else if (rows == 0) {
-            lost.put(row, entity);
-        } else if (rows > 0 && lost.get(row) != entity) {
-            lost.remove(row);
+            (isReturned && ResultUse.isExamined() ? seen : ignored).add(row);
+        } else if (rows > 0) {
+            seen.remove(row);
         }
-        // No later check follows a listener.
-        if (isCommitting) {
+        // No later check follows a listener, or a statement without a transaction.
+        if (isCommitting || !hasTransaction && !ignored.isEmpty()) {
             requireNoneLost();
         }
+    }
+
+    private static String idOf(Object entity) {
+        DirectFieldAccessor fields = new DirectFieldAccessor(entity);
+        String id = Fingerprint.idOf(entity);
+        return id.isEmpty() && fields.isReadableProperty("id") ? String.valueOf(fields.getPropertyValue("id")) : id;
     }
 
     /** Reports update counts to the transaction of their thread. */
@@ -124,7 +146,7 @@ final class VersionConflicts implements TransactionSynchronization {
             String method = invocation.getMethod().getName();
             if (method.equals("update")) {
                 Object rows = invocation.proceed();
-                conflicts.counted(invocation.getArgs()[1], (Integer) rows);
+                conflicts.counted(invocation.getArgs()[1], (Integer) rows, true);
                 return rows;
             }
             if (!conflicts.hasBatched) {
@@ -140,7 +162,7 @@ final class VersionConflicts implements TransactionSynchronization {
             for (BatchResult batch : batches) {
                 int[] counts = batch.getUpdateCounts();
                 for (int i = 0; i < Math.min(counts.length, batch.getParameterObjects().size()); i++) {
-                    conflicts.counted(batch.getParameterObjects().get(i), counts[i]);
+                    conflicts.counted(batch.getParameterObjects().get(i), counts[i], false);
                 }
             }
             return batches;

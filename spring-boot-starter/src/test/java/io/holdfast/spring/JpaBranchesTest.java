@@ -42,6 +42,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.hibernate.engine.jdbc.connections.spi.AbstractDataSourceBasedMultiTenantConnectionProviderImpl;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -355,6 +356,7 @@ class JpaBranchesTest {
                     issued -> {
                         Voucher voucher = issued.vouchers().get(0);
                         db.update("insert into Voucher values (2, 'refund')");
+                        db.update("update Voucher set status = 'used' where id = 1");
                         voucher.status = "void";
                         if (saves.get()) {
                             entities(context).merge(voucher);
@@ -366,6 +368,19 @@ class JpaBranchesTest {
             assertThat(deliver(context, Operation.COMPENSATE)).isInstanceOf(Answer.Done.class);
             assertThat(db.queryForList("select status from Voucher order by id", String.class))
                     .containsExactly("void", "refund");
+        });
+    }
+
+    @Test
+    void soHasAChangeToAnEntityThatWasLoadedBetweenSteps() {
+        application(Voucher.class).withPropertyValues("holdfast.branches.job.fence=steps").run(context -> {
+            EntitiesBetweenSteps
+                    .watch(context.getBean(EntityManagerFactory.class).unwrap(SessionFactoryImplementor.class));
+            code = () -> {
+                step("issue", () -> entities(context).persist(new Voucher()));
+                entities(context).find(Voucher.class, 1L).status = "sent";
+            };
+            assertThat(deliver(context, Operation.ACTION)).asString().contains("Voucher.status", "not saved");
         });
     }
 }

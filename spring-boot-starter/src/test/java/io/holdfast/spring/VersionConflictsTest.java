@@ -45,6 +45,11 @@ class VersionConflictsTest {
     private static final int QUERIES = 100;
     private static final int SAVES_TWICE = 101;
     private static final int IN_A_LISTENER = 102;
+    private static final int RETRIES = 103;
+
+    private static int save(Purses purses, Purse purse) {
+        return purses.updateById(purse);
+    }
 
     @ParameterizedTest
     @EnumSource(names = {"SIMPLE", "BATCH"})
@@ -63,7 +68,7 @@ class VersionConflictsTest {
         new MyBatisPlugins().postProcessAfterInitialization(sessions, "sessions");
         Purses purses = new SqlSessionTemplate(sessions, executor).getMapper(Purses.class);
 
-        Banks.on(database).withBean(Banks.Bank.class, () -> new Banks.Bank(database) {
+        var application = Banks.on(database).withBean(Banks.Bank.class, () -> new Banks.Bank(database) {
             @Override
             public void hold(int lastVersion) {
                 Purse stale = new Purse(6);
@@ -76,6 +81,12 @@ class VersionConflictsTest {
                     });
                     return;
                 }
+                if (lastVersion == RETRIES) {
+                    while (save(purses, stale) == 0) {
+                        stale.version = 7;
+                    }
+                    return;
+                }
                 purses.updateById(stale);
                 switch (lastVersion) {
                     case QUERIES -> purses.selectCount(null);
@@ -83,12 +94,17 @@ class VersionConflictsTest {
                     default -> purses.updateById(new Purse(lastVersion));
                 }
             }
-        }).run(context -> {
-            for (int way : List.of(6, QUERIES, SAVES_TWICE, IN_A_LISTENER)) {
+        });
+        application.run(context -> {
+            for (int way : List.of(6, 7, QUERIES, SAVES_TWICE, IN_A_LISTENER)) {
                 assertThatThrownBy(Banks.hold(context, way)::get).hasStackTraceContaining("another @Version");
             }
-            Banks.hold(context, 7).get();
-            assertThat(db.queryForObject("select held from purse", Integer.class)).isEqualTo(30);
+            if (executor == ExecutorType.SIMPLE) {
+                Banks.hold(context, RETRIES).get();
+                assertThat(db.queryForObject("select held from purse", Integer.class)).isEqualTo(30);
+            }
         });
+        application.withPropertyValues("holdfast.branches.money.fence=intent").run(
+                context -> assertThatThrownBy(Banks.hold(context, 6)::get).hasStackTraceContaining("another @Version"));
     }
 }

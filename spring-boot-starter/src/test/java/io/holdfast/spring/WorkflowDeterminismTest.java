@@ -19,6 +19,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import kotlin.jvm.internal.Ref;
 import org.junit.jupiter.api.Test;
@@ -86,6 +87,24 @@ class WorkflowDeterminismTest {
         }
     }
 
+    static class LoopsOverOpenItems extends Base {
+        LoopsOverOpenItems(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            for (String item : Stream.of("tea", "milk").filter(one -> !effects.contains(one)).toList()) {
+                step("pay", () -> {
+                    if (runs.incrementAndGet() == 2) {
+                        throw new IllegalStateException("a transient failure");
+                    }
+                    effects.add(item);
+                });
+            }
+        }
+    }
+
     static class GeneratesAnId extends Base {
         GeneratesAnId(DataSource db) {
             super(db);
@@ -135,5 +154,10 @@ class WorkflowDeterminismTest {
         assertThat(deliver(GeneratesAnId.class, 1, Operation.ACTION, "order 2")).asString().contains("shares an id");
         assertThat(deliver(GeneratesAnId.class, 2, Operation.ACTION, "order 2", "item 19"))
                 .isInstanceOf(Answer.Done.class);
+    }
+
+    @Test
+    void theLastOpenItemCannotTakeTheRecordOfAnother() {
+        assertThat(deliver(LoopsOverOpenItems.class, 1, Operation.ACTION, "tea")).asString().contains("the last step");
     }
 }
