@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopContext;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Invokes the operations of a participant bean through its Spring advice. Thread-safe. */
@@ -21,6 +22,8 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final ParticipantDefinition definition;
     private final Object bean;
     private final Object proxy;
+    /** The transaction of a fence does so itself. */
+    private final boolean watchesVersions;
     private volatile @Nullable Instance instance;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
     private volatile UndoReads undoReads = UndoReads.NONE;
@@ -33,6 +36,9 @@ final class AdvisedParticipant implements ParticipantAdvice {
         this.definition = definition;
         this.bean = bean;
         this.proxy = proxy;
+        watchesVersions = (definition.style() == FenceStyle.SEPARATE || definition.style() == FenceStyle.NONE)
+                && ClassUtils.isPresent("com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor",
+                        AdvisedParticipant.class.getClassLoader());
     }
 
     /** @throws WrongSetupException if the participant cannot work as it is declared */
@@ -74,8 +80,9 @@ final class AdvisedParticipant implements ParticipantAdvice {
     }
 
     @Override
-    public @Nullable Object invoke(Object participant, Method method, @Nullable Object[] arguments, Gate gate)
+    public @Nullable Object invoke(Object participant, Method method, @Nullable Object[] arguments, Gate fence)
             throws Exception {
+        Gate gate = watchesVersions ? VersionConflicts.within(fence) : fence;
         Instance current = current();
         AdvisedOperation operation = Objects.requireNonNull(current.operations().get(method));
         if (!current.exposesProxy()) {

@@ -24,16 +24,22 @@ enum ResultUse {
         while (entry < stack.size() && !Proxy.isProxyClass(stack.get(entry).getDeclaringClass())) {
             entry++;
         }
+        boolean isExamined = false;
         for (int i = entry + 1; i < stack.size(); i++) {
             Class<?> type = stack.get(i).getDeclaringClass();
             if (!ReachableCode.isLibrary(type) && !Proxy.isProxyClass(type) && !type.getName().contains("$$")) {
                 Set<ResultUse> uses = in(stack.get(i), stack.get(i - 1).getMethodName());
-                if (!uses.equals(Set.of(RETURNED))) {
-                    return uses.equals(Set.of(EXAMINED));
+                if (uses.isEmpty() || uses.contains(DISCARDED)) {
+                    return isExamined && uses.isEmpty();
+                }
+                isExamined |= uses.contains(EXAMINED);
+                // A helper such as "return count > 0" leaves the decision to its caller.
+                if (isExamined && !stack.get(i).getDescriptor().endsWith(")Z")) {
+                    return true;
                 }
             }
         }
-        return false;
+        return isExamined;
     }
 
     /** Of the calls with that name in the line of the frame. */

@@ -1,13 +1,14 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Client;
 import io.holdfast.client.Fingerprint;
+import io.holdfast.client.ParticipantAdvice.Gate;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.apache.ibatis.cache.CacheKey;
 import org.apache.ibatis.executor.BatchExecutor;
@@ -30,7 +31,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Fails an operation that has ignored a conflict of MyBatis-Plus's {@code @Version}, which is only reported as an update count of zero. Belongs
- * to one transaction.
+ * to one transaction, or to the statements of an operation that have none.
  */
 final class VersionConflicts implements TransactionSynchronization {
 
@@ -39,6 +40,8 @@ final class VersionConflicts implements TransactionSynchronization {
     /** The plugin adds it to the parameters of an update by id. */
     private static final String ORIGINAL_VERSION = "MP_OPTLOCK_VERSION_ORIGINAL";
     private static final String ENTITY = "et";
+
+    private static final ThreadLocal<@Nullable VersionConflicts> OF_OPERATION = new ThreadLocal<>();
 
     private record Row(Class<?> entity, String id) {}
 
@@ -49,17 +52,32 @@ final class VersionConflicts implements TransactionSynchronization {
     private boolean hasBatched;
     private boolean isCommitting;
 
-    private final boolean hasTransaction;
-
-    private VersionConflicts(boolean hasTransaction) {
-        this.hasTransaction = hasTransaction;
-        hasBatched = !hasTransaction;
+    private VersionConflicts() {
     }
 
     /** Watches the transaction of this thread. */
     static void register() {
         if (HAS_MYBATIS_PLUS && TransactionSynchronizationManager.isSynchronizationActive()) {
-            TransactionSynchronizationManager.registerSynchronization(new VersionConflicts(true));
+            TransactionSynchronizationManager.registerSynchronization(new VersionConflicts());
+        }
+    }
+
+    /** For an operation whose fence opens no transaction. */
+    @SuppressWarnings("NullAway") // it does not infer the type of the inner lambda
+    static Gate within(Gate fence) {
+        return remainder -> fence.pass(() -> around(remainder));
+    }
+
+    private static @Nullable Object around(Callable<@Nullable Object> operation) throws Exception {
+        VersionConflicts outer = OF_OPERATION.get();
+        VersionConflicts conflicts = new VersionConflicts();
+        OF_OPERATION.set(conflicts);
+        try {
+            Object result = operation.call();
+            conflicts.requireNoneLost();
+            return result;
+        } finally {
+            OF_OPERATION.set(outer);
         }
     }
 
@@ -88,7 +106,7 @@ final class VersionConflicts implements TransactionSynchronization {
     /** Null outside an operation. */
     private static @Nullable VersionConflicts current() {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
-            return Client.operation() == null ? null : new VersionConflicts(false);
+            return OF_OPERATION.get();
         }
         return !TransactionSynchronizationManager.isSynchronizationActive()
                 ? null
@@ -114,8 +132,8 @@ final class VersionConflicts implements TransactionSynchronization {
         } else if (rows > 0) {
             seen.remove(row);
         }
-        // No later check follows a listener, or a statement without a transaction.
-        if (isCommitting || !hasTransaction && !ignored.isEmpty()) {
+        // No later check follows a listener.
+        if (isCommitting) {
             requireNoneLost();
         }
     }

@@ -23,13 +23,18 @@ import io.holdfast.spring.MessagePhasesTest.Invoice;
 import io.holdfast.spring.MessagePhasesTest.Sender;
 import io.holdfast.spring.MessagesTest.Post;
 import io.holdfast.tenantrows.TenantRow;
+import jakarta.persistence.ElementCollection;
+import jakarta.persistence.Embeddable;
+import jakarta.persistence.Embedded;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +52,8 @@ import org.hibernate.engine.spi.SessionImplementor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -338,6 +345,15 @@ class JpaBranchesTest {
         @Id
         public long id = 1;
         public String status = "open";
+        @Embedded
+        public Amount amount = new Amount();
+        @ElementCollection(fetch = FetchType.EAGER)
+        public List<String> history = new ArrayList<>();
+    }
+
+    @Embeddable
+    static class Amount {
+        public int cents;
     }
 
     record Issued(List<Voucher> vouchers) {}
@@ -355,7 +371,7 @@ class JpaBranchesTest {
             code = () -> step("issue", Issued.class, () -> new Issued(List.of(entities(context).merge(new Voucher()))),
                     issued -> {
                         Voucher voucher = issued.vouchers().get(0);
-                        db.update("insert into Voucher values (2, 'refund')");
+                        db.update("insert into Voucher (id, status, cents) values (2, 'refund', 0)");
                         db.update("update Voucher set status = 'used' where id = 1");
                         voucher.status = "void";
                         if (saves.get()) {
@@ -371,16 +387,22 @@ class JpaBranchesTest {
         });
     }
 
-    @Test
-    void soHasAChangeToAnEntityThatWasLoadedBetweenSteps() {
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "amount", "history"})
+    void soHasAChangeToAnEntityThatWasLoadedBetweenSteps(String attribute) {
         application(Voucher.class).withPropertyValues("holdfast.branches.job.fence=steps").run(context -> {
             EntitiesBetweenSteps
                     .watch(context.getBean(EntityManagerFactory.class).unwrap(SessionFactoryImplementor.class));
             code = () -> {
                 step("issue", () -> entities(context).persist(new Voucher()));
-                entities(context).find(Voucher.class, 1L).status = "sent";
+                Voucher voucher = entities(context).find(Voucher.class, 1L);
+                switch (attribute) {
+                    case "status" -> voucher.status = "sent";
+                    case "amount" -> voucher.amount.cents = 10;
+                    default -> voucher.history.add("sent");
+                }
             };
-            assertThat(deliver(context, Operation.ACTION)).asString().contains("Voucher.status", "not saved");
+            assertThat(deliver(context, Operation.ACTION)).asString().contains("Voucher." + attribute, "not saved");
         });
     }
 }

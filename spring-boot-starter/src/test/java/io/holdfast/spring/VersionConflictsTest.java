@@ -46,6 +46,12 @@ class VersionConflictsTest {
     private static final int SAVES_TWICE = 101;
     private static final int IN_A_LISTENER = 102;
     private static final int RETRIES = 103;
+    private static final int LOGS_THE_COUNT = 104;
+    private static final int IGNORES_A_HELPER = 105;
+
+    private static boolean isSaved(Purses purses, Purse purse) {
+        return purses.updateById(purse) > 0;
+    }
 
     private static int save(Purses purses, Purse purse) {
         return purses.updateById(purse);
@@ -81,6 +87,15 @@ class VersionConflictsTest {
                     });
                     return;
                 }
+                if (lastVersion == LOGS_THE_COUNT) {
+                    assertThat(purses.updateById(stale)).isNotPositive();
+                    return;
+                }
+                if (lastVersion == IGNORES_A_HELPER) {
+                    isSaved(purses, stale);
+                    purses.updateById(new Purse(7));
+                    return;
+                }
                 if (lastVersion == RETRIES) {
                     while (save(purses, stale) == 0) {
                         stale.version = 7;
@@ -96,7 +111,7 @@ class VersionConflictsTest {
             }
         });
         application.run(context -> {
-            for (int way : List.of(6, 7, QUERIES, SAVES_TWICE, IN_A_LISTENER)) {
+            for (int way : List.of(6, 7, QUERIES, SAVES_TWICE, IN_A_LISTENER, IGNORES_A_HELPER)) {
                 assertThatThrownBy(Banks.hold(context, way)::get).hasStackTraceContaining("another @Version");
             }
             if (executor == ExecutorType.SIMPLE) {
@@ -105,6 +120,7 @@ class VersionConflictsTest {
             }
         });
         application.withPropertyValues("holdfast.branches.money.fence=intent").run(
-                context -> assertThatThrownBy(Banks.hold(context, 6)::get).hasStackTraceContaining("another @Version"));
+                context -> assertThatThrownBy(Banks.hold(context, LOGS_THE_COUNT)::get)
+                        .hasStackTraceContaining("another @Version"));
     }
 }
