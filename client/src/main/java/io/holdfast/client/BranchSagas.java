@@ -6,6 +6,7 @@ import io.holdfast.client.link.NoAnswerException;
 import io.holdfast.client.link.RefusedException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +16,18 @@ final class BranchSagas {
 
     private final Map<String, Supplier<Outcome<Void>>> started = new ConcurrentHashMap<>(0);
     private final Map<String, Outcome<Void>> asked = new ConcurrentHashMap<>(0);
+    private final Set<String> messages = ConcurrentHashMap.newKeySet(0);
     /** In an undo, the Sagas of its step that the workflow has not seen confirmed. */
-    private volatile List<String> unconfirmedOfStep = List.of();
+    private volatile StepSagas unconfirmedOfStep = StepSagas.NONE;
     private volatile @Nullable String pending;
 
     /** @param outcome queries it */
     void starting(String gid, Supplier<Outcome<Void>> outcome) {
         started.put(gid, outcome);
+    }
+
+    void sending(String gid) {
+        messages.add(gid);
     }
 
     boolean hasStarted() {
@@ -71,46 +77,61 @@ final class BranchSagas {
 
     /** What a step records. */
     StepSagas notes() {
-        return new StepSagas(started.keySet().stream().filter(gid -> !isDecided(gid)).toList(), asked.values().stream()
-                .filter(Outcome.Confirmed.class::isInstance).map(Outcome::gid).toList());
+        return new StepSagas(started.keySet().stream().filter(gid -> !isDecided(gid)).toList(), List.copyOf(messages),
+                asked.values().stream()
+                        .filter(Outcome.Confirmed.class::isInstance).map(Outcome::gid).toList());
     }
 
     private boolean isDecided(String gid) {
         return asked.containsKey(gid) && !(asked.get(gid) instanceof Outcome.Pending);
     }
 
-    void undoing(List<String> unconfirmed) {
+    void undoing(StepSagas unconfirmed) {
         unconfirmedOfStep = unconfirmed;
     }
 
     /** An undo that starts a Saga or message without looking at the Sagas of its step assumes that they have taken effect. */
     void requireSomethingToUndo(Link link) {
-        for (String gid : unconfirmedOfStep) {
-            Outcome<Void> outcome = isDecided(gid) ? null : find(link, gid);
-            if (outcome instanceof Outcome.Pending) {
-                // Unlike an OngoingException, this rolls back what the undo has written.
-                throw refusal(gid, "has not finished yet");
-            }
-            if (outcome instanceof Outcome.Cancelled) {
-                throw refusal(gid, "was cancelled and has left nothing to revert");
+        for (String gid : unconfirmedOfStep.open()) {
+            if (!requireConfirmed(link, gid)) {
+                throw refusal(gid, "is past the retention of the coordinator, and may have been cancelled");
             }
         }
+        // A cancelled one is kept longer, and a mail of long ago must not block the undo.
+        unconfirmedOfStep.messages().forEach(gid -> requireConfirmed(link, gid));
     }
 
-    private static Outcome<Void> find(Link link, String gid) {
+    /** Returns false if the coordinator does not know it. */
+    private boolean requireConfirmed(Link link, String gid) {
+        if (isDecided(gid)) {
+            return true;
+        }
+        Outcome<Void> outcome = find(link, gid);
+        if (outcome instanceof Outcome.Pending) {
+            // Unlike an OngoingException, this rolls back what the undo has written.
+            throw refusal(gid, "has not finished yet");
+        }
+        if (outcome instanceof Outcome.Cancelled) {
+            throw refusal(gid, "was cancelled and has left nothing to revert");
+        }
+        return outcome != null;
+    }
+
+    private static @Nullable Outcome<Void> find(Link link, String gid) {
         try {
             return Outcomes.of(link.find(gid));
         } catch (RefusedException e) {
-            throw e.code() == ErrorCode.NOT_FOUND
-                    ? refusal(gid, "is past the retention of the coordinator, and may have been cancelled")
-                    : OpenTransaction.refusedBegin(e);
+            if (e.code() == ErrorCode.NOT_FOUND) {
+                return null;
+            }
+            throw OpenTransaction.refusedBegin(e);
         } catch (NoAnswerException e) {
             throw OutgoingMessage.unavailable(e);
         }
     }
 
     private static IllegalStateException refusal(String gid, String problem) {
-        return new IllegalStateException("this undo starts a Saga or message, but Saga " + gid + " of its step "
+        return new IllegalStateException("this undo starts a Saga or message, but transaction " + gid + " of its step "
                 + problem + ". Wait for that outcome in the step, or let the undo ask for it");
     }
 }

@@ -110,6 +110,9 @@ final class MessagePlan extends CallList<Message> implements Message {
             message.ended();
             throw e;
         }
+        if (Scope.current() instanceof BranchScope branch) {
+            branch.sagas().sending(message.gid());
+        }
         return message;
     }
 

@@ -100,7 +100,9 @@ final class Payloads {
             throw new IllegalArgumentException("a payload does not survive serialization to JSON: "
                     + type.getRawClass().getSimpleName() + difference.path() + " " + difference.problem()
                     + ". Pass a record that declares the exact type of each field, without @JsonIgnore or read-only"
-                    + " properties. With Lombok, do not begin the name of a boolean field with \"is\"");
+                    + " properties" + (difference.path().matches(".*\\.is[A-Z]\\w*")
+                            ? ". With Lombok, do not begin the name of a boolean field with \"is\"; in Kotlin, use @JvmRecord"
+                            : ""));
         }
         return snapshot;
     }

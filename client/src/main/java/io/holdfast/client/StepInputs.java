@@ -114,9 +114,9 @@ final class StepInputs {
         return StepSagas.json(withoutInput(stored));
     }
 
-    /** The Sagas of a step that no step of this run has seen confirmed. */
-    List<String> unconfirmedSagas(String stored) {
-        return StepSagas.in(withoutInput(stored)).open().stream().filter(gid -> !confirmedSagas.contains(gid)).toList();
+    /** The Sagas and messages of a step that no step of this run has seen confirmed. */
+    StepSagas unconfirmedSagas(String stored) {
+        return StepSagas.in(withoutInput(stored)).without(confirmedSagas);
     }
 
     private static String withoutInput(String stored) {
@@ -143,7 +143,9 @@ final class StepInputs {
     void replayed(Input input, String stored) {
         confirmedSagas.addAll(StepSagas.in(withoutInput(stored)).confirmed());
         if (input.undoing() == Undoing.ABSENT) {
-            sagasWithoutUndo.addAll(StepSagas.in(withoutInput(stored)).open());
+            StepSagas started = StepSagas.in(withoutInput(stored));
+            sagasWithoutUndo.addAll(started.open());
+            sagasWithoutUndo.addAll(started.messages());
         }
         Input recorded = Input.in(stored, input.name());
         if (recorded != null && recorded.ofStep().contradicts(input.ofStep())) {

@@ -1,6 +1,7 @@
 package io.holdfast.client;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -9,15 +10,19 @@ import java.util.stream.Stream;
  * the result.
  *
  * @param open      started by the step, and undecided when it ended
+ * @param messages  sent by the step
  * @param confirmed seen confirmed by the step
  */
-record StepSagas(List<String> open, List<String> confirmed) {
+record StepSagas(List<String> open, List<String> messages, List<String> confirmed) {
+
+    static final StepSagas NONE = new StepSagas(List.of(), List.of(), List.of());
 
     private static final String OPEN = "?";
+    private static final String MESSAGE = "&";
     private static final String CONFIRMED = "!";
 
     static StepSagas in(String stored) {
-        return new StepSagas(marked(stored, OPEN), marked(stored, CONFIRMED));
+        return new StepSagas(marked(stored, OPEN), marked(stored, MESSAGE), marked(stored, CONFIRMED));
     }
 
     private static List<String> marked(String stored, String mark) {
@@ -31,14 +36,23 @@ record StepSagas(List<String> open, List<String> confirmed) {
 
     private static int length(String stored) {
         int end = 0;
-        while (stored.startsWith(OPEN, end) || stored.startsWith(CONFIRMED, end)) {
+        while (stored.startsWith(OPEN, end) || stored.startsWith(MESSAGE, end) || stored.startsWith(CONFIRMED, end)) {
             end = stored.indexOf('\n', end) + 1;
         }
         return end;
     }
 
+    /** Those that are not known to be confirmed. */
+    StepSagas without(Set<String> known) {
+        return new StepSagas(open.stream().filter(gid -> !known.contains(gid)).toList(),
+                messages.stream().filter(gid -> !known.contains(gid)).toList(), List.of());
+    }
+
     String stored(String json) {
-        return Stream.concat(open.stream().map(OPEN::concat), confirmed.stream().map(CONFIRMED::concat))
+        return Stream
+                .of(open.stream().map(OPEN::concat), messages.stream().map(MESSAGE::concat),
+                        confirmed.stream().map(CONFIRMED::concat))
+                .flatMap(lines -> lines)
                 .map(line -> line + "\n").collect(Collectors.joining()) + json;
     }
 }

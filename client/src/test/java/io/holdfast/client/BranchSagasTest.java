@@ -18,7 +18,9 @@ class BranchSagasTest {
                     throw new RefusedException(ErrorCode.NOT_FOUND, "no such transaction", null);
                 });
         BranchSagas sagas = new BranchSagas();
-        sagas.undoing(List.of("debit"));
+        sagas.undoing(new StepSagas(List.of(), List.of("mail"), List.of()));
+        sagas.requireSomethingToUndo(link);
+        sagas.undoing(new StepSagas(List.of("debit"), List.of(), List.of()));
 
         assertThatThrownBy(() -> sagas.requireSomethingToUndo(link)).hasMessageContaining("past the retention");
     }

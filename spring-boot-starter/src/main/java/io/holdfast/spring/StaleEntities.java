@@ -91,14 +91,15 @@ final class StaleEntities {
                     hasChanges |= entry.getStatus() != Status.READ_ONLY;
                 }
             }
-            if (hasChanges && !keepsChanges) {
-                manager.clear();
-                return;
-            }
             // From copies in another session, because Hibernate's own snapshot omits embedded values.
             try (Session other = ((Session) session).sessionWithOptions().connection().openSession()) {
                 other.setCacheMode(CacheMode.IGNORE);
-                reload(loaded, manager, session, other, hasChanges ? UnsavedChanges.watch(session) : null);
+                reload(loaded, manager, session, other,
+                        !hasChanges ? null : keepsChanges ? UnsavedChanges.watch(session) : new UnsavedChanges());
+            }
+            if (hasChanges && !keepsChanges) {
+                // After the reload, because the request may still merge these entities.
+                manager.clear();
             }
         } catch (RuntimeException e) {
             // The outcome is final, and has to reach the caller.

@@ -18,9 +18,6 @@ final class UnsavedChanges implements SessionEventListener {
     private final transient List<Runnable> checks = new ArrayList<>();
     private boolean isSaved;
 
-    private UnsavedChanges() {
-    }
-
     static UnsavedChanges watch(SharedSessionContractImplementor session) {
         UnsavedChanges changes = new UnsavedChanges();
         session.getEventListenerManager().addListener(changes);

@@ -116,6 +116,19 @@ class OpenInViewTest {
     }
 
     @Test
+    void soDoesOneWithUnsavedChangesBeforeItsEntitiesAreDetached() {
+        afterRequest((context, shelf) -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            Stock stock = context.getBean(Stock.class);
+            String gid = holdfast.tcc().and(stock::reserve, "tea").hold();
+            assertThat(shelf.amounts.held).isEqualTo(1);
+            shelf.visits = 7;
+            holdfast.held(gid).and(stock::reserve, "caviar").run();
+            assertThat(shelf.amounts.held).isZero();
+        });
+    }
+
+    @Test
     void aRequestThatPollsForTheOutcomeReloadsItsEntitiesToo() {
         assertThat(afterRequest((context, shelf) -> {
             Holdfast holdfast = context.getBean(Holdfast.class);

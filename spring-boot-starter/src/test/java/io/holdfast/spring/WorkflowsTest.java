@@ -196,7 +196,8 @@ class WorkflowsTest {
         void cancel(String way);
     }
 
-    record Detour(Holdfast holdfast, Mail mail, TransactionTemplate transaction, JdbcTemplate db) implements Detours {
+    record Detour(Holdfast holdfast, Messages messages, Mail mail, TransactionTemplate transaction,
+            JdbcTemplate db) implements Detours {
         private static final AtomicInteger STEPS = new AtomicInteger();
         @Override
         public void take(String way) {
@@ -360,6 +361,11 @@ class WorkflowsTest {
                                     .then(mail::send, holdfast.ask(debit).getClass().getSimpleName()).start());
                     step("paid", () -> holdfast.ask(gid).get());
                 }
+                case "a refund without its message" -> {
+                    String gid = step("pay", String.class, () -> messages.then(mail::send, INVALID).send(),
+                            debit -> refused(() -> messages.then(mail::send, "refund").send()));
+                    step("paid", () -> holdfast.ask(gid).get());
+                }
                 case "a refund only if paid" -> {
                     step("pay", String.class, () -> holdfast.saga().then(mail::send, SLOW).start(), debit -> {
                         if (holdfast.ask(debit) instanceof Outcome.Confirmed) {
@@ -513,8 +519,10 @@ class WorkflowsTest {
         }
 
         @Bean
-        Detours detour(Holdfast holdfast, Mail mail, PlatformTransactionManager transactions, DataSource database) {
-            return new Detour(holdfast, mail, new TransactionTemplate(transactions), new JdbcTemplate(database));
+        Detours detour(Holdfast holdfast, Messages messages, Mail mail, PlatformTransactionManager transactions,
+                DataSource database) {
+            return new Detour(holdfast, messages, mail, new TransactionTemplate(transactions),
+                    new JdbcTemplate(database));
         }
     }
 
@@ -603,11 +611,12 @@ class WorkflowsTest {
         });
     }
 
-    @Test
-    void anUndoCannotRevertASagaThatWasCancelled() {
+    @ParameterizedTest
+    @CsvSource({"a refund without a debit", "a refund without its message"})
+    void anUndoCannotRevertWhatWasCancelled(String detour) {
         REFUSALS.clear();
         run("steps", test -> {
-            test.holdfast().saga().then(test.detours()::take, "a refund without a debit").start();
+            test.holdfast().saga().then(test.detours()::take, detour).start();
             await(() -> REFUSALS.stream().anyMatch(text -> text.contains("nothing to revert")));
             test.holdfast().saga().then(test.detours()::take, "a refund after a look at the debit").start();
             await(() -> test.sent().contains("Cancelled"));

@@ -1,5 +1,6 @@
 package io.holdfast.tests.generated;
 
+import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
@@ -91,10 +92,14 @@ final class Business {
 
     /** An undo that sends anything has to know that outcome. */
     private void askForSagaOfStep(Run run, Call step) {
-        Transaction saga = step.forward().nested();
-        String gid = saga == null || saga.style() != Transaction.Style.SAGA ? null : run.gid(saga);
-        if (gid != null && application.holdfast().ask(gid) instanceof Outcome.Pending) {
-            throw new IllegalStateException("the Saga of the step has not finished");
+        Transaction started = step.forward().nested();
+        String gid = started == null ? null : run.gid(started);
+        try {
+            if (gid != null && application.holdfast().ask(gid) instanceof Outcome.Pending) {
+                throw new IllegalStateException("the Saga or message of the step has not finished");
+            }
+        } catch (NoTransactionException rolledBack) {
+            // The last run of the step has not submitted its message.
         }
     }
 
