@@ -2,6 +2,7 @@ package io.holdfast.engine;
 
 import io.holdfast.api.State;
 import io.holdfast.core.Check;
+import java.util.stream.LongStream;
 
 /**
  * How long the archive keeps finished transactions, by outcome, in milliseconds of wall time; 0 means for ever.
@@ -11,12 +12,24 @@ public record Retention(long confirmedMillis, long cancelledMillis, long settled
 
     private static final long DAY = 24 * 60 * 60 * 1_000L;
 
-    /** A day for confirmed transactions, a week for cancelled ones, 90 days for those that an operator settled. */
-    public static final Retention DEFAULT = new Retention(DAY, 7 * DAY, 90 * DAY);
+    /**
+     * Longer than the default retention of fences. A gid that is repeated after the coordinator has forgotten it begins a new transaction,
+     * which must not find the fence rows of the first one: its calls would be skipped, and its compensations would revert the first one.
+     */
+    private static final long BEYOND_FENCES = 45 * DAY;
+
+    /** 45 days for confirmed and cancelled transactions, 90 days for those that an operator settled. */
+    public static final Retention DEFAULT = new Retention(BEYOND_FENCES, BEYOND_FENCES, 90 * DAY);
 
     public Retention {
         Check.that(confirmedMillis >= 0 && cancelledMillis >= 0 && settledMillis >= 0,
                 "retention must not be negative: %s %s %s", confirmedMillis, cancelledMillis, settledMillis);
+    }
+
+    /** Whether the coordinator remembers every gid for longer than a fence with the default settings does. */
+    public boolean outlastsFences() {
+        return LongStream.of(confirmedMillis, cancelledMillis, settledMillis)
+                .allMatch(millis -> millis == 0 || millis >= BEYOND_FENCES);
     }
 
     long of(State outcome) {

@@ -54,7 +54,8 @@ public enum Setting {
             "Largest body of a request, or gRPC message."),
     RETENTION_CONFIRMED_MILLIS("retention.confirmedMillis",
             Form.millis(Retention.DEFAULT.confirmedMillis(), 0, Long.MAX_VALUE),
-            "How long confirmed transactions are kept. 0 keeps them forever."),
+            "How long confirmed transactions are kept, and a repeated gid is recognized. It has to exceed the retention of"
+                    + " the participants' fences. 0 keeps them forever."),
     RETENTION_CANCELLED_MILLIS("retention.cancelledMillis",
             Form.millis(Retention.DEFAULT.cancelledMillis(), 0, Long.MAX_VALUE),
             "The same for cancelled transactions."),

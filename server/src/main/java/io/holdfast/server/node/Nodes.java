@@ -29,6 +29,11 @@ public final class Nodes {
         } catch (IOException e) {
             throw new StorageException(Kind.FAILED, "the data directory " + config.data() + " cannot be read: " + e, e);
         }
+        if (!config.snapshots().retention().outlastsFences()) {
+            LOG.warn(
+                    "retention.*Millis is below 45d. Participants must delete their fence rows earlier (holdfast.fence.keep,"
+                            + " 30d by default), or a gid that is repeated after the retention can revert its first transaction");
+        }
         return config.cluster() == null
                 ? SingleNode.start(config, participants)
                 : ClusterNode.start(config, participants);

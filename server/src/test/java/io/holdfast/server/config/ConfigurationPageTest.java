@@ -33,7 +33,7 @@ class ConfigurationPageTest {
               - 10.0.1.0/24
               - payment.internal
             retention:
-              confirmedMillis: 7d
+              confirmedMillis: 90d
             """;
 
     private static final String ABOUT = """
