@@ -28,6 +28,8 @@ public final class RecordedSteps {
     public static final int MAX_NAME_CHARS = 128;
     /** Each run reads all results. */
     private static final long MAX_CHARS = 16L * MAX_RESULT_CHARS;
+    /** Each of them keeps an entity or a result in memory until the run ends. */
+    static final int MAX_FINAL_CHECKS = 200_000;
     private static final int MAX_REASON_CHARS = 4_096;
     /** The time of the replays grows with the square of the steps. */
     private static final int MAX_REPLAYED_FOR_UNDO = 500;
@@ -194,6 +196,12 @@ public final class RecordedSteps {
 
     /** Adds a check for the transaction that ends the workflow. */
     public void checkAtEnd(Runnable check) {
+        if (finalChecks.size() == MAX_FINAL_CHECKS) {
+            end = new IllegalStateException(
+                    "a run of a workflow has loaded too many entities between its steps; allowed: "
+                            + MAX_FINAL_CHECKS + ", together with the steps that return objects. Load them in a step");
+            return;
+        }
         finalChecks.add(check);
     }
 

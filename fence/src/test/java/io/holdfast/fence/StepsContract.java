@@ -677,6 +677,11 @@ abstract class StepsContract {
                 .hasMessageContaining("129 characters");
         assertThatThrownBy(() -> act(gid, () -> steps().step("outer",
                 () -> steps().step("inner", () -> "", null), null))).hasMessageContaining("within a step");
+        assertThatThrownBy(() -> act(gid, () -> {
+            for (int i = 0; i <= RecordedSteps.MAX_FINAL_CHECKS; i++) {
+                steps().checkAtEnd(Thread::onSpinWait);
+            }
+        })).hasMessageContaining("too many entities");
         assertThatThrownBy(() -> deliver(gid, Operation.TRY, null, () -> {
         })).hasMessageContaining("part of a TCC");
     }
