@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import java.util.regex.Pattern;
+
 /**
  * The gid of a transaction that a branch starts. It is the same in each delivery of an operation, and differs between operations.
  *
@@ -13,6 +15,9 @@ record DerivedGid(String prefix, String role, boolean isForward, int position) {
     static final String ADVICE = "A transaction without a gid is identified by its position in the operation. Name each one with"
             + " gid(...), or begin the same ones in the same order in every attempt";
 
+    private static final Pattern FROM_COMPENSATION = Pattern
+            .compile("(.*:)?b-[0-9a-f]{32}-(cancel|compensate|undo)-\\d+(-[0-9a-f]+(\\.retry-\\d+)?)?");
+
     /** The form for forward operations. Earlier versions used it for all operations. */
     String unqualified() {
         return prefix + position;
@@ -22,8 +27,8 @@ record DerivedGid(String prefix, String role, boolean isForward, int position) {
         return prefix + role + "-" + position;
     }
 
-    /** Whether a Confirm, Cancel, Compensate or undo has derived this gid. */
-    static boolean isFromPhaseTwo(String gid) {
-        return gid.matches("(.*:)?b-.*-(confirm|cancel|compensate|undo)-\\d.*");
+    /** Whether a Cancel, Compensate or undo has derived this gid. */
+    static boolean isFromCompensation(String gid) {
+        return FROM_COMPENSATION.matcher(gid).matches();
     }
 }

@@ -104,16 +104,11 @@ final class Offer implements Participant {
     public Answer call(BranchRequest request) {
         Operation operation = request.operation();
         try {
-            return answer(operation, pass(request));
+            return answer(request, pass(request));
         } catch (OngoingException e) {
             return new Answer.Ongoing(e.askAgain());
         } catch (RejectedException e) {
-            if (DerivedGid.isFromPhaseTwo(request.gid())) {
-                LOG.atError().addKeyValue("gid", request.gid()).log("branch {} rejects transaction {}, which a Confirm,"
-                        + " Cancel, Compensate or undo has started. Unless that one asks for the outcome, the effect is"
-                        + " missing: {}", contract.name(), request.gid(), e.getMessage());
-            }
-            return new Answer.Rejected(e.code(), String.valueOf(e.getMessage()));
+            return rejection(request, e.code(), String.valueOf(e.getMessage()));
         } catch (Throwable e) {
             // An Error too: without an answer the call would never be repeated.
             LOG.atWarn().addKeyValue("branch", contract.name()).addKeyValue("gid", request.gid())
@@ -124,13 +119,27 @@ final class Offer implements Participant {
         }
     }
 
-    private Answer answer(Operation operation, Passage passage) {
+    /** The transaction that has started a refund is reported as cancelled, so the refund must not end without its effect. */
+    private Answer rejection(BranchRequest request, String code, String reason) {
+        if (request.operation() != Operation.ACTION || !DerivedGid.isFromCompensation(request.gid())) {
+            return new Answer.Rejected(code, reason);
+        }
+        String problem = "branch " + contract.name() + " rejects a call that is part of a Cancel, Compensate or undo: "
+                + reason
+                + ". It is retried until it succeeds or an operator cancels it. If it may be rejected, name its"
+                + " Saga or message with gid(...)";
+        LOG.atError().addKeyValue("gid", request.gid()).log(problem);
+        return new Answer.Failed(problem);
+    }
+
+    private Answer answer(BranchRequest request, Passage passage) {
+        Operation operation = request.operation();
         FenceResult result = passage.result();
         if (result == FenceResult.REFUSED) {
             // Only the participant itself gives a definite no to the caller of a Try.
             return operation == Operation.TRY
                     ? new Answer.Failed("this branch was cancelled before its Try", true)
-                    : new Answer.Rejected("", "this branch was cancelled before");
+                    : rejection(request, "", "this branch was cancelled before");
         }
         if (!result.isSuccess()) {
             return new Answer.Failed(result.body());

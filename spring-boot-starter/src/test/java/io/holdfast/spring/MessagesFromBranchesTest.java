@@ -42,6 +42,8 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Messages and Sagas that branch operations, steps and undos start, in plain Java. */
@@ -220,6 +222,50 @@ class MessagesFromBranchesTest {
             }
             throw new RejectedException("no room");
         }), "paid", "paid", "paid", "paid", "cancelled");
+    }
+
+    private Shipping rejectingOnce() {
+        return client.offer(Shipping.class, new Shipping() {
+            @Override
+            public void ship(String name) {
+                if (runs.incrementAndGet() == 1) {
+                    throw new RejectedException("the account is frozen");
+                }
+                send(name);
+            }
+
+            @Override
+            public void recall(String name) {
+                // Nothing was shipped.
+            }
+        }, local);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"saga, 2", "message, 2", "named saga, 1"})
+    void aRejectedRefundIsRetriedUnlessItIsNamed(String kind, int attempts) {
+        Shipping refunds = rejectingOnce();
+        Runnable refund = () -> {
+            try (Connection connection = Fence.joining(database).getConnection()) {
+                started.add(switch (kind) {
+                    case "saga" -> client.saga().then(refunds::ship, "refund").start();
+                    case "message" -> messages.then(refunds::ship, "refund").send(connection);
+                    default -> client.saga().gid("refund-1").then(refunds::ship, "refund").start();
+                });
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
+            }
+        };
+        String gid = book(Fence.steps(database), () -> {
+            step("pay", () -> {
+            }, refund);
+            throw new RejectedException("no room");
+        });
+        awaitEnd(gid);
+        awaitEnd(Objects.requireNonNull(started.peek()));
+
+        assertThat(runs).hasValue(attempts);
+        assertDelivered(gid, attempts == 1 ? new String[]{"cancelled"} : new String[]{"refund", "cancelled"});
     }
 
     @Test

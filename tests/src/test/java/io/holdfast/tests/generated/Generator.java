@@ -24,6 +24,8 @@ final class Generator {
     private final int troublePercent;
     private Script.Fault restart;
     private int lastId;
+    /** Whether a Cancel, Compensate or undo starts the transaction that is being generated. A rejection would leave it pending. */
+    private boolean isRefund;
 
     private Generator(long seed) {
         random = new SplittableRandom(seed);
@@ -102,7 +104,7 @@ final class Generator {
     }
 
     private Script.Behaviour behaviour(Kind kind, Operation operation) {
-        if (operation == kind.forward() && percent(8)) {
+        if (operation == kind.forward() && percent(8) && !isRefund) {
             return Script.Behaviour.REJECTS;
         }
         if (!percent(troublePercent)) {
@@ -154,7 +156,12 @@ final class Generator {
         } else {
             style = Transaction.Style.MESSAGE;
         }
-        return new Transaction(++lastId, style, Transaction.Ending.RETURNS, percent(30), false, calls(style, depth));
+        boolean wasRefund = isRefund;
+        isRefund = operation == Operation.CANCEL || operation == Operation.COMPENSATE;
+        Transaction nested = new Transaction(++lastId, style, Transaction.Ending.RETURNS, percent(30), false,
+                calls(style, depth));
+        isRefund = wasRefund;
+        return nested;
     }
 
     private List<Call> several(int most, Supplier<Call> next) {
