@@ -55,6 +55,8 @@ public final class ErrorAnswers implements ServerErrorHandler {
                 Answers.error(ErrorCode.INVALID, "the request ended before its body was complete", null);
             // The client closed the connection; the answer is not read.
             case NativeIoException broken -> hungUp();
+            // A client has cancelled a gRPC stream.
+            case RuntimeException aborted when aborted.getCause() instanceof ClosedStreamException -> hungUp();
             // The framework has answered already, for example 413 before the body was complete.
             case ResponseCompleteException complete -> plain(HttpStatus.BAD_REQUEST, null);
             case HttpStatusException status -> plain(status.httpStatus(), null);
