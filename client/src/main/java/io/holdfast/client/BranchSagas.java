@@ -92,21 +92,18 @@ final class BranchSagas {
 
     /** An undo that starts a Saga or message without looking at the Sagas of its step assumes that they have taken effect. */
     void requireSomethingToUndo(Link link) {
-        for (String gid : unconfirmedOfStep.open()) {
-            if (!requireConfirmed(link, gid)) {
-                throw refusal(gid, "is past the retention of the coordinator, and may have been cancelled");
-            }
-        }
-        // A cancelled one is kept longer, and a mail of long ago must not block the undo.
+        unconfirmedOfStep.open().forEach(gid -> requireConfirmed(link, gid));
         unconfirmedOfStep.messages().forEach(gid -> requireConfirmed(link, gid));
     }
 
-    /** Returns false if the coordinator does not know it. */
-    private boolean requireConfirmed(Link link, String gid) {
+    private void requireConfirmed(Link link, String gid) {
         if (isDecided(gid)) {
-            return true;
+            return;
         }
         Outcome<Void> outcome = find(link, gid);
+        if (outcome == null) {
+            throw refusal(gid, "is past the retention of the coordinator, and may have been cancelled");
+        }
         if (outcome instanceof Outcome.Pending) {
             // Unlike an OngoingException, this rolls back what the undo has written.
             throw refusal(gid, "has not finished yet");
@@ -114,7 +111,6 @@ final class BranchSagas {
         if (outcome instanceof Outcome.Cancelled) {
             throw refusal(gid, "was cancelled and has left nothing to revert");
         }
-        return outcome != null;
     }
 
     private static @Nullable Outcome<Void> find(Link link, String gid) {

@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 class BranchSagasTest {
 
     @Test
-    void anUndoCannotAssumeThatAnExpiredSagaWasConfirmed() {
+    void anUndoCannotAssumeThatAnExpiredSagaOrMessageWasConfirmed() {
         Link link = (Link) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{Link.class},
                 (proxy, method, arguments) -> {
                     throw new RefusedException(ErrorCode.NOT_FOUND, "no such transaction", null);
                 });
         BranchSagas sagas = new BranchSagas();
         sagas.undoing(new StepSagas(List.of(), List.of("mail"), List.of()));
-        sagas.requireSomethingToUndo(link);
+        assertThatThrownBy(() -> sagas.requireSomethingToUndo(link)).hasMessageContaining("past the retention");
         sagas.undoing(new StepSagas(List.of("debit"), List.of(), List.of()));
 
         assertThatThrownBy(() -> sagas.requireSomethingToUndo(link)).hasMessageContaining("past the retention");
