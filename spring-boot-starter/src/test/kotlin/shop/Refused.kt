@@ -18,6 +18,9 @@ import kotlinx.coroutines.supervisorScope
 import kotlinx.coroutines.withContext
 import org.springframework.stereotype.Service
 import org.springframework.web.client.RestClient
+import org.springframework.web.client.support.RestClientAdapter
+import org.springframework.web.service.annotation.PostExchange
+import org.springframework.web.service.invoker.HttpServiceProxyFactory
 import kotlin.concurrent.thread
 import kotlin.coroutines.CoroutineContext
 
@@ -274,6 +277,43 @@ class SelfCallInAnExtension : Refused {
 @RefusedBy("T15")
 class PostsWithALazyClient : Refused {
     private val bank by lazy { RestClient.create() }
+
+    @GlobalTransaction fun order() = bank.pay()
+}
+
+private val topLevelBank = RestClient.create()
+
+@Service
+@RefusedBy("T15")
+class PostsWithATopLevelClient : Refused {
+    @GlobalTransaction fun order() = topLevelBank.pay()
+}
+
+object BankObject {
+    private val bank = RestClient.create()
+
+    fun pay() = bank.pay()
+}
+
+@Service
+@RefusedBy("T15")
+class PostsThroughAnObject : Refused {
+    fun order(holdfast: Holdfast) = holdfast.tcc().call { BankObject.pay() }
+}
+
+interface BankExchange {
+    @PostExchange fun pay()
+}
+
+@Service
+@RefusedBy("T15")
+class PostsWithALazyExchange : Refused {
+    private val bank by lazy {
+        HttpServiceProxyFactory
+            .builderFor(RestClientAdapter.create(RestClient.create()))
+            .build()
+            .createClient(BankExchange::class.java)
+    }
 
     @GlobalTransaction fun order() = bank.pay()
 }

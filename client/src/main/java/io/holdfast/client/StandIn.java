@@ -64,7 +64,8 @@ final class StandIn implements InvocationHandler {
         }
         if (contract.isSaga()) {
             throw new IllegalStateException(method.getName() + " is a step of a Saga. Write: holdfast.saga().then("
-                    + contract.name() + "::" + method.getName() + ", input).run().get()");
+                    + contract.name() + "::" + method.getName() + ", input)."
+                    + (scope instanceof BranchScope ? "start()" : "run().get()"));
         }
         if (Scope.bound() instanceof BodyScope over) {
             throw over.transaction().ended();

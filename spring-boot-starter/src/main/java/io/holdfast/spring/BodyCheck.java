@@ -2,21 +2,21 @@ package io.holdfast.spring;
 
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.StrayWrite;
+import io.holdfast.client.Tcc;
 import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Method;
 import java.util.List;
-import java.util.concurrent.Executor;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Refuses {@link GlobalTransaction} methods with effects outside their branches that no check at run time would see. */
+/** Refuses {@link GlobalTransaction} methods and bodies of plans with effects outside their branches that no check at run time would see. */
 final class BodyCheck implements SmartInitializingSingleton {
 
     private static final Logger LOG = LoggerFactory.getLogger(BodyCheck.class);
@@ -31,8 +31,7 @@ final class BodyCheck implements SmartInitializingSingleton {
     public void afterSingletonsInstantiated() {
         for (String name : beans.getSingletonNames()) {
             Object bean = beans.getSingleton(name);
-            // A body works only behind a proxy.
-            if (bean != null && AopUtils.isAopProxy(bean)) {
+            if (bean != null && (AopUtils.isAopProxy(bean) || !ReachableCode.isLibrary(bean.getClass()))) {
                 try {
                     verify(AdviceChain.singletonTarget(bean));
                 } catch (WrongSetupException refusal) {
@@ -46,39 +45,46 @@ final class BodyCheck implements SmartInitializingSingleton {
 
     private void verify(Object bean) {
         Class<?> type = ClassUtils.getUserClass(bean);
+        ReachableCode code = new ReachableCode(beans, bean);
+        ClassCode own = new ClassCode(type.getClassLoader());
         for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
             if (AnnotatedElementUtils.hasAnnotation(method, GlobalTransaction.class)) {
-                ReachableCode code = new ReachableCode(beans, bean);
-                boolean refusesWrites = DeclarationChecks.isOn(beans, BodyWrites.CODE)
-                        && !BodyWrites.isIntended(type, method.getName());
-                if (refusesWrites) {
-                    refusePlainJdbc(code.from(method));
-                }
                 if (AwaitedTaskCheck.isOn(beans)) {
-                    AwaitedTaskCheck.verifyBody(code, method, refusesWrites);
+                    AwaitedTaskCheck.verifyBody(code, method, refusesWrites(type, method));
                 }
-                if (DeclarationChecks.isOn(beans, UnjoinedClientCheck.CODE)
-                        && code.from(method).stream().noneMatch(BodyCheck::mayDetach)) {
-                    UnjoinedClientCheck.verify(code, method);
-                }
+                verifyBody(code, type, method, code.regionOf(method));
+            } else if (!ReachableCode.isLibrary(method.getDeclaringClass())
+                    && own.closure(type, List.of(ClassCode.signature(method))).stream()
+                            .flatMap(body -> body.tasks().stream()).anyMatch(BodyCheck::isBodyOfPlan)) {
+                code.lambdasOf(method).stream().filter(lambdas -> isBodyOfPlan(lambdas.task()))
+                        .forEach(lambdas -> verifyBody(code, type, method, code.regionOf(lambdas)));
             }
         }
     }
 
-    private static void refusePlainJdbc(List<Call> calls) {
-        // A task that outlives the body may write.
-        if (AwaitedTaskCheck.isIndependent(calls) || calls.stream().anyMatch(BodyCheck::mayDetach)) {
-            return;
-        }
-        calls.stream().filter(WritingCalls::isPlainJdbc).findFirst().ifPresent(call -> {
-            throw new WrongSetupException("[holdfast " + BodyWrites.CODE + "] " + call.path() + " writes with JDBC "
-                    + StrayWrite.IN_BODY.explanation() + ".",
-                    "To allow writes in all bodies:\n\n" + DeclarationChecks.SETTING + "=" + BodyWrites.CODE);
-        });
+    private static boolean isBodyOfPlan(ClassCode.Task task) {
+        return task.callee().owner().equals(Tcc.class.getName()) && task.callee().name().matches("run|call");
     }
 
-    private static boolean mayDetach(Call call) {
-        return Executor.class.isAssignableFrom(call.type()) || call.methodName().endsWith("Async")
-                || WritingCalls.annotations(call).contains(Async.class);
+    private boolean refusesWrites(Class<?> type, Method method) {
+        return DeclarationChecks.isOn(beans, BodyWrites.CODE) && !BodyWrites.isIntended(type, method.getName());
+    }
+
+    private void verifyBody(ReachableCode code, Class<?> type, Method method, CodeRegion body) {
+        IndependentCode independent = new IndependentCode(code, method);
+        Call write = refusesWrites(type, method) ? plainJdbcWrite(body).orElse(null) : null;
+        if (write != null && !independent.has(region -> plainJdbcWrite(region).isPresent())) {
+            throw new WrongSetupException("[holdfast " + BodyWrites.CODE + "] " + write.path() + " writes with JDBC "
+                    + StrayWrite.IN_BODY.explanation() + ".",
+                    "To allow writes in all bodies:\n\n" + DeclarationChecks.SETTING + "=" + BodyWrites.CODE);
+        }
+        if (DeclarationChecks.isOn(beans, UnjoinedClientCheck.CODE)) {
+            UnjoinedClientCheck.verify(code, method.getDeclaringClass().getSimpleName() + "." + method.getName(), body,
+                    independent);
+        }
+    }
+
+    private static Optional<Call> plainJdbcWrite(CodeRegion region) {
+        return region.calls().stream().filter(WritingCalls::isPlainJdbc).findFirst();
     }
 }

@@ -133,11 +133,40 @@ final class ReachableCode {
         return found;
     }
 
-    /** The names of the classes that are instantiated in all code that an operation reaches. */
-    List<String> createdBy(Method operation) {
-        return applicationCodeOf(operation).stream()
-                .flatMap(caller -> code.closure(caller.type(), List.of(caller.signature())).stream())
-                .flatMap(body -> body.created().stream()).distinct().toList();
+    /** The code that an operation reaches. */
+    CodeRegion regionOf(Method operation) {
+        return regionOf(entry(operation));
+    }
+
+    /** The code that a call reaches, if it enters the application. */
+    CodeRegion regionOf(Call call) {
+        return region(code.closure(call.type(), List.of(call.signature())), follow(callsOf(call)));
+    }
+
+    CodeRegion regionOf(Lambdas lambdas) {
+        return region(lambdas.code(), lambdas.calls().get());
+    }
+
+    /** The code that the constructors and the static initializer of a class reach. */
+    CodeRegion initializersOf(Class<?> type) {
+        List<ClassCode.Body> own = code.closure(type,
+                code.methods(type).keySet().stream().filter(signature -> signature.startsWith("<")).toList());
+        return region(own, follow(callsIn(own, own, new Call("", type, null, "<clinit>()V"))));
+    }
+
+    private CodeRegion region(List<ClassCode.Body> own, List<Call> calls) {
+        return new CodeRegion(calls, Stream.concat(own.stream(), calls.stream().filter(this::isApplicationCode)
+                .flatMap(call -> code.closure(call.type(), List.of(call.signature())).stream())).toList());
+    }
+
+    /** The field of the application that an instruction names. */
+    Optional<Field> field(ClassCode.Member member) {
+        Class<?> owner = isLibrary(member.owner()) ? null : code.load(member.owner());
+        return Optional.ofNullable(owner == null ? null : ReflectionUtils.findField(owner, member.signature()));
+    }
+
+    boolean isBeanType(Class<?> type) {
+        return beanNamesOf(type).length > 0;
     }
 
     /** The calls that leave the last lambda of each call of certain methods, in all code that an operation reaches. */
@@ -162,8 +191,7 @@ final class ReachableCode {
             Object self = self(caller);
             code.closure(caller.type(), List.of(caller.signature())).stream().flatMap(body -> body.fields().stream())
                     .distinct().forEach(member -> {
-                        Class<?> owner = isLibrary(member.owner()) ? null : code.load(member.owner());
-                        Field field = owner == null ? null : ReflectionUtils.findField(owner, member.signature());
+                        Field field = field(member).orElse(null);
                         if (field != null && type.isAssignableFrom(field.getType())
                                 && (member.isStatic() || field.getDeclaringClass().isInstance(self))) {
                             found.add(new UsedField(field, member.isStatic() ? null : self));
@@ -204,7 +232,7 @@ final class ReachableCode {
         return !isLibrary(call.type()) && !isBranchCall(call) && !DataSource.class.isAssignableFrom(call.type())
                 && (call.receiver() != null || call.type().getName().startsWith(rootPackage)
                         || isBesideParticipant(call.type())
-                        || beanNamesOf(call.type()).length > 0);
+                        || isBeanType(call.type()));
     }
 
     /** In the same jar, or in a folder of class files. */

@@ -2,9 +2,9 @@ package io.holdfast.spring;
 
 import io.holdfast.client.TransactionContext;
 import io.holdfast.spring.ReachableCode.Call;
-import java.lang.reflect.Method;
+import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
-import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -15,41 +15,75 @@ final class UnjoinedClientCheck {
     static final String CODE = "T15";
 
     private static final String OTHER_LIBRARIES = "(java\\.net\\.http|okhttp3|retrofit2|cn\\.hutool\\.http|io\\.ktor\\.client"
-            + "|org\\.apache\\.(http|hc)|org\\.eclipse\\.jetty\\.client|jakarta\\.ws\\.rs\\.client)\\..*";
+            + "|org\\.apache\\.(http|hc)|org\\.eclipse\\.jetty\\.client|jakarta\\.ws\\.rs\\.client|kong\\.unirest)\\..*";
     private static final String EFFECT = "(?i:post|put|patch|delete)";
-    /** Matches type#method, or the name of a created class or an annotation. */
+    /** Matches type#member, or the name of a created class or an annotation. */
     private static final Pattern OTHER_REQUEST = Pattern.compile(
-            OTHER_LIBRARIES + "(#(create|get)?" + EFFECT + "|\\.(Http)?" + EFFECT + ")|io\\.ktor\\.http\\..*#get"
-                    + EFFECT);
-    private static final Pattern SPRING_REQUEST = Pattern
-            .compile("org\\.springframework\\.web\\..*(Client|Template|Operations)#" + EFFECT + ".*");
-    private static final Pattern NEW_SPRING_CLIENT = Pattern.compile("org\\.springframework\\.web\\..*"
-            + "(\\.(Rest|Web)Client#(create|builder)|\\.RestTemplate)");
-    private static final Set<String> DELIBERATE = Set.of("send", "headers", "independently");
+            OTHER_LIBRARIES + "(#(create|get)?" + EFFECT + "|\\.(Http)?" + EFFECT + "|\\$Builder#method)"
+                    + "|io\\.ktor\\.http\\..*#get" + EFFECT + "|javax?\\.net\\..*URLConnection#setDoOutput");
+    private static final Pattern SPRING_REQUEST = Pattern.compile("org\\.springframework\\.(web\\..*((Client|Template"
+            + "|Operations|ExtensionsKt)#" + EFFECT + ".*|\\." + EFFECT + "Exchange)|http\\.(HttpMethod|RequestEntity)#"
+            + EFFECT + ")");
+    private static final Pattern NEW_SPRING_CLIENT = Pattern.compile("org\\.springframework\\.(web\\..*"
+            + "(\\.(Rest|Web)Client#(create|builder)|\\.RestTemplate))");
+    /** The types of fields that may hold a client, besides the interfaces of the application. */
+    private static final Pattern HOLDER = Pattern
+            .compile("org\\.springframework\\.web\\..*|kotlin\\.Lazy|java\\.util\\..*Map");
+    private static final Set<String> CARRYING = Set.of("send", "headers");
 
     private UnjoinedClientCheck() {
     }
 
-    /** @throws WrongSetupException if it does */
-    static void verify(ReachableCode code, Method body) {
-        List<Call> calls = code.from(body);
-        if (calls.stream()
-                .anyMatch(call -> call.type() == TransactionContext.class && DELIBERATE.contains(call.methodName()))) {
+    /**
+     * @param name of the method with the body, for the message
+     * @throws WrongSetupException if it does
+     */
+    static void verify(ReachableCode code, String name, CodeRegion body, IndependentCode independent) {
+        if (body.calls().stream()
+                .anyMatch(call -> call.type() == TransactionContext.class && CARRYING.contains(call.methodName()))) {
             return;
         }
-        List<String> uses = Stream.concat(calls.stream().flatMap(UnjoinedClientCheck::uses),
-                code.createdBy(body).stream()).toList();
-        boolean hasSpringRequest = uses.stream().anyMatch(SPRING_REQUEST.asMatchPredicate());
-        for (String use : uses) {
-            if (OTHER_REQUEST.matcher(use).matches() || hasSpringRequest && NEW_SPRING_CLIENT.matcher(use).matches()) {
-                throw new WrongSetupException("[holdfast " + CODE + "] " + body.getDeclaringClass().getSimpleName()
-                        + "." + body.getName() + " sends a request with a client that does not carry the transaction ("
-                        + use.replace('#', '.') + "). The called service would keep its effect after a cancel.",
-                        "Use a client that is a bean or a field of one, or TransactionContext.current().send. If the"
-                                + " effect is meant to remain, run it in TransactionContext.independently, or switch"
-                                + " the check off:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
-            }
+        Optional<String> use = find(body, OTHER_REQUEST)
+                .or(() -> find(body, SPRING_REQUEST).flatMap(request -> newSpringClient(code, body)));
+        if (use.isPresent() && !independent.has(UnjoinedClientCheck::sendsRequest)) {
+            throw new WrongSetupException("[holdfast " + CODE + "] " + name
+                    + " sends a request with a client that does not carry the transaction ("
+                    + use.get().replace('#', '.') + "). The called service would keep its effect after a cancel.",
+                    "Make a client of Spring a bean, or build it from an injected builder; one that is static or"
+                            + " lazily created does not join by itself. With other clients, use"
+                            + " TransactionContext.current().send. If the effect is meant to remain, run it in"
+                            + " TransactionContext.independently, or switch the check off:\n\n"
+                            + DeclarationChecks.SETTING + "=" + CODE);
         }
+    }
+
+    private static boolean sendsRequest(CodeRegion region) {
+        return find(region, OTHER_REQUEST).or(() -> find(region, SPRING_REQUEST)).isPresent();
+    }
+
+    /** In the body, or in the initializers of the classes from which it takes a client. */
+    private static Optional<String> newSpringClient(ReachableCode code, CodeRegion body) {
+        Stream<CodeRegion> initializers = body.fields().flatMap(member -> code.field(member).stream())
+                .filter(UnjoinedClientCheck::mayHoldClient).map(Field::getDeclaringClass).distinct()
+                .filter(owner -> !isHeldByBean(owner, code, body)).map(code::initializersOf);
+        return Stream.concat(Stream.of(body), initializers)
+                .flatMap(region -> find(region, NEW_SPRING_CLIENT).stream()).findFirst();
+    }
+
+    private static boolean mayHoldClient(Field field) {
+        Class<?> type = field.getType();
+        return HOLDER.matcher(type.getName()).matches() || type.isInterface() && !ReachableCode.isLibrary(type);
+    }
+
+    /** {@link JoinedClients} reaches the fields of such a class. */
+    private static boolean isHeldByBean(Class<?> owner, ReachableCode code, CodeRegion body) {
+        return code.isBeanType(owner) || body.calls().stream().anyMatch(call -> owner.isInstance(call.receiver()));
+    }
+
+    private static Optional<String> find(CodeRegion region, Pattern use) {
+        return Stream.of(region.calls().stream().flatMap(UnjoinedClientCheck::uses), region.created(),
+                region.fields().map(field -> field.owner() + "#" + field.signature()))
+                .flatMap(uses -> uses).filter(use.asMatchPredicate()).findFirst();
     }
 
     private static Stream<String> uses(Call call) {

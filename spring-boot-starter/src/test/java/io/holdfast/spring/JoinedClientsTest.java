@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -106,7 +107,72 @@ class JoinedClientsTest {
         }
     }
 
+    static final class Http {
+        static final RestClient CLIENT = RestClient.create();
+    }
+
+    static class PostsWithAStaticClient {
+        @GlobalTransaction
+        public void order() {
+            Http.CLIENT.method(HttpMethod.POST).retrieve().toBodilessEntity();
+        }
+    }
+
+    static final class BankSdk {
+        private final RestTemplate template = new RestTemplate();
+
+        void pay() {
+            template.exchange("/pay", HttpMethod.POST, null, String.class);
+        }
+    }
+
+    static class PostsWithANewHelper {
+        @GlobalTransaction
+        public void order() {
+            new BankSdk().pay();
+        }
+    }
+
+    static class PostsBesideIndependentCode {
+        @GlobalTransaction
+        public void order(Executor tasks, List<String> audit) {
+            TransactionContext.independently(() -> audit.add("order"));
+            tasks.execute(audit::clear);
+            new BankSdk().pay();
+        }
+    }
+
+    static class PostsInAPlan {
+        public void order(Holdfast holdfast) {
+            holdfast.tcc().run(() -> new BankSdk().pay()).get();
+        }
+    }
+
     static class ReadsOrCarriesTheHeader {
+        private static final RestClient OF_BEAN = RestClient.create();
+        private final BankSdk held = new BankSdk();
+
+        @GlobalTransaction
+        public void joins() {
+            OF_BEAN.post().retrieve().toBodilessEntity();
+            held.pay();
+        }
+
+        @GlobalTransaction
+        public void audits() {
+            TransactionContext.independently(() -> Http.CLIENT.post().retrieve().toBodilessEntity());
+        }
+
+        @GlobalTransaction
+        public void notifies(Executor tasks) {
+            tasks.execute(() -> new BankSdk().pay());
+        }
+
+        public void postsAfterAPlan(Holdfast holdfast) {
+            holdfast.tcc().run(held::pay).get();
+            Http.CLIENT.post().retrieve().toBodilessEntity();
+        }
+
         @GlobalTransaction
         public void read() {
             RestClient.create().get().retrieve().toBodilessEntity();
@@ -235,7 +301,8 @@ class JoinedClientsTest {
     void aBodyCannotPostWithAnyOtherClient() {
         var application = Applications.with(HoldfastAutoConfiguration.class, JoiningAutoConfiguration.class)
                 .withPropertyValues("holdfast.server=test");
-        for (Class<?> caller : List.of(PostsWithANewClient.class, PostsWithTheJdk.class)) {
+        for (Class<?> caller : List.of(PostsWithANewClient.class, PostsWithTheJdk.class, PostsWithAStaticClient.class,
+                PostsWithANewHelper.class, PostsBesideIndependentCode.class, PostsInAPlan.class)) {
             application.withBean(caller)
                     .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T15]"));
             application.withBean(caller).withPropertyValues("holdfast.checks=T15")

@@ -1,0 +1,31 @@
+package io.holdfast.spring;
+
+import io.holdfast.client.TransactionContext;
+import io.holdfast.spring.ReachableCode.Lambdas;
+import java.lang.reflect.Method;
+import java.util.function.Predicate;
+import org.springframework.scheduling.annotation.Async;
+
+/** The parts of a body whose effects may remain after a cancel: blocks of {@code independently}, and tasks that may outlive it. */
+record IndependentCode(ReachableCode code, Method method) {
+
+    /** Whether one of them has an effect, or may have it because its lambda is unknown. */
+    boolean has(Predicate<CodeRegion> effect) {
+        return code.lambdasOf(method).stream().filter(IndependentCode::isIndependent)
+                .anyMatch(lambdas -> isUnknown(lambdas.task().entry()) || effect.test(code.regionOf(lambdas)))
+                || code.from(method).stream().filter(call -> WritingCalls.annotations(call).contains(Async.class))
+                        .map(code::regionOf).anyMatch(effect);
+    }
+
+    private static boolean isIndependent(Lambdas lambdas) {
+        ClassCode.Member callee = lambdas.task().callee();
+        return callee.owner().equals(TransactionContext.class.getName())
+                ? callee.name().equals("independently")
+                : callee.name().matches(".*Async|execute|submit|schedule.*")
+                        && callee.signature().matches(".*(Runnable|Callable|Supplier).*|.*Async\\(.*");
+    }
+
+    private static boolean isUnknown(ClassCode.Body entry) {
+        return entry.calls().isEmpty() && entry.created().isEmpty();
+    }
+}
