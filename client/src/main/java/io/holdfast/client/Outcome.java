@@ -41,6 +41,11 @@ public sealed interface Outcome<T extends @Nullable Object> {
         /** What the body or a branch has thrown; null if it was cancelled for another reason. */
         @Nullable
         Throwable cause();
+
+        /** Whether the coordinator has reported that no Cancel or compensation is owed any more. {@link Holdfast#ask} tells that later. */
+        default boolean done() {
+            return false;
+        }
     }
 
     /** Not known here: {@link Holdfast#ask} will tell. */

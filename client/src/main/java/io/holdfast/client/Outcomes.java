@@ -16,9 +16,13 @@ final class Outcomes {
     record Confirmed<T extends @Nullable Object>(String gid, T get, boolean done) implements Outcome.Confirmed<T> {}
 
     /** @param cause what the body or a branch has thrown */
-    record Cancelled<T extends @Nullable Object>(String gid, String reason, @Nullable Throwable cause)
+    record Cancelled<T extends @Nullable Object>(String gid, String reason, @Nullable Throwable cause, boolean done)
             implements
                 Outcome.Cancelled<T> {
+
+        Cancelled(String gid, String reason, @Nullable Throwable cause) {
+            this(gid, reason, cause, false);
+        }
 
         @Override
         public T get() {
@@ -77,6 +81,6 @@ final class Outcomes {
 
     static <T extends @Nullable Object> Outcome<T> cancelled(TransactionStatus status) {
         String reason = status.reason().isEmpty() ? "no reason was given" : status.reason();
-        return new Cancelled<>(status.gid(), reason, Reasons.rejection(reason));
+        return new Cancelled<>(status.gid(), reason, Reasons.rejection(reason), status.state().isFinished());
     }
 }

@@ -16,4 +16,13 @@ class OutcomesTest {
         assertThat(Outcomes.of(new TransactionStatus("order", State.SETTLED_BY_HAND, "stuck", Decision.CANCEL, false)))
                 .isInstanceOf(Outcome.Cancelled.class);
     }
+
+    @Test
+    void aCancelIsDoneWhenNoCallIsOwed() {
+        for (State state : new State[]{State.COMPENSATING, State.CANCELLED}) {
+            assertThat(Outcomes.of(new TransactionStatus("order", state, "sold out", Decision.CANCEL, false)))
+                    .isInstanceOfSatisfying(Outcome.Cancelled.class,
+                            cancelled -> assertThat(cancelled.done()).isEqualTo(state == State.CANCELLED));
+        }
+    }
 }
