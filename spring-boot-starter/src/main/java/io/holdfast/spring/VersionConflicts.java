@@ -4,6 +4,8 @@ import io.holdfast.client.Fingerprint;
 import io.holdfast.client.ParticipantAdvice.Gate;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,9 +49,12 @@ final class VersionConflicts implements TransactionSynchronization {
 
     /** Conflicts that the application has seen, until it repeats the update. */
     private final Set<Row> seen = new LinkedHashSet<>();
+    /** The entities of those since the last query. The plugin has raised their versions, so a repetition overwrites the other writer. */
+    private final Set<Object> stale = Collections.newSetFromMap(new IdentityHashMap<>());
     /** Conflicts whose count it has discarded. A later update of the row is another one. */
     private final Set<Row> ignored = new LinkedHashSet<>();
     private boolean hasBatched;
+    private boolean hasUnflushed;
     private boolean isCommitting;
 
     private VersionConflicts() {
@@ -75,6 +80,10 @@ final class VersionConflicts implements TransactionSynchronization {
         try {
             Object result = operation.call();
             conflicts.requireNoneLost();
+            if (conflicts.hasUnflushed) {
+                throw new IllegalStateException("the operation has queued a write in a batch executor of MyBatis that"
+                        + " nothing has flushed. Write in a @Transactional method, or use the simple executor");
+            }
             return result;
         } finally {
             OF_OPERATION.set(outer);
@@ -98,8 +107,8 @@ final class VersionConflicts implements TransactionSynchronization {
         Stream.concat(ignored.stream(), seen.stream()).findFirst().ifPresent(row -> {
             throw new OptimisticLockingFailureException("the update of " + row.entity().getSimpleName() + " "
                     + row.id()
-                    + " has found another @Version, or no row, and the operation has continued without it. Let the operation fail, or examine the count and"
-                    + " repeat the update");
+                    + " has found another @Version, or no row, and the operation has continued without it. Let the operation fail, or examine the count,"
+                    + " load the row again and repeat the update");
         });
     }
 
@@ -117,6 +126,7 @@ final class VersionConflicts implements TransactionSynchronization {
 
     /** @param isReturned whether the caller of the mapper gets the count, which it does not from a batch */
     private void counted(@Nullable Object parameter, int rows, boolean isReturned) {
+        hasUnflushed |= rows == BatchExecutor.BATCH_UPDATE_RETURN_VALUE;
         Object entity = parameter instanceof Map<?, ?> values && values.containsKey(ORIGINAL_VERSION)
                 && values.containsKey(ENTITY) ? values.get(ENTITY) : null;
         if (entity == null) {
@@ -129,7 +139,8 @@ final class VersionConflicts implements TransactionSynchronization {
                     + " @Version would be lost. Switch off useBulkStmts, or update the rows one by one");
         } else if (rows == 0) {
             (isReturned && ResultUse.isExamined() ? seen : ignored).add(row);
-        } else if (rows > 0) {
+            stale.add(entity);
+        } else if (rows > 0 && !stale.contains(entity)) {
             seen.remove(row);
         }
         // No later check follows a listener.
@@ -167,6 +178,10 @@ final class VersionConflicts implements TransactionSynchronization {
                 conflicts.counted(invocation.getArgs()[1], (Integer) rows, true);
                 return rows;
             }
+            if (method.equals("query")) {
+                conflicts.stale.clear();
+            }
+            conflicts.hasUnflushed = false;
             if (!conflicts.hasBatched) {
                 return invocation.proceed();
             }

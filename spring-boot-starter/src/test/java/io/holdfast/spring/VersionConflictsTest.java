@@ -8,6 +8,7 @@ import com.baomidou.mybatisplus.annotation.TableName;
 import com.baomidou.mybatisplus.annotation.Version;
 import com.baomidou.mybatisplus.core.MybatisConfiguration;
 import com.baomidou.mybatisplus.core.MybatisSqlSessionFactoryBuilder;
+import com.baomidou.mybatisplus.core.conditions.query.QueryWrapper;
 import com.baomidou.mybatisplus.core.mapper.BaseMapper;
 import com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.inner.OptimisticLockerInnerInterceptor;
@@ -15,6 +16,7 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.apache.ibatis.mapping.Environment;
 import org.apache.ibatis.session.ExecutorType;
+import org.apache.ibatis.session.SqlSession;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -48,6 +50,8 @@ class VersionConflictsTest {
     private static final int RETRIES = 103;
     private static final int LOGS_THE_COUNT = 104;
     private static final int IGNORES_A_HELPER = 105;
+    private static final int RETRIES_WITHOUT_LOADING = 106;
+    private static final int NEVER_FLUSHES = 107;
 
     private static boolean isSaved(Purses purses, Purse purse) {
         return purses.updateById(purse) > 0;
@@ -98,7 +102,20 @@ class VersionConflictsTest {
                 }
                 if (lastVersion == RETRIES) {
                     while (save(purses, stale) == 0) {
-                        stale.version = 7;
+                        stale.version = purses.selectObjs(new QueryWrapper<Purse>().select("version")).stream()
+                                .map(Integer.class::cast).findFirst().orElseThrow();
+                    }
+                    return;
+                }
+                if (lastVersion == RETRIES_WITHOUT_LOADING) {
+                    if (!isSaved(purses, stale)) {
+                        isSaved(purses, stale);
+                    }
+                    return;
+                }
+                if (lastVersion == NEVER_FLUSHES) {
+                    try (SqlSession session = sessions.openSession(ExecutorType.BATCH)) {
+                        session.getMapper(Purses.class).updateById(new Purse(7));
                     }
                     return;
                 }
@@ -111,7 +128,8 @@ class VersionConflictsTest {
             }
         });
         application.run(context -> {
-            for (int way : List.of(6, 7, QUERIES, SAVES_TWICE, IN_A_LISTENER, IGNORES_A_HELPER)) {
+            for (int way : List.of(6, 7, QUERIES, SAVES_TWICE, IN_A_LISTENER, IGNORES_A_HELPER,
+                    RETRIES_WITHOUT_LOADING)) {
                 assertThatThrownBy(Banks.hold(context, way)::get).hasStackTraceContaining("another @Version");
             }
             if (executor == ExecutorType.SIMPLE) {
@@ -119,8 +137,9 @@ class VersionConflictsTest {
                 assertThat(db.queryForObject("select held from purse", Integer.class)).isEqualTo(30);
             }
         });
-        application.withPropertyValues("holdfast.branches.money.fence=intent").run(
-                context -> assertThatThrownBy(Banks.hold(context, LOGS_THE_COUNT)::get)
-                        .hasStackTraceContaining("another @Version"));
+        application.withPropertyValues("holdfast.branches.money.fence=intent").run(context -> {
+            assertThatThrownBy(Banks.hold(context, LOGS_THE_COUNT)::get).hasStackTraceContaining("another @Version");
+            assertThatThrownBy(Banks.hold(context, NEVER_FLUSHES)::get).hasStackTraceContaining("nothing has flushed");
+        });
     }
 }
