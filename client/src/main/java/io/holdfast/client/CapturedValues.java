@@ -4,10 +4,13 @@ import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -62,6 +65,10 @@ final class CapturedValues {
         if (isScalar(value)) {
             return Stream.of(value);
         }
+        if (ObjectContent.isOfWrapper(type)) {
+            return operands(value, Collections.newSetFromMap(new IdentityHashMap<>())).stream()
+                    .flatMap(operand -> scalars(operand, depth + 1, ofObject));
+        }
         if (value instanceof Map.Entry<?, ?> entry) {
             return Stream.concat(scalars(entry.getKey(), depth + 1, ofObject),
                     scalars(entry.getValue(), depth + 1, ofObject));
@@ -79,6 +86,19 @@ final class CapturedValues {
             return Fingerprint.fields(value).stream().flatMap(captured -> scalars(captured, depth + 1, ofObject));
         }
         return Proxies.isProxy(type) || type.getName().startsWith("java.") ? Stream.empty() : ofObject.apply(value);
+    }
+
+    /** The values in the conditions of a MyBatis-Plus wrapper. Each condition is a lambda that also refers to the wrapper. */
+    private static List<Object> operands(Object part, Set<Object> seen) {
+        Class<?> type = part.getClass();
+        if (!ObjectContent.isOfWrapper(type)) {
+            return List.of(part);
+        }
+        if (part instanceof Enum || !seen.add(part)) {
+            return List.of();
+        }
+        return (type.isHidden() ? Fingerprint.fields(part) : ObjectContent.of(part)).stream()
+                .<Object>flatMap(Stream::ofNullable).flatMap(inner -> operands(inner, seen).stream()).toList();
     }
 
     private static boolean isScalar(Object value) {

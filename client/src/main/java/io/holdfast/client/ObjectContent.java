@@ -72,7 +72,7 @@ final class ObjectContent {
         if (type.getName().startsWith("org.hibernate.")) {
             return Fingerprint.fields(value, field -> HIBERNATE_CONTENT.contains(field.getName()));
         }
-        if (type.getName().startsWith("com.baomidou.") && type.getName().contains(".conditions.")) {
+        if (isOfWrapper(type)) {
             return value instanceof Collection<?> segments
                     ? Arrays.asList(segments.toArray())
                     : Fingerprint.fields(value, field -> WRAPPER_CONTENT.contains(field.getName()));
@@ -85,6 +85,11 @@ final class ObjectContent {
             content.addAll(ofPlatformObject(value));
         }
         return content;
+    }
+
+    /** Whether it is a wrapper of MyBatis-Plus, or a part of its conditions. */
+    static boolean isOfWrapper(Class<?> type) {
+        return type.getName().startsWith("com.baomidou.") && type.getName().contains(".conditions.");
     }
 
     private static boolean isContent(Field field) {

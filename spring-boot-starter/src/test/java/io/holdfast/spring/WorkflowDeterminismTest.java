@@ -4,6 +4,7 @@ import static io.holdfast.client.Workflow.step;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.baomidou.mybatisplus.annotation.TableName;
+import com.baomidou.mybatisplus.core.conditions.query.QueryWrapper;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
@@ -87,6 +88,21 @@ class WorkflowDeterminismTest {
         }
     }
 
+    static class CapturesAWrapper extends Base {
+        CapturesAWrapper(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            long id = amount == 1 ? runs.incrementAndGet() : 7;
+            QueryWrapper<Order> row = new QueryWrapper<Order>().like("status", "new").and(one -> one.eq("id", id));
+            step("pay", () -> effects.add("paid " + row.getSqlSegment().isEmpty()),
+                    () -> effects.add("undo " + row.getSqlSegment().isEmpty()));
+            throw new RejectedException("no");
+        }
+    }
+
     static class LoopsOverOpenItems extends Base {
         LoopsOverOpenItems(DataSource db) {
             super(db);
@@ -146,6 +162,14 @@ class WorkflowDeterminismTest {
         assertThat(deliver(CapturesAVariable.class, 1, Operation.COMPENSATE, "paid")).asString()
                 .contains("has other values");
         assertThat(deliver(UndoesByTheId.class, 1, Operation.COMPENSATE, "was new", "undo 7"))
+                .isInstanceOf(Answer.Done.class);
+    }
+
+    @Test
+    void anUndoFailsIfTheConditionsOfItsWrapperDiffer() {
+        assertThat(deliver(CapturesAWrapper.class, 1, Operation.COMPENSATE, "paid false")).asString()
+                .contains("has other values");
+        assertThat(deliver(CapturesAWrapper.class, 2, Operation.COMPENSATE, "paid false", "undo false"))
                 .isInstanceOf(Answer.Done.class);
     }
 
