@@ -24,6 +24,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final Object proxy;
     /** The transaction of a fence does so itself. */
     private final boolean watchesVersions;
+    private final List<Method> withEntityPayload;
     private volatile @Nullable Instance instance;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
     private volatile UndoReads undoReads = UndoReads.NONE;
@@ -39,6 +40,8 @@ final class AdvisedParticipant implements ParticipantAdvice {
         watchesVersions = (definition.style() == FenceStyle.SEPARATE || definition.style() == FenceStyle.NONE)
                 && ClassUtils.isPresent("com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor",
                         AdvisedParticipant.class.getClassLoader());
+        withEntityPayload = definition.operations().stream()
+                .filter(operation -> GeneratedIdCheck.appliesTo(definition, operation)).toList();
     }
 
     /** @throws WrongSetupException if the participant cannot work as it is declared */
@@ -83,6 +86,9 @@ final class AdvisedParticipant implements ParticipantAdvice {
     public @Nullable Object invoke(Object participant, Method method, @Nullable Object[] arguments, Gate fence)
             throws Exception {
         Gate gate = watchesVersions ? VersionConflicts.within(fence) : fence;
+        if (withEntityPayload.contains(method)) {
+            gate = GeneratedIdCheck.within(gate, arguments[0]);
+        }
         Instance current = current();
         AdvisedOperation operation = Objects.requireNonNull(current.operations().get(method));
         if (!current.exposesProxy()) {

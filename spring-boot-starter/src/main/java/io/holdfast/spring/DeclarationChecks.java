@@ -29,9 +29,10 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
 
     /** @param off the codes that are switched off */
     DeclarationChecks(String off) {
-        // The compiler's checker does not know this code.
+        // The compiler's checker does not know these codes.
         classes = new LoadedClasses(
-                Stream.of(off.split(",")).filter(code -> !code.strip().equals(ReleasedLockCheck.CODE))
+                Stream.of(off.split(","))
+                        .filter(code -> !List.of(ReleasedLockCheck.CODE, GeneratedIdCheck.CODE).contains(code.strip()))
                         .collect(Collectors.joining(",")));
         checksSelfCalls = !off.contains(KotlinSelfCallCheck.CODE);
         checksPlans = !off.contains(DroppedPlanCheck.CODE);
