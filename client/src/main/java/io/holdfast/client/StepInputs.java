@@ -201,6 +201,6 @@ final class StepInputs {
 
     private static IllegalStateException refusal(String problem) {
         return new IllegalStateException(problem + ". Each run of a workflow has to compute the same values in the same"
-                + " order: loop over a list or a sorted collection, and generate ids and read changing data in a step");
+                + " order: loop over a list or a sorted collection, and generate ids and load changing data in the step or undo that uses them");
     }
 }

@@ -182,13 +182,15 @@ final class StaleEntities {
 
     /**
      * Takes over the stored attributes that the request has not changed; a refresh would discard unsaved changes, also by cascade. Returns false
-     * if an update of the entity would still overwrite a stored value. A versioned entity is left to its optimistic lock.
+     * if an update of the entity would still overwrite a stored value. An entity with a newer version is left to its optimistic lock;
+     * an update query does not increment the version.
      */
     private static boolean merge(Object entity, EntityEntry entry, Object copy,
             SharedSessionContractImplementor session,
             UnsavedChanges changes) {
         EntityPersister persister = entry.getPersister();
-        if (persister.isVersioned()) {
+        if (persister.isVersioned()
+                && !persister.getVersionType().isEqual(entry.getVersion(), persister.getVersion(copy))) {
             return true;
         }
         Object[] stored = persister.getValues(copy);

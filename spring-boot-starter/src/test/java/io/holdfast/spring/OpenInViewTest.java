@@ -17,6 +17,7 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.Table;
+import jakarta.persistence.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +67,17 @@ class OpenInViewTest {
         List<Amounts> boxes = new ArrayList<>();
     }
 
+    @Entity(name = "VersionedShelf")
+    @Table(name = "stock")
+    static class VersionedShelf {
+        @Id
+        int id;
+        int free;
+        int visits;
+        @Version
+        int version;
+    }
+
     @Embeddable
     static class Amounts {
         int free;
@@ -96,6 +108,17 @@ class OpenInViewTest {
             shelf.visits += isChangedBefore ? 1 : 0;
             order(context);
         })).isEqualTo(isChangedBefore ? "4 0 2" : "4 0 1");
+    }
+
+    @Test
+    void aVersionedEntityKeepsWhatABranchHasWrittenWithoutANewVersion() {
+        assertThat(afterRequest((context, shelf) -> {
+            EntityManager request = TransactionSynchronizationManager.getResourceMap().values().stream()
+                    .map(holder -> ((EntityManagerHolder) holder).getEntityManager()).findFirst().orElseThrow();
+            request.detach(shelf);
+            request.find(VersionedShelf.class, 1).visits = 7;
+            order(context);
+        })).isEqualTo("4 0 7");
     }
 
     @Test
@@ -207,13 +230,14 @@ class OpenInViewTest {
         JdbcTemplate db = new JdbcTemplate(pool);
         List<String> row = new ArrayList<>();
         application().run(context -> {
-            db.execute("alter table stock add (id int default 1, visits int default 0)");
+            db.execute("alter table stock add (id int default 1, visits int default 0, version int default 0)");
             db.execute("create table history (shelf int, event varchar(20))");
             db.execute("create table boxes (shelf int, free int, held int); insert into boxes values (1, 0, 0)");
             LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
             jpa.setDataSource(pool);
             jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-            jpa.setManagedTypes(PersistenceManagedTypes.of(Shelf.class.getName(), Amounts.class.getName()));
+            jpa.setManagedTypes(PersistenceManagedTypes.of(Shelf.class.getName(), VersionedShelf.class.getName(),
+                    Amounts.class.getName()));
             jpa.setJpaPropertyMap(Map.of("jakarta.persistence.validation.mode", "none"));
             jpa.afterPropertiesSet();
             try (EntityManagerFactory factory = Objects.requireNonNull(jpa.getObject());
