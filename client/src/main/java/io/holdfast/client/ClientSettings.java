@@ -33,7 +33,8 @@ record ClientSettings(String server, Duration deadline, Duration waiting, @Nulla
             if (!isKnown(key)) {
                 throw new IllegalArgumentException("unknown setting " + key + "; allowed: " + PREFIX
                         + String.join(", " + PREFIX, new TreeSet<>(KNOWN))
-                        + ", holdfast.branches.NAME.url, holdfast.branches.NAME.fence");
+                        + ", holdfast.branches.NAME.url, holdfast.branches.NAME.fence; with Spring also"
+                        + " holdfast.checks, holdfast.http.path, holdfast.http.token, holdfast.branches.NAME.thread-locals");
             }
         }
         String token = settings.getOrDefault("holdfast.token", "").strip();

@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -29,7 +30,8 @@ public final class Fingerprint {
 
     private static final int MAX_DEPTH = 10;
     private static final int MAX_NESTING = 4;
-    private static final Set<String> ENTITY_ANNOTATIONS = Set.of("Entity", "Table", "TableName", "Document");
+    private static final Set<String> ENTITY_ANNOTATIONS = Set.of("Entity", "Table", "TableName", "Document", "TableId",
+            "TableField", "TableLogic");
     private static final Set<String> ID_ANNOTATIONS = Set.of("Id", "EmbeddedId", "TableId");
     private static final Set<String> DATA_PACKAGES = Set.of("java.lang", "java.math", "java.time", "java.util",
             "kotlin");
@@ -47,6 +49,15 @@ public final class Fingerprint {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return !isEntity(type) && (hasEquals(type) || hasOnlyData(type, 0));
+        }
+    };
+
+    private static final ClassValue<Boolean> IS_ENTITY = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return Stream.<AnnotatedElement>concat(hierarchy(type), instanceFields(type))
+                    .flatMap(element -> Stream.of(element.getAnnotations()))
+                    .anyMatch(annotation -> ENTITY_ANNOTATIONS.contains(annotation.annotationType().getSimpleName()));
         }
     };
 
@@ -171,9 +182,9 @@ public final class Fingerprint {
         return Stream.<Class<?>>iterate(type, level -> level != null && level != Object.class, Class::getSuperclass);
     }
 
+    /** Whether the class, or a field of it, has an annotation of an object-relational mapper. */
     public static boolean isEntity(Class<?> type) {
-        return hierarchy(type).flatMap(level -> Stream.of(level.getAnnotations()))
-                .anyMatch(annotation -> ENTITY_ANNOTATIONS.contains(annotation.annotationType().getSimpleName()));
+        return IS_ENTITY.get(type);
     }
 
     /** Proxies declare it too, and stand for services. */

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,8 @@ final class StepInputs {
 
     private static final int HASH_CHARS = 8;
     private static final int PREFIX_CHARS = 1 + 6 * HASH_CHARS;
+
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
 
     /** Whether a step had an undo. Its mark begins the stored text; no JSON value begins with one. */
     enum Undoing {
@@ -80,6 +83,11 @@ final class StepInputs {
                     ? new Input(name, undoing, stored.substring(1, scalarsAt), Scalars.at(stored, scalarsAt),
                             Scalars.at(stored, scalarsAt + 2 * HASH_CHARS), StepIds.in(stored.substring(PREFIX_CHARS)))
                     : null;
+        }
+
+        /** The same for the steps of a loop that numbers them. */
+        private String loop() {
+            return NUMBER.matcher(name).replaceAll("0");
         }
 
         private String key() {
@@ -149,14 +157,14 @@ final class StepInputs {
         }
         Input recorded = Input.in(stored, input.name());
         if (recorded != null && recorded.ofStep().contradicts(input.ofStep())) {
-            changed.add(input.name());
+            changed.add(input.loop());
         }
         if (recorded != null) {
             unstableIds.addAll(input.ids().replacing(recorded.ids()));
         }
         lastChanged = recorded != null && recorded.ofStep().contradicts(input.ofStep()) ? input.name() : null;
         requireStableLoop(input);
-        passed.add(input.name());
+        passed.add(input.loop());
         if (recorded != null && !recorded.step().equals(input.step())) {
             if (!json(stored).isEmpty()) {
                 // It would get the result of other values.
@@ -175,7 +183,7 @@ final class StepInputs {
 
     /** In a loop, other values mean that an item has taken the record of another one. */
     private void requireStableLoop(Input input) {
-        if (passed.contains(input.name()) && changed.contains(input.name())) {
+        if (passed.contains(input.loop()) && changed.contains(input.loop())) {
             throw refusal("the loop around step \"" + input.name() + "\" has other values than when it ran");
         }
     }

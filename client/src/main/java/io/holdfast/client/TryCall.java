@@ -11,6 +11,7 @@ import io.holdfast.client.link.NoAnswerException;
 import io.holdfast.client.link.RefusedException;
 import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.Passage;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -87,8 +88,8 @@ final class TryCall {
         } catch (RejectedException | OngoingException | CancelledException e) {
             throw e;
         } catch (Exception e) {
-            throw new CancelledException(gid, "the Try of branch " + planned.contract().name() + " has failed: " + e,
-                    e);
+            throw new CancelledException(gid, "the Try of branch " + planned.contract().name() + " has failed: "
+                    + (e instanceof UndeclaredThrowableException ? e.getCause() : e), e);
         }
         boolean returnsHold = planned.contract().returnsHold();
         if (passage.result() == FenceResult.RAN) {

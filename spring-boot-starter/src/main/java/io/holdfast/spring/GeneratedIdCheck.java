@@ -19,8 +19,13 @@ final class GeneratedIdCheck {
     static boolean appliesTo(ParticipantDefinition definition, Method operation) {
         return definition.style() == FenceStyle.TRANSACTION && !definition.fenceKind().equals("xa")
                 && !ParticipantDefinition.isPhaseTwo(operation) && operation.getParameterCount() == 1
-                && Fingerprint.isEntity(operation.getParameterTypes()[0])
+                && isMutable(operation.getParameterTypes()[0])
                 && DeclarationChecks.isOn(definition.beans(), CODE);
+    }
+
+    /** An entity of MyBatis needs no annotation. */
+    private static boolean isMutable(Class<?> type) {
+        return !type.isPrimitive() && !type.isRecord() && !type.isEnum() && !ReachableCode.isLibrary(type);
     }
 
     @SuppressWarnings("NullAway") // it does not infer the type of the inner lambda

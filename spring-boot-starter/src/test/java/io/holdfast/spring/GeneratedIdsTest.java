@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.baomidou.mybatisplus.annotation.TableId;
-import com.baomidou.mybatisplus.annotation.TableName;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Cancel;
 import io.holdfast.api.Confirm;
@@ -19,7 +18,6 @@ import org.springframework.context.ApplicationContext;
 /** Phase 2 never gets an entity without the id that its Try has generated. */
 class GeneratedIdsTest {
 
-    @TableName("orders")
     static class Order {
         @TableId
         public @Nullable Long id;

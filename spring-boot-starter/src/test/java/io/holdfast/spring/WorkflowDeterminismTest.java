@@ -121,6 +121,25 @@ class WorkflowDeterminismTest {
         }
     }
 
+    static class NumbersOpenItems extends Base {
+        NumbersOpenItems(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            List<String> open = Stream.of("tea", "milk", "rum").filter(one -> !effects.contains(one)).toList();
+            for (String item : open) {
+                step("line " + open.indexOf(item), () -> {
+                    if (runs.incrementAndGet() == 2) {
+                        throw new IllegalStateException("a transient failure");
+                    }
+                    effects.add(item);
+                });
+            }
+        }
+    }
+
     static class GeneratesAnId extends Base {
         GeneratesAnId(DataSource db) {
             super(db);
@@ -183,5 +202,10 @@ class WorkflowDeterminismTest {
     @Test
     void theLastOpenItemCannotTakeTheRecordOfAnother() {
         assertThat(deliver(LoopsOverOpenItems.class, 1, Operation.ACTION, "tea")).asString().contains("the last step");
+    }
+
+    @Test
+    void neitherCanAnItemOfANumberedLoop() {
+        assertThat(deliver(NumbersOpenItems.class, 1, Operation.ACTION, "tea")).asString().contains("the loop around");
     }
 }
