@@ -24,6 +24,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final Object proxy;
     /** The transaction of a fence does so itself. */
     private final boolean watchesVersions;
+    private final boolean watchesRollbacks;
     private final List<Method> withEntityPayload;
     private volatile @Nullable Instance instance;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
@@ -37,7 +38,9 @@ final class AdvisedParticipant implements ParticipantAdvice {
         this.definition = definition;
         this.bean = bean;
         this.proxy = proxy;
-        watchesVersions = (definition.style() == FenceStyle.SEPARATE || definition.style() == FenceStyle.NONE)
+        boolean hasOwnTransactions = definition.style() == FenceStyle.SEPARATE || definition.style() == FenceStyle.NONE;
+        watchesRollbacks = hasOwnTransactions && DeclarationChecks.isOn(definition.beans(), SilentRollbacks.CODE);
+        watchesVersions = hasOwnTransactions
                 && ClassUtils.isPresent("com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor",
                         AdvisedParticipant.class.getClassLoader());
         withEntityPayload = definition.operations().stream()
@@ -86,6 +89,9 @@ final class AdvisedParticipant implements ParticipantAdvice {
     public @Nullable Object invoke(Object participant, Method method, @Nullable Object[] arguments, Gate fence)
             throws Exception {
         Gate gate = watchesVersions ? VersionConflicts.within(fence) : fence;
+        if (watchesRollbacks) {
+            gate = SilentRollbacks.within(gate);
+        }
         if (withEntityPayload.contains(method)) {
             gate = GeneratedIdCheck.within(gate, arguments[0]);
         }

@@ -21,6 +21,10 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
     static final String SETTING = "holdfast.checks";
     private static final Logger LOG = LoggerFactory.getLogger(DeclarationChecks.class);
 
+    /** The codes that the compiler's checker does not know. */
+    private static final List<String> ONLY_HERE = List.of(ReleasedLockCheck.CODE, GeneratedIdCheck.CODE,
+            NonTransactionalTableCheck.CODE, SilentRollbacks.CODE);
+
     private final LoadedClasses classes;
     private final boolean checksSelfCalls;
     private final boolean checksPlans;
@@ -29,11 +33,8 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
 
     /** @param off the codes that are switched off */
     DeclarationChecks(String off) {
-        // The compiler's checker does not know these codes.
-        classes = new LoadedClasses(
-                Stream.of(off.split(","))
-                        .filter(code -> !List.of(ReleasedLockCheck.CODE, GeneratedIdCheck.CODE).contains(code.strip()))
-                        .collect(Collectors.joining(",")));
+        classes = new LoadedClasses(Stream.of(off.split(",")).filter(code -> !ONLY_HERE.contains(code.strip()))
+                .collect(Collectors.joining(",")));
         checksSelfCalls = !off.contains(KotlinSelfCallCheck.CODE);
         checksPlans = !off.contains(DroppedPlanCheck.CODE);
         functions = off.contains(KotlinFunctionCheck.CODE) ? null : new KotlinFunctionCheck();

@@ -10,9 +10,12 @@ import io.holdfast.fence.Routes;
 import io.holdfast.fence.RoutingDataSource;
 import io.holdfast.fence.Transactions;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,6 +48,8 @@ final class ParticipantFences {
     /** Each shared fence, and the same one with the transactions of the application. */
     private final Map<Fence, Fence> all = new ConcurrentHashMap<>();
     private final Map<String, Fence> ofBranches = new ConcurrentSkipListMap<>();
+    /** The databases of the branches whose fences rely on a rollback. */
+    private final Map<String, DataSource> withRollback = new ConcurrentHashMap<>();
 
     ParticipantFences(HoldfastSettings settings, ListableBeanFactory beans) {
         this.settings = settings;
@@ -61,7 +66,12 @@ final class ParticipantFences {
                 && DeclarationChecks.isOn(beans, SecondTransaction.CHECK)
                         ? SecondTransaction.REFUSED_IN_STEP
                         : SecondTransaction.ALLOWED;
-        Fence fence = shared.within(database -> transactionsOn(database, second));
+        Fence fence = shared.within(database -> {
+            if (FenceStyle.of(shared) == FenceStyle.TRANSACTION || FenceStyle.of(shared) == FenceStyle.STEPS) {
+                withRollback.put(branch, database);
+            }
+            return transactionsOn(database, second);
+        });
         all.putIfAbsent(shared, fence);
         ofBranches.put(branch, fence);
         return fence;
@@ -98,9 +108,11 @@ final class ParticipantFences {
      * @throws WrongSetupException        if the database is not set up for the fence
      */
     void requireTables() {
+        Set<DataSource> reached = new HashSet<>();
         ofBranches.forEach((branch, fence) -> {
             try {
                 fence.id();
+                Optional.ofNullable(withRollback.get(branch)).ifPresent(reached::add);
             } catch (MissingFenceTableException e) {
                 throw e;
             } catch (Exception e) {
@@ -111,6 +123,9 @@ final class ParticipantFences {
                 LOG.warn("The fence of branch {} cannot be reached. Its calls wait until it can", branch, e);
             }
         });
+        if (DeclarationChecks.isOn(beans, NonTransactionalTableCheck.CODE)) {
+            reached.forEach(NonTransactionalTableCheck::verify);
+        }
     }
 
     /** Without them JdbcTemplate, JPA and MyBatis would write outside of the transaction that has the row of the branch. */

@@ -12,6 +12,7 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.AbstractTransactionStatus;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -69,6 +70,18 @@ final class TransactionGuard implements BeanPostProcessor {
             }
             if (HAS_JDBC && transaction.isNewTransaction() && !transaction.isReadOnly()) {
                 SeparateTransactions.requireCommittable(manager);
+            }
+            // The transactions of templates have no name, and cannot be told apart.
+            if (!transaction.getTransactionName().isEmpty()) {
+                SilentRollbacks.committed(transaction.getTransactionName());
+            }
+        }
+
+        @Override
+        public void beforeRollback(TransactionExecution transaction) {
+            if (transaction.isNewTransaction() && !transaction.isReadOnly()
+                    && transaction instanceof AbstractTransactionStatus status && status.isLocalRollbackOnly()) {
+                SilentRollbacks.rolledBack(transaction.getTransactionName());
             }
         }
     }

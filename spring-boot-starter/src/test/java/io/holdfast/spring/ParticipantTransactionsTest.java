@@ -91,6 +91,33 @@ class ParticipantTransactionsTest {
         });
     }
 
+    static class CallsARollingBackService extends Banks.Bank {
+        private final TransactionTemplate service;
+
+        CallsARollingBackService(DataSource db, TransactionTemplate service) {
+            super(db);
+            this.service = service;
+        }
+
+        @Override
+        public void hold(int amount) {
+            service.executeWithoutResult(status -> {
+                super.hold(amount);
+                status.setRollbackOnly();
+            });
+        }
+    }
+
+    @Test
+    void aRollbackOfACalledServiceIsAFailureUnderTheFenceIntent() {
+        var application = Banks.with(CallsARollingBackService.class)
+                .withPropertyValues("holdfast.branches.money.fence=intent");
+        application.run(
+                context -> assertThatThrownBy(Banks.hold(context, 30)::get).hasStackTraceContaining("[holdfast P16]"));
+        application.withPropertyValues("holdfast.checks=P16").run(
+                context -> assertThat(Banks.hold(context, 30)).isInstanceOf(Outcome.Confirmed.class));
+    }
+
     @Test
     void aRollbackIsAFailureWithoutAFenceToo() {
         Banks.with(Declares.class).withPropertyValues("holdfast.branches.money.fence=none")

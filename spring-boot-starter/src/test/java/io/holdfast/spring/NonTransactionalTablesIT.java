@@ -1,0 +1,30 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.testkit.component.MariaDbServer;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+class NonTransactionalTablesIT {
+
+    @Test
+    void aTableThatNoRollbackRevertsIsRefused() throws Exception {
+        MariaDbServer.require();
+        try (MariaDbServer server = MariaDbServer.start()) {
+            new JdbcTemplate(new DriverManagerDataSource(server.url("mysql"))).execute("create database bank");
+            DataSource database = new DriverManagerDataSource(server.url("bank"));
+            JdbcTemplate db = new JdbcTemplate(database);
+            db.execute("create table account (free int, held int, spent int) engine = MyISAM");
+            var application = Banks.on(database, Banks.Bank.class).withPropertyValues("holdfast.fence.create=always");
+
+            application.run(context -> assertThat(context).getFailure()
+                    .hasStackTraceContaining("[holdfast P15] The storage engine of the tables [account]"));
+            application.withPropertyValues("holdfast.checks=P15").run(context -> assertThat(context).hasNotFailed());
+            db.execute("alter table account engine = InnoDB");
+            application.run(context -> assertThat(context).hasNotFailed());
+        }
+    }
+}
