@@ -36,6 +36,7 @@ final class SeparateTransactions {
         ConnectionHolder holder = unverified(manager);
         if (holder != null) {
             MyBatisBatches.register();
+            MyBatisCaches.register(false);
             VersionConflicts.register();
         } else if (!VerifiedTransactions.isRunning() && manager instanceof DataSourceTransactionManager jdbc
                 && WITH_MESSAGES.contains(jdbc.getDataSource())) {

@@ -33,8 +33,9 @@ class MyBatisCachesTest {
         int free();
     }
 
-    @Test
-    void aCommitThatFailsLeavesNothingInTheCache() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"local", "intent"})
+    void aCommitThatFailsLeavesNothingInTheCache(String fence) throws Exception {
         DataSource database = Databases.fresh();
         SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
         factory.setDataSource(database);
@@ -42,13 +43,24 @@ class MyBatisCachesTest {
         sessions.getConfiguration().addMapper(StockMapper.class);
         StockMapper mapper = new SqlSessionTemplate(sessions).getMapper(StockMapper.class);
         assertThat(MappedTables.of(sessions.getConfiguration())).containsExactly("stock");
+        PlatformTransactionManager manager = new DataSourceTransactionManager(database);
 
-        Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=embedded")
+        Applications.with(HoldfastAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=embedded", "holdfast.branches.stock.fence=" + fence)
                 .withBean(DataSource.class, () -> database)
-                .withBean(PlatformTransactionManager.class, () -> new DataSourceTransactionManager(database))
+                .withBean(PlatformTransactionManager.class, () -> manager)
                 .withBean(Warehouse.class, () -> new Warehouse(database) {
                     @Override
                     public void reserve(String item) {
+                        new TransactionTemplate(manager).executeWithoutResult(status -> takeAndFail());
+                    }
+
+                    @Override
+                    public void release(String item) {
+                        // The Try has left nothing.
+                    }
+
+                    private void takeAndFail() {
                         mapper.take();
                         assertThat(mapper.free()).isEqualTo(4);
                         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
