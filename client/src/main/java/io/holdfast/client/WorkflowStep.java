@@ -172,7 +172,8 @@ final class WorkflowStep<T extends @Nullable Object> {
     }
 
     private IllegalStateException unreadable(IllegalArgumentException cause) {
-        return new IllegalStateException("the result of step \"" + name + "\" cannot be read: " + cause.getMessage(),
+        return new IllegalStateException("the result of step \"" + name + "\" cannot be read: " + cause.getMessage()
+                + (type.getTypeParameters().length > 0 ? ". Wrap a generic type in a record" : ""),
                 cause);
     }
 

@@ -302,7 +302,7 @@ public final class RecordedSteps {
         flush();
         if (writes.progress() == StepProgress.UNCHANGED) {
             throw new IllegalStateException("the undo of step \"" + step.name() + "\" changes its argument and writes"
-                    + " nothing. That is a detached copy of the result: load the entity in the undo");
+                    + " nothing. That is a detached copy of the result, whose @Version may be stale: load the entity in the undo");
         }
     }
 
@@ -363,7 +363,8 @@ public final class RecordedSteps {
     }
 
     private IllegalStateException changed(String how) {
-        return new IllegalStateException("the workflow of " + log.call() + " " + how + ". Its code has changed, or"
+        return new IllegalStateException("the workflow " + log.call().branchId() + " of " + log.call().gid() + " " + how
+                + ". Its code has changed, or"
                 + " depends on something that no step has recorded. Read changing data in a step. If the code has changed, put the"
                 + " old order of steps back until it has ended, and give the new one another branch");
     }

@@ -49,7 +49,7 @@ final class VersionConflicts implements TransactionSynchronization {
 
     /** Conflicts that the application has seen, until it repeats the update. */
     private final Set<Row> seen = new LinkedHashSet<>();
-    /** The entities of those since the last query. The plugin has raised their versions, so a repetition overwrites the other writer. */
+    /** The entities of those. The plugin has raised their versions, so a repetition overwrites the other writer. */
     private final Set<Object> stale = Collections.newSetFromMap(new IdentityHashMap<>());
     /** Conflicts whose count it has discarded. A later update of the row is another one. */
     private final Set<Row> ignored = new LinkedHashSet<>();
@@ -108,7 +108,7 @@ final class VersionConflicts implements TransactionSynchronization {
             throw new OptimisticLockingFailureException("the update of " + row.entity().getSimpleName() + " "
                     + row.id()
                     + " has found another @Version, or no row, and the operation has continued without it. Let the operation fail, or examine the count,"
-                    + " load the row again and repeat the update");
+                    + " and repeat the update with an entity that is loaded again");
         });
     }
 
@@ -177,9 +177,6 @@ final class VersionConflicts implements TransactionSynchronization {
                 Object rows = invocation.proceed();
                 conflicts.counted(invocation.getArgs()[1], (Integer) rows, true);
                 return rows;
-            }
-            if (method.equals("query")) {
-                conflicts.stale.clear();
             }
             conflicts.hasUnflushed = false;
             if (!conflicts.hasBatched) {

@@ -8,7 +8,6 @@ import com.baomidou.mybatisplus.annotation.TableName;
 import com.baomidou.mybatisplus.annotation.Version;
 import com.baomidou.mybatisplus.core.MybatisConfiguration;
 import com.baomidou.mybatisplus.core.MybatisSqlSessionFactoryBuilder;
-import com.baomidou.mybatisplus.core.conditions.query.QueryWrapper;
 import com.baomidou.mybatisplus.core.mapper.BaseMapper;
 import com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.inner.OptimisticLockerInnerInterceptor;
@@ -101,14 +100,16 @@ class VersionConflictsTest {
                     return;
                 }
                 if (lastVersion == RETRIES) {
-                    while (save(purses, stale) == 0) {
-                        stale.version = purses.selectObjs(new QueryWrapper<Purse>().select("version")).stream()
-                                .map(Integer.class::cast).findFirst().orElseThrow();
+                    Purse purse = stale;
+                    while (save(purses, purse) == 0) {
+                        purse = new Purse(7);
                     }
                     return;
                 }
                 if (lastVersion == RETRIES_WITHOUT_LOADING) {
                     if (!isSaved(purses, stale)) {
+                        // As saveOrUpdate does.
+                        purses.selectCount(null);
                         isSaved(purses, stale);
                     }
                     return;
