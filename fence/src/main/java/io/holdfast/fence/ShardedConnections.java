@@ -76,7 +76,7 @@ final class ShardedConnections {
                     + ", which ShardingSphere commits one after the other: a failure in between would lose or repeat"
                     + " it. On MariaDB and MySQL a read counts too, as does a statement that is sent to all shards."
                     + " Keep its data and the fence table in one database, use ShardingSphere's XA transactions,"
-                    + " or give a branch the fence intent and idempotent methods. Read/write splitting needs"
+                    + " or give a branch that is no workflow the fence intent and idempotent methods. Read/write splitting needs"
                     + " transactionalReadQueryStrategy: PRIMARY");
         }
     }

@@ -166,6 +166,7 @@ final class SpringCommits implements Commits {
             throw otherDatabase();
         }
         AbortedTransactions.refuseMessage(connection);
+        VersionConflicts.sending();
         boolean canDefer = progress == TransactionProgress.RUNNING
                 && TransactionSynchronizationManager.isSynchronizationActive();
         Part message = sender.write(connection, canDefer ? Phase.BODY : Phase.CALLBACK);

@@ -32,7 +32,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * Fails an operation that has ignored a conflict of MyBatis-Plus's {@code @Version}, which is only reported as an update count of zero. Belongs
+ * Fails an operation, or the sender of a message, that has ignored a conflict of MyBatis-Plus's {@code @Version}, which is only reported as an update count of zero. Belongs
  * to one transaction, or to the statements of an operation that have none.
  */
 final class VersionConflicts implements TransactionSynchronization {
@@ -47,6 +47,16 @@ final class VersionConflicts implements TransactionSynchronization {
 
     private record Row(Class<?> entity, String id) {}
 
+    /** Whose transaction it is. */
+    private enum Owner {
+        /** It has sent no message, so its conflicts are its own matter. */
+        APPLICATION,
+        /** It may handle a conflict in any way, but not discard its count. */
+        SENDER,
+        OPERATION
+    }
+
+    private Owner owner;
     /** Conflicts that the application has seen, until it repeats the update. */
     private final Set<Row> seen = new LinkedHashSet<>();
     /** The entities of those. The plugin has raised their versions, so a repetition overwrites the other writer. */
@@ -57,13 +67,34 @@ final class VersionConflicts implements TransactionSynchronization {
     private boolean hasUnflushed;
     private boolean isCommitting;
 
-    private VersionConflicts() {
+    private VersionConflicts(Owner owner) {
+        this.owner = owner;
     }
 
-    /** Watches the transaction of this thread. */
+    /** Watches the transaction of this thread, which belongs to an operation. */
     static void register() {
+        register(Owner.OPERATION);
+    }
+
+    /** Watches the transaction of this thread in case it sends a message. */
+    static void registerForMessages() {
+        register(Owner.APPLICATION);
+    }
+
+    private static void register(Owner owner) {
         if (HAS_MYBATIS_PLUS && TransactionSynchronizationManager.isSynchronizationActive()) {
-            TransactionSynchronizationManager.registerSynchronization(new VersionConflicts());
+            TransactionSynchronizationManager.registerSynchronization(new VersionConflicts(owner));
+        }
+    }
+
+    /** Called before the transaction of this thread sends a message. */
+    static void sending() {
+        VersionConflicts conflicts = HAS_MYBATIS_PLUS ? current() : null;
+        if (conflicts != null && conflicts.owner == Owner.APPLICATION) {
+            conflicts.owner = Owner.SENDER;
+            if (conflicts.isCommitting) {
+                conflicts.requireNoneLost();
+            }
         }
     }
 
@@ -75,7 +106,7 @@ final class VersionConflicts implements TransactionSynchronization {
 
     private static @Nullable Object around(Callable<@Nullable Object> operation) throws Exception {
         VersionConflicts outer = OF_OPERATION.get();
-        VersionConflicts conflicts = new VersionConflicts();
+        VersionConflicts conflicts = new VersionConflicts(Owner.OPERATION);
         OF_OPERATION.set(conflicts);
         try {
             Object result = operation.call();
@@ -104,15 +135,20 @@ final class VersionConflicts implements TransactionSynchronization {
     }
 
     private void requireNoneLost() {
-        Stream.concat(ignored.stream(), seen.stream()).findFirst().ifPresent(row -> {
+        Stream<Row> lost = switch (owner) {
+            case APPLICATION -> Stream.empty();
+            case SENDER -> ignored.stream();
+            case OPERATION -> Stream.concat(ignored.stream(), seen.stream());
+        };
+        lost.findFirst().ifPresent(row -> {
             throw new OptimisticLockingFailureException("the update of " + row.entity().getSimpleName() + " "
                     + row.id()
-                    + " has found another @Version, or no row, and the operation has continued without it. Let the operation fail, or examine the count,"
+                    + " has found another @Version, or no row, and the method has continued without it. Let it fail, or examine the count,"
                     + " and repeat the update with an entity that is loaded again");
         });
     }
 
-    /** Null outside an operation. */
+    /** Null if nothing is watched. */
     private static @Nullable VersionConflicts current() {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
             return OF_OPERATION.get();
@@ -134,7 +170,7 @@ final class VersionConflicts implements TransactionSynchronization {
         }
         Row row = new Row(entity.getClass(), idOf(entity));
         hasBatched |= rows == BatchExecutor.BATCH_UPDATE_RETURN_VALUE;
-        if (rows == Statement.SUCCESS_NO_INFO) {
+        if (rows == Statement.SUCCESS_NO_INFO && owner == Owner.OPERATION) {
             throw new IllegalStateException("the driver reports no update counts for this batch, so a conflict of"
                     + " @Version would be lost. Switch off useBulkStmts, or update the rows one by one");
         } else if (rows == 0) {

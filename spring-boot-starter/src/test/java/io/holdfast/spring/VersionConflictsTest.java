@@ -11,6 +11,7 @@ import com.baomidou.mybatisplus.core.MybatisSqlSessionFactoryBuilder;
 import com.baomidou.mybatisplus.core.mapper.BaseMapper;
 import com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.inner.OptimisticLockerInnerInterceptor;
+import io.holdfast.client.Messages;
 import java.util.List;
 import javax.sql.DataSource;
 import org.apache.ibatis.mapping.Environment;
@@ -24,6 +25,7 @@ import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** An update that MyBatis-Plus skips for its version fails the operation, unless that repeats it successfully. */
 class VersionConflictsTest {
@@ -137,6 +139,15 @@ class VersionConflictsTest {
                 Banks.hold(context, RETRIES).get();
                 assertThat(db.queryForObject("select held from purse", Integer.class)).isEqualTo(30);
             }
+        });
+        application.withUserConfiguration(Banks.Till.class).run(context -> {
+            Messages messages = context.getBean(Messages.class);
+            TransactionTemplate transaction = context.getBean(TransactionTemplate.class);
+            transaction.executeWithoutResult(status -> purses.updateById(new Purse(1)));
+            assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
+                purses.updateById(new Purse(1));
+                messages.then(context.getBean(Banks.Payment.class)::pay, 30).send();
+            })).hasStackTraceContaining("another @Version");
         });
         application.withPropertyValues("holdfast.branches.money.fence=intent").run(context -> {
             assertThatThrownBy(Banks.hold(context, LOGS_THE_COUNT)::get).hasStackTraceContaining("another @Version");
