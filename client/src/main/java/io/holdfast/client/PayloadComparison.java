@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ final class PayloadComparison {
 
     /** Ends the name of the field of a delegated property of Kotlin. */
     private static final String DELEGATE = "$delegate";
+    private static final Pattern LIBRARY = Pattern
+            .compile(
+                    "(kotlinx?|io\\.vavr|com\\.(google|alibaba)|cn\\.hutool|org\\.(apache|eclipse|hibernate|springframework))\\..*");
     private static final Difference CHANGED = new Difference("", "is lost or changed");
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
@@ -125,9 +129,10 @@ final class PayloadComparison {
     /** JSON holds only the elements of a subclass of a list or map. If the copy has another class, the declared type has asked for no more. */
     private @Nullable Difference compareOwnFields(Object container, Object copy) {
         Class<?> type = container.getClass();
-        return type == copy.getClass() && !isPlatformClass(type) && isPlatformSubclass(type)
-                ? compareFields(container, copy)
-                : null;
+        return type == copy.getClass() && !isPlatformClass(type)
+                && (isPlatformSubclass(type) || !LIBRARY.matcher(type.getName()).matches())
+                        ? compareFields(container, copy)
+                        : null;
     }
 
     /** As opposed to a collection of a library, whose fields hold its elements. */

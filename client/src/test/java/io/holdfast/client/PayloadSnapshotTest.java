@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -108,6 +109,35 @@ class PayloadSnapshotTest {
         assertThat(Payloads.snapshot(lines, Lines.class).value()).isEqualTo(List.of(100));
         lines.discount = 30;
         assertRefused(lines, Lines.class, "Lines.discount");
+    }
+
+    static final class Delegating extends AbstractList<Integer> {
+        public int discount = 0;
+        private final List<Integer> items = new ArrayList<>();
+
+        @Override
+        public void add(int index, Integer item) {
+            items.add(index, item);
+        }
+
+        @Override
+        public Integer get(int index) {
+            return items.get(index);
+        }
+
+        @Override
+        public int size() {
+            return items.size();
+        }
+    }
+
+    @Test
+    void neitherIsOneOfAListThatDelegates() {
+        Delegating lines = new Delegating();
+        lines.add(100);
+        assertThat(Payloads.snapshot(lines, Delegating.class).value()).isEqualTo(List.of(100));
+        lines.discount = 30;
+        assertRefused(lines, Delegating.class, "Delegating.discount");
     }
 
     record Wallets(Set<String> names) {}
