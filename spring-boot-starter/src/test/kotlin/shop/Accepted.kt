@@ -112,3 +112,13 @@ class PassesItsProxy(
 
     @GlobalTransaction fun one() = Unit
 }
+
+@Service
+class PostsBesideItsHelper :
+    Caller(),
+    Accepted {
+    fun order(holdfast: Holdfast) {
+        holdfast.global { bank.pay() }
+        blockingOnIo { BankObject.pay() }
+    }
+}

@@ -317,3 +317,66 @@ class PostsWithALazyExchange : Refused {
 
     @GlobalTransaction fun order() = bank.pay()
 }
+
+@Service
+@RefusedBy("T15")
+class PostsInAnAnnotatedHelper : Refused {
+    fun order(transactions: Transactions) = transactions.global { RestClient.create().pay() }
+}
+
+@Service
+@RefusedBy("T15")
+class PostsInAPlanHelper : Refused {
+    fun order(holdfast: Holdfast) = holdfast.global { BankObject.pay() }
+}
+
+@Service
+@RefusedBy("T15")
+class PostsWithALateClient : Refused {
+    private lateinit var bank: RestClient
+
+    fun onReady() {
+        bank = RestClient.create()
+    }
+
+    @GlobalTransaction fun order() = bank.pay()
+}
+
+@Service
+@RefusedBy("T12")
+class RequestInTheFlowOfAPlan :
+    Caller(),
+    Refused {
+    fun order(holdfast: Holdfast) =
+        holdfast.tcc().call { runBlocking { flow { emit(bank.pay()) }.flowOn(Dispatchers.IO).collect() } }
+}
+
+@Service
+@RefusedBy("T12")
+class RequestOnAnInjectedDispatcher :
+    Caller(),
+    Refused {
+    private val io: CoroutineDispatcher = Dispatchers.IO
+
+    @GlobalTransaction fun order() = runBlocking { flow { emit(bank.pay()) }.flowOn(io).collect() }
+}
+
+class PlainCheckout : Checkout {
+    @GlobalTransaction override fun one() = Unit
+}
+
+@Service
+@RefusedBy("T03")
+class DelegatesToAnObjectThatIsNoBean :
+    Checkout by PlainCheckout(),
+    Refused
+
+@Service
+@RefusedBy("T03")
+class KeepsAReferenceToItself : Refused {
+    private val commands = mapOf("order" to ::order)
+
+    fun run(command: String) = commands.getValue(command)()
+
+    @GlobalTransaction fun order() = Unit
+}

@@ -3,12 +3,15 @@ package shop
 import io.holdfast.api.Action
 import io.holdfast.api.Branch
 import io.holdfast.api.Compensate
+import io.holdfast.api.GlobalTransaction
+import io.holdfast.client.Holdfast
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.async
 import kotlinx.coroutines.awaitAll
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withContext
 import org.springframework.jdbc.core.JdbcTemplate
+import org.springframework.stereotype.Service
 import org.springframework.web.client.RestClient
 
 @Branch("refills")
@@ -42,3 +45,10 @@ fun <A, B> List<A>.parallelMap(work: suspend (A) -> B) =
     runBlocking { map { async(Dispatchers.IO) { work(it) } }.awaitAll() }
 
 fun <T> attempt(work: () -> T) = runCatching { work() }.getOrNull()
+
+fun <T> Holdfast.global(body: () -> T) = tcc().call { body() }.get()
+
+@Service
+class Transactions {
+    @GlobalTransaction fun <T> global(body: () -> T) = body()
+}

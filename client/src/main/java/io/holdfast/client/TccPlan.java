@@ -155,7 +155,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
             OpenTransaction origin = Strays.origin();
             if (origin != null) {
                 throw new IllegalStateException("transaction " + origin.gid() + " waits for this task, but its thread"
-                        + " does not carry the transaction. Use an executor bean or TransactionContext.propagating to"
+                        + " does not carry the transaction. Use an executor bean, TransactionElement in Kotlin, or TransactionContext.propagating to"
                         + " join it, or gid(...) to start an independent transaction");
             }
         }

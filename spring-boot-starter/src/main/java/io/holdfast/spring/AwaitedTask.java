@@ -20,7 +20,29 @@ record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
     private static final Set<String> SHARED_DISPATCHERS = Set.of("getIO", "getDefault");
 
     static List<AwaitedTask> of(ReachableCode code, Method operation) {
-        List<Lambdas> all = code.lambdasOf(operation);
+        return among(code.lambdasOf(operation));
+    }
+
+    /** @param method the body, or the one that passes it as a lambda */
+    static List<AwaitedTask> ofBody(ReachableCode code, Method method, CodeRegion body) {
+        List<Lambdas> all = code.lambdasOf(method).stream().filter(lambdas -> body.passes(lambdas.task())).toList();
+        List<AwaitedTask> tasks = new ArrayList<>(among(all));
+        if (code.fieldsOf(method, Object.class).stream().anyMatch(AwaitedTask::isSharedDispatcher)) {
+            all.stream().filter(lambdas -> lambdas.task().callee().name().startsWith("runBlocking")).forEach(
+                    lambdas -> tasks.add(new AwaitedTask(lambdas.path(), Handoff.COROUTINE, lambdas.calls().get())));
+        }
+        return tasks;
+    }
+
+    /** An injected {@code Dispatchers.IO} or {@code Default} carries no transaction either. */
+    private static boolean isSharedDispatcher(ReachableCode.UsedField used) {
+        Object value = used.value();
+        return value != null
+                && value.getClass().getName()
+                        .matches("kotlinx\\.coroutines\\.(scheduling\\..*|.*\\.LimitedDispatcher)");
+    }
+
+    private static List<AwaitedTask> among(List<Lambdas> all) {
         Map<String, Handoff> helpers = helpers(all);
         List<AwaitedTask> tasks = new ArrayList<>();
         for (Lambdas lambdas : all) {
@@ -39,7 +61,7 @@ record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
             known = helpers.size();
             for (Lambdas lambdas : all) {
                 Handoff handoff = handoff(lambdas, helpers);
-                if (handoff != null && runsParameter(lambdas)) {
+                if (handoff != null && lambdas.task().runsParameter(lambdas.code())) {
                     helpers.putIfAbsent(withoutSuffix(lambdas.callerName()), handoff);
                 }
             }
@@ -60,12 +82,6 @@ record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
     /** Kotlin adds methods such as {@code name$default}. */
     private static String withoutSuffix(String method) {
         return method.replaceFirst("^access\\$", "").replaceFirst("\\$(default|suspendImpl)$", "");
-    }
-
-    private static boolean runsParameter(Lambdas lambdas) {
-        ClassCode.Body entry = lambdas.task().entry();
-        return entry.calls().isEmpty() && entry.created().isEmpty() || lambdas.code().stream()
-                .flatMap(body -> body.calls().stream()).anyMatch(call -> Handoff.isFunction(call.owner()));
     }
 
     /** Class files do not tell which part of a coroutine a dispatcher applies to, as that of {@code flowOn} or of another scope. */

@@ -40,12 +40,12 @@ final class AwaitedTaskCheck {
     }
 
     /** @param refusesWrites whether a body may write only through branches */
-    static void verifyBody(ReachableCode code, Method body, boolean refusesWrites) {
-        List<Call> calls = code.from(body);
+    static void verifyBody(ReachableCode code, Method method, CodeRegion body, boolean refusesWrites) {
+        List<Call> calls = body.calls();
         boolean carriesCoroutines = calls.stream()
                 .anyMatch(call -> call.type().getName().equals("io.holdfast.spring.TransactionElement"));
         boolean carriesThreads = calls.stream().anyMatch(call -> call.type() == TransactionContext.class);
-        for (AwaitedTask task : AwaitedTask.of(code, body)) {
+        for (AwaitedTask task : AwaitedTask.ofBody(code, method, body)) {
             for (Call call : effects(task)) {
                 if (refusesWrites && writes(task, call)) {
                     throw refusal(task, call, "outside a branch, so the write would remain after a cancel",

@@ -2,11 +2,13 @@ package io.holdfast.spring;
 
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.StrayWrite;
-import io.holdfast.client.Tcc;
 import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Method;
-import java.util.List;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
@@ -29,11 +31,14 @@ final class BodyCheck implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
+        Set<Object> targets = Collections.newSetFromMap(new IdentityHashMap<>());
+        Stream.of(beans.getSingletonNames()).flatMap(name -> Stream.ofNullable(beans.getSingleton(name)))
+                .map(AdviceChain::singletonTarget).forEach(targets::add);
         for (String name : beans.getSingletonNames()) {
             Object bean = beans.getSingleton(name);
             if (bean != null && (AopUtils.isAopProxy(bean) || !ReachableCode.isLibrary(bean.getClass()))) {
                 try {
-                    verify(AdviceChain.singletonTarget(bean));
+                    verify(AdviceChain.singletonTarget(bean), targets);
                 } catch (WrongSetupException refusal) {
                     throw refusal;
                 } catch (LinkageError | TypeNotPresentException | IllegalStateException e) {
@@ -43,27 +48,22 @@ final class BodyCheck implements SmartInitializingSingleton {
         }
     }
 
-    private void verify(Object bean) {
+    /** @param targets all singletons, without their proxies */
+    private void verify(Object bean, Set<Object> targets) {
         Class<?> type = ClassUtils.getUserClass(bean);
         ReachableCode code = new ReachableCode(beans, bean);
-        ClassCode own = new ClassCode(type.getClassLoader());
+        BodyLambdas bodies = new BodyLambdas(type.getClassLoader());
         for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
             if (AnnotatedElementUtils.hasAnnotation(method, GlobalTransaction.class)) {
-                if (AwaitedTaskCheck.isOn(beans)) {
-                    AwaitedTaskCheck.verifyBody(code, method, refusesWrites(type, method));
-                }
                 verifyBody(code, type, method, code.regionOf(method));
-            } else if (!ReachableCode.isLibrary(method.getDeclaringClass())
-                    && own.closure(type, List.of(ClassCode.signature(method))).stream()
-                            .flatMap(body -> body.tasks().stream()).anyMatch(BodyCheck::isBodyOfPlan)) {
-                code.lambdasOf(method).stream().filter(lambdas -> isBodyOfPlan(lambdas.task()))
+            } else if (!ReachableCode.isLibrary(method.getDeclaringClass()) && bodies.arePassedBy(type, method)) {
+                code.lambdasOf(method).stream().filter(lambdas -> bodies.isBody(lambdas.task()))
                         .forEach(lambdas -> verifyBody(code, type, method, code.regionOf(lambdas)));
             }
         }
-    }
-
-    private static boolean isBodyOfPlan(ClassCode.Task task) {
-        return task.callee().owner().equals(Tcc.class.getName()) && task.callee().name().matches("run|call");
+        if (DeclarationChecks.isOn(beans, KotlinFunctionCheck.CODE)) {
+            UnwrappedCallerCheck.verify(bean, targets);
+        }
     }
 
     private boolean refusesWrites(Class<?> type, Method method) {
@@ -71,16 +71,17 @@ final class BodyCheck implements SmartInitializingSingleton {
     }
 
     private void verifyBody(ReachableCode code, Class<?> type, Method method, CodeRegion body) {
-        IndependentCode independent = new IndependentCode(code, method);
+        if (AwaitedTaskCheck.isOn(beans)) {
+            AwaitedTaskCheck.verifyBody(code, method, body, refusesWrites(type, method));
+        }
         Call write = refusesWrites(type, method) ? plainJdbcWrite(body).orElse(null) : null;
-        if (write != null && !independent.has(region -> plainJdbcWrite(region).isPresent())) {
+        if (write != null && !new IndependentCode(code, method).has(region -> plainJdbcWrite(region).isPresent())) {
             throw new WrongSetupException("[holdfast " + BodyWrites.CODE + "] " + write.path() + " writes with JDBC "
                     + StrayWrite.IN_BODY.explanation() + ".",
                     "To allow writes in all bodies:\n\n" + DeclarationChecks.SETTING + "=" + BodyWrites.CODE);
         }
         if (DeclarationChecks.isOn(beans, UnjoinedClientCheck.CODE)) {
-            UnjoinedClientCheck.verify(code, method.getDeclaringClass().getSimpleName() + "." + method.getName(), body,
-                    independent);
+            UnjoinedClientCheck.verify(code, method, body);
         }
     }
 

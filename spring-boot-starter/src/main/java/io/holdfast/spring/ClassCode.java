@@ -83,6 +83,17 @@ final class ClassCode {
      */
     record Task(Member callee, @Nullable Handoff handoff, Body entry) {
 
+        /** Whether the lambdas are not written at the call. */
+        boolean isUnknown() {
+            return entry.calls().isEmpty() && entry.created().isEmpty();
+        }
+
+        /** @param code of its class, which the lambdas reach */
+        boolean runsParameter(List<Body> code) {
+            return isUnknown() || code.stream().flatMap(body -> body.calls().stream())
+                    .anyMatch(call -> Handoff.isFunction(call.owner()));
+        }
+
         /** An entry that calls only the last of them. */
         Body lastLambda() {
             Body last = Body.empty("");

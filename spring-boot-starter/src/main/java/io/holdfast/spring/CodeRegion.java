@@ -16,6 +16,11 @@ record CodeRegion(List<Call> calls, List<ClassCode.Body> bodies) {
         return bodies.stream().flatMap(body -> body.created().stream()).distinct();
     }
 
+    @SuppressWarnings("ReferenceEquality") // other methods may pass equal lambdas
+    boolean passes(ClassCode.Task task) {
+        return bodies.stream().flatMap(body -> body.tasks().stream()).anyMatch(own -> own == task);
+    }
+
     Stream<ClassCode.Member> fields() {
         return bodies.stream().flatMap(body -> body.fields().stream()).distinct();
     }

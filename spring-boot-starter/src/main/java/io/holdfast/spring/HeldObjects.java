@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
 import org.springframework.util.ReflectionUtils;
 
-/** Finds the HTTP clients that are no beans: in the fields of a bean, and behind the proxy of an {@code @HttpExchange} interface. For one thread. */
-final class HeldClients {
+/** Finds objects that are no beans, such as HTTP clients: in the fields of a bean, and behind the proxy of an {@code @HttpExchange} interface. For one thread. */
+final class HeldObjects {
 
     /** Through objects of the application and their collections. */
     private static final int MAX_DEPTH = 3;
@@ -27,16 +27,16 @@ final class HeldClients {
     /** From the interceptor of a proxy to its client. */
     private static final int PROXY_DEPTH = 10;
 
-    private final Predicate<Object> isClient;
+    private final Predicate<Object> isWanted;
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final List<Object> found = new ArrayList<>();
 
-    private HeldClients(Predicate<Object> isClient) {
-        this.isClient = isClient;
+    private HeldObjects(Predicate<Object> isWanted) {
+        this.isWanted = isWanted;
     }
 
-    static List<Object> of(Object bean, Predicate<Object> isClient) {
-        HeldClients search = new HeldClients(isClient);
+    static List<Object> of(Object bean, Predicate<Object> isWanted) {
+        HeldObjects search = new HeldObjects(isWanted);
         search.visit(AdviceChain.singletonTarget(bean), MAX_DEPTH);
         return search.found;
     }
@@ -50,7 +50,7 @@ final class HeldClients {
             Stream.of(proxy.getAdvisors()).map(advisor -> advisor.getAdvice())
                     .filter(advice -> isProxyCode(advice.getClass().getName()))
                     .forEach(advice -> visit(advice, PROXY_DEPTH));
-        } else if (isClient.test(value)) {
+        } else if (isWanted.test(value)) {
             found.add(value);
         } else if (type.startsWith("java.util.")) {
             elements(value).forEach(element -> visit(element, depth - 1));

@@ -12,7 +12,7 @@ record IndependentCode(ReachableCode code, Method method) {
     /** Whether one of them has an effect, or may have it because its lambda is unknown. */
     boolean has(Predicate<CodeRegion> effect) {
         return code.lambdasOf(method).stream().filter(IndependentCode::isIndependent)
-                .anyMatch(lambdas -> isUnknown(lambdas.task().entry()) || effect.test(code.regionOf(lambdas)))
+                .anyMatch(lambdas -> lambdas.task().isUnknown() || effect.test(code.regionOf(lambdas)))
                 || code.from(method).stream().filter(call -> WritingCalls.annotations(call).contains(Async.class))
                         .map(code::regionOf).anyMatch(effect);
     }
@@ -23,9 +23,5 @@ record IndependentCode(ReachableCode code, Method method) {
                 ? callee.name().equals("independently")
                 : callee.name().matches(".*Async|execute|submit|schedule.*")
                         && callee.signature().matches(".*(Runnable|Callable|Supplier).*|.*Async\\(.*");
-    }
-
-    private static boolean isUnknown(ClassCode.Body entry) {
-        return entry.calls().isEmpty() && entry.created().isEmpty();
     }
 }

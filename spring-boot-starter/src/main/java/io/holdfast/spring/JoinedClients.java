@@ -21,10 +21,10 @@ final class JoinedClients implements BeanPostProcessor {
     @SuppressWarnings("ReferenceEquality") // a client that already joins is returned itself
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (!isClient(bean) && !NativeDetector.inNativeImage()) {
-            for (Object client : HeldClients.of(bean, JoinedClients::isClient)) {
+            for (Object client : HeldObjects.of(bean, JoinedClients::isClient)) {
                 Object joining = joining(client);
                 if (joining != client) {
-                    HeldClients.overwrite(client, joining);
+                    HeldObjects.overwrite(client, joining);
                 }
             }
         }

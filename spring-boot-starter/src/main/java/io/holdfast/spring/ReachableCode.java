@@ -147,10 +147,9 @@ final class ReachableCode {
         return region(lambdas.code(), lambdas.calls().get());
     }
 
-    /** The code that the constructors and the static initializer of a class reach. */
-    CodeRegion initializersOf(Class<?> type) {
-        List<ClassCode.Body> own = code.closure(type,
-                code.methods(type).keySet().stream().filter(signature -> signature.startsWith("<")).toList());
+    /** The code that the methods, constructors and static initializer of a class reach, if their signatures are selected. */
+    CodeRegion regionOf(Class<?> type, Predicate<String> isSelected) {
+        List<ClassCode.Body> own = code.closure(type, code.methods(type).keySet().stream().filter(isSelected).toList());
         return region(own, follow(callsIn(own, own, new Call("", type, null, "<clinit>()V"))));
     }
 
@@ -182,7 +181,14 @@ final class ReachableCode {
     }
 
     /** A field that reachable code uses, and the object that has it; null if it is static. */
-    record UsedField(Field field, @Nullable Object owner) {}
+    record UsedField(Field field, @Nullable Object owner) {
+
+        /** Null also if it is static, because reading it could initialize its class. */
+        @Nullable
+        Object value() {
+            return owner != null && field.trySetAccessible() ? ReflectionUtils.getField(field, owner) : null;
+        }
+    }
 
     /** The fields of a type in all code that an operation reaches. */
     List<UsedField> fieldsOf(Method operation, Class<?> type) {

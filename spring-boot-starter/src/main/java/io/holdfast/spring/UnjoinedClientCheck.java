@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.Set;
@@ -35,20 +36,22 @@ final class UnjoinedClientCheck {
     }
 
     /**
-     * @param name of the method with the body, for the message
+     * @param method the body, or the one that passes it as a lambda
      * @throws WrongSetupException if it does
      */
-    static void verify(ReachableCode code, String name, CodeRegion body, IndependentCode independent) {
+    static void verify(ReachableCode code, Method method, CodeRegion body) {
         if (body.calls().stream()
                 .anyMatch(call -> call.type() == TransactionContext.class && CARRYING.contains(call.methodName()))) {
             return;
         }
         Optional<String> use = find(body, OTHER_REQUEST)
-                .or(() -> find(body, SPRING_REQUEST).flatMap(request -> newSpringClient(code, body)));
-        if (use.isPresent() && !independent.has(UnjoinedClientCheck::sendsRequest)) {
-            throw new WrongSetupException("[holdfast " + CODE + "] " + name
-                    + " sends a request with a client that does not carry the transaction ("
-                    + use.get().replace('#', '.') + "). The called service would keep its effect after a cancel.",
+                .or(() -> find(body, SPRING_REQUEST).flatMap(request -> newSpringClient(code, method, body)));
+        if (use.isPresent() && !new IndependentCode(code, method).has(UnjoinedClientCheck::sendsRequest)) {
+            throw new WrongSetupException(
+                    "[holdfast " + CODE + "] " + method.getDeclaringClass().getSimpleName() + "." + method.getName()
+                            + " sends a request with a client that does not carry the transaction ("
+                            + use.get().replace('#', '.')
+                            + "). The called service would keep its effect after a cancel.",
                     "Make a client of Spring a bean, or build it from an injected builder; one that is static or"
                             + " lazily created does not join by itself. With other clients, use"
                             + " TransactionContext.current().send. If the effect is meant to remain, run it in"
@@ -61,12 +64,16 @@ final class UnjoinedClientCheck {
         return find(region, OTHER_REQUEST).or(() -> find(region, SPRING_REQUEST)).isPresent();
     }
 
-    /** In the body, or in the initializers of the classes from which it takes a client. */
-    private static Optional<String> newSpringClient(ReachableCode code, CodeRegion body) {
+    /** In the body, or in the classes from which it takes a client that start-up has not reached. */
+    private static Optional<String> newSpringClient(ReachableCode code, Method method, CodeRegion body) {
         Stream<CodeRegion> initializers = body.fields().flatMap(member -> code.field(member).stream())
                 .filter(UnjoinedClientCheck::mayHoldClient).map(Field::getDeclaringClass).distinct()
-                .filter(owner -> !isHeldByBean(owner, code, body)).map(code::initializersOf);
-        return Stream.concat(Stream.of(body), initializers)
+                .filter(owner -> !isHeldByBean(owner, code, body))
+                .map(owner -> code.regionOf(owner, signature -> signature.startsWith("<")));
+        Stream<CodeRegion> assignedLater = code.fieldsOf(method, Object.class).stream()
+                .filter(used -> used.owner() != null && mayHoldClient(used.field()) && used.value() == null)
+                .map(used -> code.regionOf(used.field().getDeclaringClass(), signature -> !signature.startsWith("<")));
+        return Stream.of(Stream.of(body), initializers, assignedLater).flatMap(regions -> regions)
                 .flatMap(region -> find(region, NEW_SPRING_CLIENT).stream()).findFirst();
     }
 
