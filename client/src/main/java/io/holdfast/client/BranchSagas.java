@@ -113,7 +113,8 @@ final class BranchSagas {
         }
     }
 
-    private static @Nullable Outcome<Void> find(Link link, String gid) {
+    /** Null if the coordinator does not know it. */
+    static @Nullable Outcome<Void> find(Link link, String gid) {
         try {
             return Outcomes.of(link.find(gid));
         } catch (RefusedException e) {

@@ -30,6 +30,7 @@ final class BranchScope extends Scope {
     private final Set<String> sent = ConcurrentHashMap.newKeySet(0);
     private final AtomicInteger begun = new AtomicInteger();
     private final BranchSagas sagas = new BranchSagas();
+    private final NestedAttempts attempts = new NestedAttempts();
     private @Nullable StepInputs stepInputs;
     /** The only thread that may write; null if any may. */
     private volatile @Nullable Thread writer;
@@ -169,6 +170,10 @@ final class BranchScope extends Scope {
             throw new NothingToUndoException();
         }
         sagas.starting(gid, outcome);
+    }
+
+    NestedAttempts attempts() {
+        return attempts;
     }
 
     BranchSagas sagas() {

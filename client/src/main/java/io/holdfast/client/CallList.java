@@ -1,6 +1,7 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Ids;
+import io.holdfast.api.Operation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -95,6 +96,14 @@ abstract class CallList<P> implements Calls<P> {
         return new LegacyTransactions(client).exists(derived.unqualified(), this instanceof Saga, stages)
                 ? derived.unqualified()
                 : derived.qualified();
+    }
+
+    /** As {@link #gidFor}, for a caller that waits for the outcome. A Try is not retried, so its transactions have one attempt. */
+    final String awaitedGidFor(@Nullable Scope scope) {
+        String first = gidFor(scope);
+        return gid == null && scope instanceof BranchScope branch && branch.operation() != Operation.TRY
+                ? branch.attempts().gid(client, first)
+                : first;
     }
 
     /** Identifies what the coordinator does not compare when a derived gid is used again. */

@@ -54,7 +54,8 @@ final class Capture {
         if (capture.calls > 1 || capture.isResultVisible && dependsOnResult(reference)) {
             throw new IllegalArgumentException(
                     "this calls several branches, or uses the result of one, which a plan does"
-                            + " not have yet. Pass one method, for example stock::reserve, or call them in the body of run");
+                            + " not have yet. Pass one method, for example stock::reserve, or call them in the body of run."
+                            + " In Kotlin, a Try whose result validates its values needs a body too");
         }
         return new Call(call.contract(), call.method(), call.payload(), selection.apply(call.contract()));
     }

@@ -16,7 +16,7 @@ record DerivedGid(String prefix, String role, boolean isForward, int position) {
             + " gid(...), or begin the same ones in the same order in every attempt";
 
     private static final Pattern FROM_COMPENSATION = Pattern
-            .compile("(.*:)?b-[0-9a-f]{32}-(cancel|compensate|undo)-\\d+(-[0-9a-f]+(\\.retry-\\d+)?)?");
+            .compile("(.*:)?b-[0-9a-f]{32}-(cancel|compensate|undo)-\\d+(-[0-9a-f]+)?(\\.retry-\\d+)?");
 
     /** The form for forward operations. Earlier versions used it for all operations. */
     String unqualified() {

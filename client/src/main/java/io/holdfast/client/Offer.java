@@ -202,12 +202,28 @@ final class Offer implements Participant {
         return advice.invoke(participant, method, Contract.arguments(method, request.payload()), gate);
     }
 
-    /** A repeated action finds the transaction that it has begun. If that one is cancelled, it stays so: the action says no. */
-    private static @Nullable Object definite(BranchScope scope, Callable<@Nullable Object> method) throws Exception {
+    /** Runs the method once more if it has failed with the cancel of a transaction that it can begin anew. */
+    private static @Nullable Object withNewAttempt(BranchScope scope, Callable<@Nullable Object> method)
+            throws Exception {
         try {
             return method.call();
+        } catch (RejectedException | OngoingException e) {
+            throw e;
+        } catch (Exception e) {
+            if (!scope.attempts().supersede(e)) {
+                throw e;
+            }
+            return method.call();
+        }
+    }
+
+    /** A repeated action finds the Saga that it has started. If that one is cancelled, it stays so: the action says no. */
+    private static @Nullable Object definite(BranchScope scope, Callable<@Nullable Object> method) throws Exception {
+        try {
+            return withNewAttempt(scope, method);
         } catch (CancelledException e) {
-            if (scope.operation() != Operation.ACTION || !scope.hasBegun(e.gid())) {
+            if (scope.operation() != Operation.ACTION || !scope.hasBegun(e.gid())
+                    || scope.attempts().includes(e.gid())) {
                 throw e;
             }
             RejectedException no = new RejectedException(String.valueOf(e.getMessage()));

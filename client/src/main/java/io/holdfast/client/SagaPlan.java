@@ -30,7 +30,7 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
 
     @Override
     public Outcome<Void> run() {
-        String id = gidFor(Scope.current());
+        String id = awaitedGidFor(Scope.current());
         return client.awaited(id, Mode.SAGA, () -> runAs(id));
     }
 

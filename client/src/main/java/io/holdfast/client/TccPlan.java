@@ -176,7 +176,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
                                 ? HeldRequest.deciding(Fingerprint
                                         .of(Arrays.asList(input, payloads())))
                                 : HeldRequest.adding())
-                : OpenTransaction.begin(client, gidFor(scope), terms);
+                : OpenTransaction.begin(client, awaitedGidFor(scope), terms);
     }
 
     private List<String> payloads() {

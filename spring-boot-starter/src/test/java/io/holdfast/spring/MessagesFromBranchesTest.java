@@ -12,6 +12,7 @@ import io.holdfast.api.Compensate;
 import io.holdfast.api.Confirm;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.RejectedException;
+import io.holdfast.api.State;
 import io.holdfast.api.Try;
 import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
@@ -222,6 +223,60 @@ class MessagesFromBranchesTest {
             }
             throw new RejectedException("no room");
         }), "paid", "paid", "paid", "paid", "cancelled");
+    }
+
+    /** Its first Try fails, as during a restart of its database. */
+    private Seats failingOnce() {
+        AtomicInteger trys = new AtomicInteger();
+        return client.offer(Seats.class, new Seats() {
+            @Override
+            public void reserve(String seat) {
+                if (trys.incrementAndGet() == 1) {
+                    throw new IllegalStateException("the connection is lost");
+                }
+            }
+
+            @Override
+            public void sell(String seat) {
+                post.sent.add(seat);
+            }
+
+            @Override
+            public void release(String seat) {
+                // It holds nothing.
+            }
+        }, local);
+    }
+
+    private void awaitAction(Runnable action) {
+        assertThat(client.link().await(book(Fence.intent(database), action), Link.Until.FINISHED, TIMEOUT).state())
+                .isEqualTo(State.CONFIRMED);
+    }
+
+    @Test
+    void anActionBeginsItsTransactionAnewAfterAFailureAndThenFindsThatAttempt() {
+        Seats seats = failingOnce();
+        awaitAction(() -> {
+            client.tcc().waitUpTo(TIMEOUT).and(seats::reserve, "1A").run().get();
+            if (runs.incrementAndGet() == 1) {
+                throw new OngoingException(AT_ONCE);
+            }
+        });
+        assertThat(post.sent).containsExactly("1A");
+    }
+
+    @Test
+    void anActionThatHandlesTheCancelFindsItAgain() {
+        Seats seats = failingOnce();
+        awaitAction(() -> {
+            if (client.tcc().and(seats::reserve, "1A").run() instanceof Outcome.Cancelled) {
+                client.tcc().waitUpTo(TIMEOUT).and(seats::reserve, "2B").run().get();
+            }
+            if (runs.incrementAndGet() == 1) {
+                throw new OngoingException(AT_ONCE);
+            }
+        });
+        assertThat(post.sent).containsExactly("2B");
     }
 
     private Shipping rejectingOnce() {

@@ -372,7 +372,7 @@ class CallerTest {
     }
 
     @Test
-    void anActionWhoseOwnTransactionIsCancelledSaysNo(Holdfast holdfast, TestCoordinator coordinator) {
+    void anActionWhoseOwnTransactionFailsIsRetriedWithANewOne(Holdfast holdfast, TestCoordinator coordinator) {
         Trip trip = new Trip();
         Trip.Flight flight = holdfast.offer(Trip.Flight.class, new Trip.Flight() {
             @Override
@@ -387,9 +387,10 @@ class CallerTest {
         }, new MemoryFence());
         coordinator.on(stock::reserve).losesAnswer();
 
-        assertThat(holdfast.saga().then(flight::book, 1).run()).isInstanceOf(Outcome.Cancelled.class);
+        String gid = holdfast.saga().then(flight::book, 1).start();
         coordinator.settle();
-        assertThat(warehouse.amounts()).isEqualTo("5 free, 0 held, 0 sold");
+        assertThat(coordinator.state(gid)).isEqualTo(State.CONFIRMED);
+        assertThat(warehouse.amounts()).isEqualTo("4 free, 0 held, 1 sold");
     }
 
     @Test
