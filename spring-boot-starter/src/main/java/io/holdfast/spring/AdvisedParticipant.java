@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopContext;
 import org.springframework.util.ClassUtils;
@@ -14,6 +15,10 @@ import org.springframework.util.ReflectionUtils;
 
 /** Invokes the operations of a participant bean through its Spring advice. Thread-safe. */
 final class AdvisedParticipant implements ParticipantAdvice {
+
+    private static final boolean HAS_HIBERNATE = Stream
+            .of("org.hibernate.Session", "org.springframework.orm.jpa.EntityManagerHolder")
+            .allMatch(type -> ClassUtils.isPresent(type, AdvisedParticipant.class.getClassLoader()));
 
     /** The operations of one instance. A scoped participant has a new instance after each refresh. */
     private record Instance(AdviceChain chain, boolean isFixed, boolean exposesProxy,
@@ -25,6 +30,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     /** The transaction of a fence does so itself. */
     private final boolean watchesVersions;
     private final boolean watchesRollbacks;
+    private final boolean watchesEntities;
     private final List<Method> withEntityPayload;
     private volatile @Nullable Instance instance;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
@@ -40,6 +46,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
         this.proxy = proxy;
         boolean hasOwnTransactions = definition.style() == FenceStyle.SEPARATE || definition.style() == FenceStyle.NONE;
         watchesRollbacks = hasOwnTransactions && DeclarationChecks.isOn(definition.beans(), SilentRollbacks.CODE);
+        watchesEntities = hasOwnTransactions && HAS_HIBERNATE;
         watchesVersions = hasOwnTransactions
                 && ClassUtils.isPresent("com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor",
                         AdvisedParticipant.class.getClassLoader());
@@ -88,9 +95,12 @@ final class AdvisedParticipant implements ParticipantAdvice {
     @Override
     public @Nullable Object invoke(Object participant, Method method, @Nullable Object[] arguments, Gate fence)
             throws Exception {
-        Gate gate = watchesVersions ? VersionConflicts.within(fence) : fence;
+        Gate gate = watchesVersions ? VersionConflicts.OF_OPERATION.within(fence) : fence;
+        if (watchesEntities) {
+            gate = EntitiesWithoutTransaction.OF_OPERATION.within(gate);
+        }
         if (watchesRollbacks) {
-            gate = SilentRollbacks.within(gate);
+            gate = SilentRollbacks.OF_OPERATION.within(gate);
         }
         if (withEntityPayload.contains(method)) {
             gate = GeneratedIdCheck.within(gate, arguments[0]);

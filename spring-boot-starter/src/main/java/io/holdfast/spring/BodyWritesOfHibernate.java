@@ -3,6 +3,8 @@ package io.holdfast.spring;
 import io.holdfast.fence.RecordedSteps;
 import java.util.Map;
 import org.hibernate.cfg.AvailableSettings;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.resource.jdbc.spi.StatementInspector;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
@@ -30,8 +32,11 @@ final class BodyWritesOfHibernate implements BeanPostProcessor {
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         // A factory that starts in the background would be waited for.
-        if (bean instanceof AbstractEntityManagerFactoryBean factory && factory.getBootstrapExecutor() == null) {
-            EntitiesBetweenSteps.watch(factory.getNativeEntityManagerFactory());
+        if (bean instanceof AbstractEntityManagerFactoryBean factory && factory.getBootstrapExecutor() == null
+                && factory.getNativeEntityManagerFactory() instanceof SessionFactoryImplementor sessions) {
+            EventListenerRegistry events = sessions.getServiceRegistry().requireService(EventListenerRegistry.class);
+            EntitiesBetweenSteps.watch(events);
+            EntitiesWithoutTransaction.watch(events);
         }
         return bean;
     }

@@ -4,7 +4,6 @@ import io.holdfast.client.Fingerprint;
 import io.holdfast.client.ParticipantAdvice.Gate;
 import java.lang.reflect.Method;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** Check P14 at run time: a Try or action generates the id of the entity that is its payload. Phase 2 would get it without that id. */
@@ -34,12 +33,10 @@ final class GeneratedIdCheck {
             return fence;
         }
         String id = Fingerprint.idOf(payload);
-        return remainder -> fence.pass(() -> around(remainder, payload, id));
+        return remainder -> fence.pass(() -> OperationWatch.checked(remainder, () -> requireSame(id, payload)));
     }
 
-    private static @Nullable Object around(Callable<@Nullable Object> operation, Object payload, String id)
-            throws Exception {
-        Object result = operation.call();
+    private static void requireSame(String id, Object payload) {
         if (!Objects.equals(id, Fingerprint.idOf(payload))) {
             throw new IllegalStateException(
                     "[holdfast " + CODE + "] the operation has generated the id of its payload, "
@@ -48,6 +45,5 @@ final class GeneratedIdCheck {
                             + " Assign the id in the caller. If they find the row by another key, set "
                             + DeclarationChecks.SETTING + "=" + CODE);
         }
-        return result;
     }
 }

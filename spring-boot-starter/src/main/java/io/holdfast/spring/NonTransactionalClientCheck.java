@@ -111,7 +111,8 @@ final class NonTransactionalClientCheck {
         return new WrongSetupException("Branch " + branch + ": " + finding + ". The fence " + fence + " rolls back only"
                 + " its database, so effects in another system would remain after a failure.",
                 (fence.equals("xa") ? "Give the branch a Confirm and a Cancel, and choose" : "Choose")
-                        + " the fence that records each call before it runs:\n\n" + setting + "=intent\n\nIf the client"
+                        + " the fence that records each call before it runs, and write @Transactional on the operations,"
+                        + " because it opens no transaction:\n\n" + setting + "=intent\n\nIf the client"
                         + " only reads, or its effects may remain:\n\n" + setting + "=" + fence);
     }
 

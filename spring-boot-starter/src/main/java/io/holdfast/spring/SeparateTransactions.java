@@ -42,7 +42,6 @@ final class SeparateTransactions {
                 && WITH_MESSAGES.contains(jdbc.getDataSource())) {
             // JPA marks its transaction as rollback-only itself.
             holder = holderOn(jdbc.getDataSource());
-            VersionConflicts.registerForMessages();
         }
         if (holder != null) {
             holder.requested();

@@ -160,13 +160,17 @@ final class SpringCommits implements Commits {
                 + " of that database, or set holdfast.branches.messages.fence to a fence on the same DataSource");
     }
 
+    private static void requireNoLostWrite(Connection connection) throws SQLException {
+        AbortedTransactions.refuseMessage(connection);
+        VersionConflicts.sending();
+    }
+
     private static String beforeCompletion(Sender sender, Connection connection, TransactionProgress progress)
             throws SQLException {
         if (connection.getAutoCommit()) {
             throw otherDatabase();
         }
-        AbortedTransactions.refuseMessage(connection);
-        VersionConflicts.sending();
+        requireNoLostWrite(connection);
         boolean canDefer = progress == TransactionProgress.RUNNING
                 && TransactionSynchronizationManager.isSynchronizationActive();
         Part message = sender.write(connection, canDefer ? Phase.BODY : Phase.CALLBACK);
@@ -206,6 +210,7 @@ final class SpringCommits implements Commits {
 
     /** Nothing may roll this scope back, so a message that is refused removes its marker itself. */
     private static String withLateCommit(Sender sender, Connection connection) throws SQLException {
+        requireNoLostWrite(connection);
         Savepoint before = connection.setSavepoint("holdfast_late_message");
         Part message = sender.write(connection, Phase.CALLBACK);
         LateCommit commit = new LateCommit(message, connection);
@@ -214,6 +219,7 @@ final class SpringCommits implements Commits {
             commit.requireAtomic();
         } catch (IllegalStateException refusal) {
             connection.rollback(before);
+            commit.isWithdrawn = true;
             throw refusal;
         }
         connection.releaseSavepoint(before);
@@ -292,6 +298,8 @@ final class SpringCommits implements Commits {
 
         /** A scope that has joined the ended transaction completes with an unknown status. */
         private boolean isCommitted;
+        /** Whether the marker may have been removed on purpose. */
+        private boolean isWithdrawn;
 
         LateCommit(Part message, Connection connection) {
             super(message, connection);
@@ -306,6 +314,14 @@ final class SpringCommits implements Commits {
         @Override
         public void beforeCommit(boolean isReadOnly) {
             requireAtomic();
+            if (!isWithdrawn) {
+                message.requireMarker(connection);
+            }
+        }
+
+        @Override
+        public void savepointRollback(Object savepoint) {
+            isWithdrawn = true;
         }
 
         @Override

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The fields that the undos of a workflow read through accessors, according to its class files. Immutable.
  *
- * @param savesObjects whether an undo writes a whole entity that it has not loaded itself
+ * @param savesObjects whether an undo writes, or filters by, a whole entity that it has not loaded itself
  */
 record UndoReads(Set<Property> properties, boolean savesObjects) implements Predicate<Field> {
 
@@ -26,7 +26,8 @@ record UndoReads(Set<Property> properties, boolean savesObjects) implements Pred
     private static final Logger LOG = LoggerFactory.getLogger(UndoReads.class);
     private static final Pattern WITH_UNDO = Pattern.compile("step\\(.*(Runnable;Ljava/lang/Runnable|Consumer);\\).*");
     private static final Pattern SAVES = Pattern
-            .compile("(save|saveAndFlush|saveOrUpdate|insert|updateById|merge)\\(Ljava/lang/Object;\\).*");
+            .compile(
+                    "(save|saveAndFlush|saveOrUpdate|insert|updateById|merge|query|lambdaQuery|update|lambdaUpdate)\\(Ljava/lang/Object;\\).*");
 
     /** @param name in lower case */
     record Property(Class<?> type, String name) {}

@@ -1,7 +1,6 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.Fingerprint;
-import io.holdfast.client.ParticipantAdvice.Gate;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collections;
@@ -10,7 +9,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.apache.ibatis.cache.CacheKey;
 import org.apache.ibatis.executor.BatchExecutor;
@@ -43,7 +41,9 @@ final class VersionConflicts implements TransactionSynchronization {
     private static final String ORIGINAL_VERSION = "MP_OPTLOCK_VERSION_ORIGINAL";
     private static final String ENTITY = "et";
 
-    private static final ThreadLocal<@Nullable VersionConflicts> OF_OPERATION = new ThreadLocal<>();
+    /** For an operation whose fence opens no transaction. */
+    static final OperationWatch<VersionConflicts> OF_OPERATION = new OperationWatch<>(
+            () -> new VersionConflicts(Owner.OPERATION), VersionConflicts::requireComplete);
 
     private record Row(Class<?> entity, String id) {}
 
@@ -73,51 +73,36 @@ final class VersionConflicts implements TransactionSynchronization {
 
     /** Watches the transaction of this thread, which belongs to an operation. */
     static void register() {
-        register(Owner.OPERATION);
-    }
-
-    /** Watches the transaction of this thread in case it sends a message. */
-    static void registerForMessages() {
-        register(Owner.APPLICATION);
-    }
-
-    private static void register(Owner owner) {
         if (HAS_MYBATIS_PLUS && TransactionSynchronizationManager.isSynchronizationActive()) {
-            TransactionSynchronizationManager.registerSynchronization(new VersionConflicts(owner));
+            TransactionSynchronizationManager.registerSynchronization(new VersionConflicts(Owner.OPERATION));
         }
     }
 
     /** Called before the transaction of this thread sends a message. */
     static void sending() {
-        VersionConflicts conflicts = HAS_MYBATIS_PLUS ? current() : null;
-        if (conflicts != null && conflicts.owner == Owner.APPLICATION) {
+        VersionConflicts conflicts = HAS_MYBATIS_PLUS ? currentOrNew() : null;
+        if (conflicts != null && conflicts.owner != Owner.OPERATION) {
             conflicts.owner = Owner.SENDER;
-            if (conflicts.isCommitting) {
-                conflicts.requireNoneLost();
-            }
+            conflicts.requireNoneLost();
         }
     }
 
-    /** For an operation whose fence opens no transaction. */
-    @SuppressWarnings("NullAway") // it does not infer the type of the inner lambda
-    static Gate within(Gate fence) {
-        return remainder -> fence.pass(() -> around(remainder));
+    /** A transaction of the application is watched from its first conflict, batch or message. */
+    private static @Nullable VersionConflicts currentOrNew() {
+        VersionConflicts conflicts = current();
+        if (conflicts == null && TransactionSynchronizationManager.isActualTransactionActive()
+                && TransactionSynchronizationManager.isSynchronizationActive()) {
+            conflicts = new VersionConflicts(Owner.APPLICATION);
+            TransactionSynchronizationManager.registerSynchronization(conflicts);
+        }
+        return conflicts;
     }
 
-    private static @Nullable Object around(Callable<@Nullable Object> operation) throws Exception {
-        VersionConflicts outer = OF_OPERATION.get();
-        VersionConflicts conflicts = new VersionConflicts(Owner.OPERATION);
-        OF_OPERATION.set(conflicts);
-        try {
-            Object result = operation.call();
-            conflicts.requireNoneLost();
-            if (conflicts.hasUnflushed) {
-                throw new IllegalStateException("the operation has queued a write in a batch executor of MyBatis that"
-                        + " nothing has flushed. Write in a @Transactional method, or use the simple executor");
-            }
-            return result;
-        } finally {
-            OF_OPERATION.set(outer);
+    private void requireComplete() {
+        requireNoneLost();
+        if (hasUnflushed) {
+            throw new IllegalStateException("the operation has queued a write in a batch executor of MyBatis that"
+                    + " nothing has flushed. Write in a @Transactional method, or use the simple executor");
         }
     }
 
@@ -129,7 +114,9 @@ final class VersionConflicts implements TransactionSynchronization {
 
     @Override
     public void beforeCommit(boolean isReadOnly) {
-        MyBatisBatches.runQueued();
+        if (owner != Owner.APPLICATION) {
+            MyBatisBatches.runQueued();
+        }
         isCommitting = true;
         requireNoneLost();
     }
@@ -144,14 +131,14 @@ final class VersionConflicts implements TransactionSynchronization {
             throw new OptimisticLockingFailureException("the update of " + row.entity().getSimpleName() + " "
                     + row.id()
                     + " has found another @Version, or no row, and the method has continued without it. Let it fail, or examine the count,"
-                    + " and repeat the update with an entity that is loaded again");
+                    + " and repeat the update in the same transaction, with an entity that is loaded again");
         });
     }
 
     /** Null if nothing is watched. */
     private static @Nullable VersionConflicts current() {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
-            return OF_OPERATION.get();
+            return OF_OPERATION.current();
         }
         return !TransactionSynchronizationManager.isSynchronizationActive()
                 ? null
@@ -203,23 +190,25 @@ final class VersionConflicts implements TransactionSynchronization {
 
         @Override
         public @Nullable Object intercept(Invocation invocation) throws Throwable {
+            String method = invocation.getMethod().getName();
+            if (method.equals("update")) {
+                int rows = (Integer) invocation.proceed();
+                VersionConflicts conflicts = rows > 0 ? current() : currentOrNew();
+                if (conflicts != null) {
+                    conflicts.counted(invocation.getArgs()[1], rows, true);
+                }
+                return rows;
+            }
             VersionConflicts conflicts = current();
             if (conflicts == null) {
                 return invocation.proceed();
-            }
-            Executor executor = (Executor) invocation.getTarget();
-            String method = invocation.getMethod().getName();
-            if (method.equals("update")) {
-                Object rows = invocation.proceed();
-                conflicts.counted(invocation.getArgs()[1], (Integer) rows, true);
-                return rows;
             }
             conflicts.hasUnflushed = false;
             if (!conflicts.hasBatched) {
                 return invocation.proceed();
             }
             // A query or commit would flush a batch itself, and discard its counts.
-            List<BatchResult> batches = flush(executor, conflicts);
+            List<BatchResult> batches = flush((Executor) invocation.getTarget(), conflicts);
             return method.equals("flushStatements") ? batches : invocation.proceed();
         }
 

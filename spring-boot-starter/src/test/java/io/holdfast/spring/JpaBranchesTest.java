@@ -47,12 +47,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.hibernate.engine.jdbc.connections.spi.AbstractDataSourceBasedMultiTenantConnectionProviderImpl;
-import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -179,6 +179,7 @@ class JpaBranchesTest {
         jpa.setManagedTypes(PersistenceManagedTypes.of(entity.getName()));
         jpa.setJpaPropertyMap(hibernate);
         jpa.afterPropertiesSet();
+        new BodyWritesOfHibernate().postProcessAfterInitialization(jpa, "entities");
         EntityManagerFactory entities = Objects.requireNonNull(jpa.getObject());
         return Applications.with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class)
                 .withPropertyValues("holdfast.server=embedded").withBean(DataSource.class, () -> pool)
@@ -391,8 +392,6 @@ class JpaBranchesTest {
     @ValueSource(strings = {"status", "amount", "history"})
     void soHasAChangeToAnEntityThatWasLoadedBetweenSteps(String attribute) {
         application(Voucher.class).withPropertyValues("holdfast.branches.job.fence=steps").run(context -> {
-            EntitiesBetweenSteps
-                    .watch(context.getBean(EntityManagerFactory.class).unwrap(SessionFactoryImplementor.class));
             code = () -> {
                 step("issue", () -> entities(context).persist(new Voucher()));
                 Voucher voucher = entities(context).find(Voucher.class, 1L);
@@ -403,6 +402,30 @@ class JpaBranchesTest {
                 }
             };
             assertThat(deliver(context, Operation.ACTION)).asString().contains("Voucher." + attribute, "not saved");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"detached, Voucher.status was changed and not saved",
+            "changed after the save, Voucher.amount was changed",
+            "read-only, read-only transaction", "saved, Done"})
+    void soHasOneUnderAFenceWithoutATransaction(String way, String response) {
+        application(Voucher.class).withPropertyValues("holdfast.branches.job.fence=intent").run(context -> {
+            TransactionTemplate transaction = new TransactionTemplate(
+                    context.getBean(PlatformTransactionManager.class));
+            transaction.executeWithoutResult(status -> entities(context).persist(new Voucher()));
+            transaction.setReadOnly(way.equals("read-only"));
+            code = () -> {
+                Voucher voucher = entities(context).find(Voucher.class, 1L);
+                voucher.status = "sent";
+                if (!way.equals("detached")) {
+                    transaction.executeWithoutResult(status -> entities(context).merge(voucher));
+                }
+                if (way.equals("changed after the save")) {
+                    voucher.amount.cents = 10;
+                }
+            };
+            assertThat(deliver(context, Operation.ACTION)).asString().contains(response);
         });
     }
 }

@@ -204,6 +204,28 @@ class MessagePhasesTest {
     }
 
     @Test
+    void aTransactionOfAListenerDoesNotCommitWithoutItsMessage() {
+        try (HikariDataSource pool = pool(3, true)) {
+            PlatformTransactionManager manager = new DataSourceTransactionManager(pool);
+            TransactionTemplate transaction = new TransactionTemplate(manager);
+            transaction.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+            List<Throwable> refusals = new ArrayList<>();
+            run(pool, manager, context -> transaction.executeWithoutResult(outer -> TransactionSynchronizationManager
+                    .registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCompletion(int status) {
+                            refusals.add(catchThrowable(() -> transaction.executeWithoutResult(inner -> {
+                                context.getBean(Sender.class).send("late");
+                                // As the database does with the victim of a deadlock.
+                                new JdbcTemplate(pool).execute("rollback");
+                            })));
+                        }
+                    })));
+            assertThat(refusals).singleElement().asString().contains("has rolled back message");
+        }
+    }
+
+    @Test
     void aScopeThatIsNestedInAnEndedTransactionCannotSend() {
         try (HikariDataSource pool = pool(3, true)) {
             PlatformTransactionManager manager = new DataSourceTransactionManager(pool);

@@ -11,6 +11,7 @@ import com.baomidou.mybatisplus.core.MybatisSqlSessionFactoryBuilder;
 import com.baomidou.mybatisplus.core.mapper.BaseMapper;
 import com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.inner.OptimisticLockerInnerInterceptor;
+import io.holdfast.api.OngoingException;
 import io.holdfast.client.Messages;
 import java.util.List;
 import javax.sql.DataSource;
@@ -53,6 +54,7 @@ class VersionConflictsTest {
     private static final int IGNORES_A_HELPER = 105;
     private static final int RETRIES_WITHOUT_LOADING = 106;
     private static final int NEVER_FLUSHES = 107;
+    private static final int WAITS = 108;
 
     private static boolean isSaved(Purses purses, Purse purse) {
         return purses.updateById(purse) > 0;
@@ -95,6 +97,10 @@ class VersionConflictsTest {
                 if (lastVersion == LOGS_THE_COUNT) {
                     assertThat(purses.updateById(stale)).isNotPositive();
                     return;
+                }
+                if (lastVersion == WAITS) {
+                    purses.updateById(stale);
+                    throw new OngoingException();
                 }
                 if (lastVersion == IGNORES_A_HELPER) {
                     isSaved(purses, stale);
@@ -144,13 +150,23 @@ class VersionConflictsTest {
             Messages messages = context.getBean(Messages.class);
             TransactionTemplate transaction = context.getBean(TransactionTemplate.class);
             transaction.executeWithoutResult(status -> purses.updateById(new Purse(1)));
-            assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
+            transaction.setPropagationBehavior(TransactionTemplate.PROPAGATION_REQUIRES_NEW);
+            Runnable sender = () -> assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
                 purses.updateById(new Purse(1));
                 messages.then(context.getBean(Banks.Payment.class)::pay, 30).send();
             })).hasStackTraceContaining("another @Version");
+            sender.run();
+            transaction.executeWithoutResult(status -> TransactionSynchronizationManager
+                    .registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCommit() {
+                            sender.run();
+                        }
+                    }));
         });
         application.withPropertyValues("holdfast.branches.money.fence=intent").run(context -> {
             assertThatThrownBy(Banks.hold(context, LOGS_THE_COUNT)::get).hasStackTraceContaining("another @Version");
+            assertThatThrownBy(Banks.hold(context, WAITS)::get).hasStackTraceContaining("another @Version");
             assertThatThrownBy(Banks.hold(context, NEVER_FLUSHES)::get).hasStackTraceContaining("nothing has flushed");
         });
     }

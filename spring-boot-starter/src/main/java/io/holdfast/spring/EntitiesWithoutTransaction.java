@@ -1,0 +1,109 @@
+package io.holdfast.spring;
+
+import java.util.IdentityHashMap;
+import java.util.Map;
+import org.hibernate.event.service.spi.EventListenerRegistry;
+import org.hibernate.event.spi.DeleteContext;
+import org.hibernate.event.spi.DeleteEvent;
+import org.hibernate.event.spi.DeleteEventListener;
+import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.MergeContext;
+import org.hibernate.event.spi.MergeEvent;
+import org.hibernate.event.spi.MergeEventListener;
+import org.hibernate.event.spi.PersistContext;
+import org.hibernate.event.spi.PersistEvent;
+import org.hibernate.event.spi.PersistEventListener;
+import org.hibernate.event.spi.PostLoadEvent;
+import org.hibernate.event.spi.PostLoadEventListener;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Fails an operation whose fence opens no transaction if JPA drops its changes: those to a detached entity, and those in a read-only
+ * transaction. Under a fence with a transaction the same code would have saved them.
+ */
+final class EntitiesWithoutTransaction
+        implements
+            PostLoadEventListener,
+            MergeEventListener,
+            PersistEventListener,
+            DeleteEventListener {
+
+    /** Further entities of an operation are not watched. */
+    private static final int MAX_ENTITIES = 200_000;
+    static final OperationWatch<Map<Object, LoadedEntity>> OF_OPERATION = new OperationWatch<>(IdentityHashMap::new,
+            EntitiesWithoutTransaction::requireSaved);
+
+    static void watch(EventListenerRegistry events) {
+        EntitiesWithoutTransaction listener = new EntitiesWithoutTransaction();
+        events.appendListeners(EventType.POST_LOAD, listener);
+        events.appendListeners(EventType.MERGE, listener);
+        events.appendListeners(EventType.PERSIST, listener);
+        events.appendListeners(EventType.DELETE, listener);
+    }
+
+    private static void requireSaved(Map<Object, LoadedEntity> loaded) {
+        loaded.values().stream().flatMap(entity -> entity.lostAttribute().stream()).findFirst().ifPresent(attribute -> {
+            throw refusal(attribute + " was changed and not saved");
+        });
+    }
+
+    private static IllegalStateException refusal(String problem) {
+        return new IllegalStateException(problem + ". The fence of this branch opens no transaction: write"
+                + " @Transactional on the operation, without readOnly");
+    }
+
+    private static boolean isFlushed() {
+        return TransactionSynchronizationManager.isActualTransactionActive()
+                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+    }
+
+    @Override
+    public void onPostLoad(PostLoadEvent event) {
+        Map<Object, LoadedEntity> loaded = OF_OPERATION.current();
+        if (loaded != null && !isFlushed() && loaded.size() < MAX_ENTITIES) {
+            loaded.put(event.getEntity(), new LoadedEntity(event));
+        }
+    }
+
+    /** Another writer may restore the original value later, so the row would not tell that it was saved. */
+    @Override
+    public void onMerge(MergeEvent event) {
+        Map<Object, LoadedEntity> loaded = OF_OPERATION.current();
+        if (loaded != null) {
+            requireFlushed();
+            loaded.computeIfPresent(event.getOriginal(), (entity, before) -> before.saved());
+        }
+    }
+
+    @Override
+    public void onMerge(MergeEvent event, MergeContext copies) {
+        onMerge(event);
+    }
+
+    @Override
+    public void onPersist(PersistEvent event) {
+        requireFlushed();
+    }
+
+    @Override
+    public void onPersist(PersistEvent event, PersistContext created) {
+        // The entity from which it cascades was checked.
+    }
+
+    @Override
+    public void onDelete(DeleteEvent event) {
+        requireFlushed();
+    }
+
+    @Override
+    public void onDelete(DeleteEvent event, DeleteContext deleted) {
+        // As for a cascade of persist.
+    }
+
+    /** A session that the application manages itself has no transaction of Spring. */
+    private static void requireFlushed() {
+        if (OF_OPERATION.current() != null && TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+            throw refusal("an entity is written in a read-only transaction, which is never flushed");
+        }
+    }
+}

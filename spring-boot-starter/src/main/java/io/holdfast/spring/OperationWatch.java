@@ -1,0 +1,62 @@
+package io.holdfast.spring;
+
+import io.holdfast.api.OngoingException;
+import io.holdfast.client.ParticipantAdvice.Gate;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects observations while an operation runs on a thread, and checks them before its writes count: when it returns or waits. Thread-safe.
+ *
+ * @param <T> the observations of one run
+ */
+final class OperationWatch<T> {
+
+    private final ThreadLocal<@Nullable T> current = new ThreadLocal<>();
+    private final Supplier<T> initial;
+    private final Consumer<T> check;
+
+    OperationWatch(Supplier<T> initial, Consumer<T> check) {
+        this.initial = initial;
+        this.check = check;
+    }
+
+    /** Null outside a watched operation. */
+    @Nullable
+    T current() {
+        return current.get();
+    }
+
+    @SuppressWarnings("NullAway") // it does not infer the type of the inner lambdas
+    Gate within(Gate fence) {
+        return remainder -> fence.pass(() -> {
+            T observed = initial.get();
+            return checked(() -> collecting(observed, remainder), () -> check.accept(observed));
+        });
+    }
+
+    private @Nullable Object collecting(T observed, Callable<@Nullable Object> operation) throws Exception {
+        T outer = current.get();
+        current.set(observed);
+        try {
+            return operation.call();
+        } finally {
+            current.set(outer);
+        }
+    }
+
+    /** Runs the check unless the operation fails. */
+    static @Nullable Object checked(Callable<@Nullable Object> operation, Runnable check) throws Exception {
+        Object result;
+        try {
+            result = operation.call();
+        } catch (OngoingException keepsItsWrites) {
+            check.run();
+            throw keepsItsWrites;
+        }
+        check.run();
+        return result;
+    }
+}
