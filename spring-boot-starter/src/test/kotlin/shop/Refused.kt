@@ -372,11 +372,29 @@ class DelegatesToAnObjectThatIsNoBean :
     Refused
 
 @Service
-@RefusedBy("T03")
+@RefusedBy("T11")
 class KeepsAReferenceToItself : Refused {
     private val commands = mapOf("order" to ::order)
 
     fun run(command: String) = commands.getValue(command)()
+
+    @GlobalTransaction fun order() = Unit
+}
+
+@Service
+@RefusedBy("T11")
+class SelfCallInTheLambdaOfAProperty : Refused {
+    val commands = mapOf<String, () -> Unit>("order" to { order() })
+
+    @GlobalTransaction fun order() = Unit
+}
+
+@Service
+@RefusedBy("T11")
+class SelfCallInAnInnerClass : Refused {
+    inner class Job {
+        fun run() = order()
+    }
 
     @GlobalTransaction fun order() = Unit
 }

@@ -2,6 +2,7 @@ package io.holdfast.client;
 
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.AbstractCollection;
@@ -37,6 +38,9 @@ final class ObjectContent {
             + "|org\\.springframework(?!\\.util\\.\\w*Map|\\.jdbc\\.support\\.GeneratedKeyHolder"
             + "|\\.jdbc\\.core\\.namedparam\\.MapSql))\\..*"
             + "|kotlinx\\..*(Coroutine|Scope|Job|Dispatcher|Scheduler|EventLoop)\\w*");
+    /** The scopes of {@code runBlocking} and of the builders that wait for their children. */
+    private static final Pattern COROUTINE = Pattern.compile(
+            "kotlinx\\.coroutines\\.(Blocking|internal\\.Scope|Supervisor|Undispatched|Dispatched|Timeout)Coroutine");
     /** The fields in which the collections and proxies of Hibernate keep what they have loaded. */
     private static final Set<String> HIBERNATE_CONTENT = Set.of("bag", "collection", "list", "set", "map", "values",
             "target");
@@ -77,6 +81,9 @@ final class ObjectContent {
                     ? Arrays.asList(segments.toArray())
                     : Fingerprint.fields(value, field -> WRAPPER_CONTENT.contains(field.getName()));
         }
+        if (COROUTINE.matcher(type.getName()).matches()) {
+            return children(value);
+        }
         if (IS_OPAQUE.get(type)) {
             return List.of();
         }
@@ -85,6 +92,20 @@ final class ObjectContent {
             content.addAll(ofPlatformObject(value));
         }
         return content;
+    }
+
+    /** A step that launches a coroutine in the scope of its workflow is recorded before that has run. */
+    private static List<@Nullable Object> children(Object coroutine) {
+        try {
+            Method getter = coroutine.getClass().getMethod("getChildren");
+            Iterator<?> all = (Iterator<?>) getter.getReturnType().getMethod("iterator")
+                    .invoke(getter.invoke(coroutine));
+            List<@Nullable Object> children = new ArrayList<>();
+            all.forEachRemaining(children::add);
+            return children;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("the children of a coroutine cannot be read", e);
+        }
     }
 
     /** Whether it is a wrapper of MyBatis-Plus, or a part of its conditions. */

@@ -5,7 +5,9 @@ import io.holdfast.client.Tcc;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -29,31 +31,51 @@ final class KotlinSelfCallCheck {
         List<Method> transactions = methods.stream()
                 .filter(method -> AnnotatedElementUtils.hasAnnotation(method, GlobalTransaction.class)).toList();
         ClassCode code = new ClassCode(type.getClassLoader());
-        List<String> mistakes = new ArrayList<>();
+        Map<String, List<ClassCode.Member>> callers = new LinkedHashMap<>();
         for (Method caller : transactions.isEmpty() ? List.<Method>of() : methods) {
             int modifiers = caller.getModifiers();
             if ((isKotlin || caller.isDefault()) && !transactions.contains(caller) && !Modifier.isPrivate(modifiers)
                     && !Modifier.isStatic(modifiers)) {
-                List<ClassCode.Member> calls = ownCalls(code, type, caller);
-                transactions.stream().filter(called -> calls.stream().anyMatch(call -> invokes(call, called)))
-                        .forEach(called -> mistakes.add("[holdfast " + CODE + "] the call of " + name(called)
-                                + " in " + name(caller) + " bypasses the proxy and begins no transaction. Call it"
-                                + " from another bean (" + type.getName() + ")"));
+                callers.computeIfAbsent(name(caller), name -> new ArrayList<>())
+                        .addAll(ownCalls(code, type, List.of(ClassCode.signature(caller))));
             }
         }
+        if (isKotlin && !transactions.isEmpty()) {
+            callers.put("an initializer", ownCalls(code, type,
+                    code.methods(type).keySet().stream().filter(signature -> signature.startsWith("<init>")).toList()));
+            callers.put("an inner class", callsOfInnerClasses(code, type, transactions));
+        }
+        List<String> mistakes = new ArrayList<>();
+        callers.forEach((caller, calls) -> transactions.stream()
+                .filter(called -> calls.stream().anyMatch(call -> invokes(call, called)))
+                .forEach(called -> mistakes.add("[holdfast " + CODE + "] the call of " + name(called) + " in " + caller
+                        + " bypasses the proxy and begins no transaction. Call it from another bean (" + type.getName()
+                        + ")")));
         return mistakes;
     }
 
-    /** None if the method starts a transaction itself. */
-    private static List<ClassCode.Member> ownCalls(ClassCode code, Class<?> type, Method caller) {
-        return usesTcc(code, type, caller)
-                ? List.of()
-                : new SelfCalls(code, type).from(List.of(ClassCode.signature(caller)));
+    /** None if that code starts a transaction itself. */
+    private static List<ClassCode.Member> ownCalls(ClassCode code, Class<?> type, List<String> signatures) {
+        return usesTcc(code.closure(type, signatures)) ? List.of() : new SelfCalls(code, type).from(signatures);
+    }
+
+    /** Except those that a transaction creates, which run in it. */
+    private static List<ClassCode.Member> callsOfInnerClasses(ClassCode code, Class<?> type,
+            List<Method> transactions) {
+        List<String> inTransactions = code.closure(type, transactions.stream().map(ClassCode::signature).toList())
+                .stream().flatMap(body -> body.created().stream()).toList();
+        return Stream.of(type.getDeclaredClasses())
+                .filter(inner -> !Modifier.isStatic(inner.getModifiers()) && !inTransactions.contains(inner.getName()))
+                .map(inner -> List.copyOf(code.methods(inner).values())).filter(bodies -> !usesTcc(bodies))
+                .flatMap(bodies -> new SelfCalls(code, type).in(bodies).stream()).toList();
+    }
+
+    private static boolean usesTcc(List<ClassCode.Body> bodies) {
+        return bodies.stream().anyMatch(body -> body.obtained().contains(Tcc.class.getName()));
     }
 
     static boolean usesTcc(ClassCode code, Class<?> type, Method caller) {
-        return code.closure(type, List.of(ClassCode.signature(caller))).stream()
-                .anyMatch(body -> body.obtained().contains(Tcc.class.getName()));
+        return usesTcc(code.closure(type, List.of(ClassCode.signature(caller))));
     }
 
     /** As in the source: Kotlin appends a hash if the signature has a value class. */

@@ -22,7 +22,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import kotlin.Unit;
+import kotlin.coroutines.EmptyCoroutineContext;
 import kotlin.jvm.internal.Ref;
+import kotlinx.coroutines.BuildersKt;
+import kotlinx.coroutines.CoroutineStart;
 import org.junit.jupiter.api.Test;
 
 /** A value that differs between the runs of a workflow is refused where a step or undo depends on it. */
@@ -140,6 +144,25 @@ class WorkflowDeterminismTest {
         }
     }
 
+    static class LaunchesInItsOwnScope extends Base {
+        LaunchesInItsOwnScope(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            try {
+                BuildersKt.runBlocking(EmptyCoroutineContext.INSTANCE, (scope, caller) -> {
+                    step("pay", () -> BuildersKt.launch(scope, EmptyCoroutineContext.INSTANCE, CoroutineStart.DEFAULT,
+                            (inner, continuation) -> Unit.INSTANCE));
+                    return Unit.INSTANCE;
+                });
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
     static class GeneratesAnId extends Base {
         GeneratesAnId(DataSource db) {
             super(db);
@@ -207,5 +230,10 @@ class WorkflowDeterminismTest {
     @Test
     void neitherCanAnItemOfANumberedLoop() {
         assertThat(deliver(NumbersOpenItems.class, 1, Operation.ACTION, "tea")).asString().contains("the loop around");
+    }
+
+    @Test
+    void aStepIsNotRecordedBeforeItsCoroutineHasRun() {
+        assertThat(deliver(LaunchesInItsOwnScope.class, 1, Operation.ACTION)).asString().contains("BlockingCoroutine");
     }
 }
