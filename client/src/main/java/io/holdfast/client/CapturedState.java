@@ -124,7 +124,8 @@ final class CapturedState {
             for (Map.Entry<Object, List<@Nullable Object>> object : captured.getValue().entrySet()) {
                 if (hasChanged.test(object.getKey(), object.getValue())) {
                     shared = shared == null ? sharedState() : shared;
-                    if (!shared.contains(object.getKey()) && !shared.contains(captured.getKey())
+                    boolean isShared = shared.contains(object.getKey()) || shared.contains(captured.getKey());
+                    if ((!isShared || mayBeCached(object.getKey()))
                             && !outlived(captured.getKey(), object.getKey())) {
                         return object.getKey();
                     }
@@ -132,6 +133,11 @@ final class CapturedState {
             }
         }
         return null;
+    }
+
+    /** The step itself may have put such an object of its run into a cache of the participant. */
+    private static boolean mayBeCached(Object value) {
+        return Fingerprint.isEntity(value.getClass()) || !Fingerprint.idOf(value).isEmpty();
     }
 
     /** What a long-lived object leads to is long-lived too, although it may be another object in each run. */

@@ -134,6 +134,9 @@ final class ObjectContent {
             }
         } catch (ConcurrentModificationException | ArrayIndexOutOfBoundsException sharedWithOtherThreads) {
             return List.of();
+        } catch (UnsupportedOperationException cannotBeIterated) {
+            // As the queues of a Caffeine cache.
+            return List.of();
         }
         if (value instanceof Iterator) {
             // Its position is hidden, so it never counts as unchanged.

@@ -14,6 +14,9 @@ import io.holdfast.client.link.Answer;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.spring.Banks.Till;
 import java.time.Duration;
+import java.util.AbstractCollection;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -163,6 +166,39 @@ class WorkflowDeterminismTest {
         }
     }
 
+    @TableName("drafts")
+    static class Draft {
+        long id;
+    }
+
+    static class CachesItsEntity extends Base {
+        final List<Draft> recent = new CopyOnWriteArrayList<>();
+        final Collection<String> writeBuffer = new AbstractCollection<>() {
+            @Override
+            public Iterator<String> iterator() {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public int size() {
+                return 0;
+            }
+        };
+
+        CachesItsEntity(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            Draft draft = new Draft();
+            step("insert", () -> {
+                draft.id = 7;
+                recent.add(draft);
+            });
+        }
+    }
+
     static class GeneratesAnId extends Base {
         GeneratesAnId(DataSource db) {
             super(db);
@@ -235,5 +271,10 @@ class WorkflowDeterminismTest {
     @Test
     void aStepIsNotRecordedBeforeItsCoroutineHasRun() {
         assertThat(deliver(LaunchesInItsOwnScope.class, 1, Operation.ACTION)).asString().contains("BlockingCoroutine");
+    }
+
+    @Test
+    void aCacheDoesNotHideThatAStepHasChangedAnEntityOfItsRun() {
+        assertThat(deliver(CachesItsEntity.class, 1, Operation.ACTION)).asString().contains("(Draft)");
     }
 }
