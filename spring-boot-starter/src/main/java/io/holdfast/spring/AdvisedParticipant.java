@@ -3,11 +3,11 @@ package io.holdfast.spring;
 import io.holdfast.client.ParticipantAdvice;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopContext;
 import org.springframework.util.ClassUtils;
@@ -16,10 +16,6 @@ import org.springframework.util.ReflectionUtils;
 /** Invokes the operations of a participant bean through its Spring advice. Thread-safe. */
 final class AdvisedParticipant implements ParticipantAdvice {
 
-    private static final boolean HAS_HIBERNATE = Stream
-            .of("org.hibernate.Session", "org.springframework.orm.jpa.EntityManagerHolder")
-            .allMatch(type -> ClassUtils.isPresent(type, AdvisedParticipant.class.getClassLoader()));
-
     /** The operations of one instance. A scoped participant has a new instance after each refresh. */
     private record Instance(AdviceChain chain, boolean isFixed, boolean exposesProxy,
             Map<Method, AdvisedOperation> operations) {}
@@ -27,10 +23,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final ParticipantDefinition definition;
     private final Object bean;
     private final Object proxy;
-    /** The transaction of a fence does so itself. */
-    private final boolean watchesVersions;
-    private final boolean watchesRollbacks;
-    private final boolean watchesEntities;
+    private final List<OperationWatch<?>> watches;
     private final List<Method> withEntityPayload;
     private volatile @Nullable Instance instance;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
@@ -44,14 +37,33 @@ final class AdvisedParticipant implements ParticipantAdvice {
         this.definition = definition;
         this.bean = bean;
         this.proxy = proxy;
-        boolean hasOwnTransactions = definition.style() == FenceStyle.SEPARATE || definition.style() == FenceStyle.NONE;
-        watchesRollbacks = hasOwnTransactions && DeclarationChecks.isOn(definition.beans(), SilentRollbacks.CODE);
-        watchesEntities = hasOwnTransactions && HAS_HIBERNATE;
-        watchesVersions = hasOwnTransactions
-                && ClassUtils.isPresent("com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor",
-                        AdvisedParticipant.class.getClassLoader());
+        watches = definition.style() == FenceStyle.SEPARATE || definition.style() == FenceStyle.NONE
+                ? watchesOf(definition)
+                : List.of();
         withEntityPayload = definition.operations().stream()
                 .filter(operation -> GeneratedIdCheck.appliesTo(definition, operation)).toList();
+    }
+
+    /** What the transaction of a fence would ensure. */
+    private static List<OperationWatch<?>> watchesOf(ParticipantDefinition definition) {
+        List<OperationWatch<?>> watches = new ArrayList<>();
+        if (isPresent("com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor")) {
+            watches.add(VersionConflicts.OF_OPERATION);
+        }
+        if (isPresent("org.hibernate.Session") && isPresent("org.springframework.orm.jpa.EntityManagerHolder")) {
+            watches.add(EntitiesWithoutTransaction.OF_OPERATION);
+        }
+        if (isPresent("org.springframework.jdbc.core.JdbcTemplate")) {
+            watches.add(UncommittedWrites.OF_OPERATION);
+        }
+        if (DeclarationChecks.isOn(definition.beans(), SilentRollbacks.CODE)) {
+            watches.add(SilentRollbacks.OF_OPERATION);
+        }
+        return watches;
+    }
+
+    private static boolean isPresent(String type) {
+        return ClassUtils.isPresent(type, AdvisedParticipant.class.getClassLoader());
     }
 
     /** @throws WrongSetupException if the participant cannot work as it is declared */
@@ -95,12 +107,9 @@ final class AdvisedParticipant implements ParticipantAdvice {
     @Override
     public @Nullable Object invoke(Object participant, Method method, @Nullable Object[] arguments, Gate fence)
             throws Exception {
-        Gate gate = watchesVersions ? VersionConflicts.OF_OPERATION.within(fence) : fence;
-        if (watchesEntities) {
-            gate = EntitiesWithoutTransaction.OF_OPERATION.within(gate);
-        }
-        if (watchesRollbacks) {
-            gate = SilentRollbacks.OF_OPERATION.within(gate);
+        Gate gate = fence;
+        for (OperationWatch<?> watch : watches) {
+            gate = watch.within(gate);
         }
         if (withEntityPayload.contains(method)) {
             gate = GeneratedIdCheck.within(gate, arguments[0]);

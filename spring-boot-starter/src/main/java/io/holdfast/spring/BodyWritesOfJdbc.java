@@ -4,7 +4,6 @@ import io.holdfast.client.StrayWrite;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -25,7 +24,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Applies {@link BodyWrites} to the JDBC templates that are beans, or fields of the application's beans. */
+/** Applies {@link BodyWrites} and {@link UncommittedWrites} to the JDBC templates that are beans, or fields of the application's beans. */
 final class BodyWritesOfJdbc implements BeanPostProcessor {
 
     private static final List<Class<?>> TEMPLATES = List.of(JdbcOperations.class, NamedParameterJdbcOperations.class,
@@ -113,25 +112,8 @@ final class BodyWritesOfJdbc implements BeanPostProcessor {
 
         @Override
         public Connection getConnection() throws SQLException {
-            Connection connection = super.getConnection();
-            return StrayWrite.isPossible() ? checking(Connection.class, connection) : connection;
+            Connection connection = UncommittedWrites.watched(super.getConnection());
+            return StrayWrite.isPossible() ? SqlListener.on(connection, BodyWrites::check) : connection;
         }
-    }
-
-    /** Every method of a connection or statement that takes SQL takes it first. */
-    private static <T> T checking(Class<T> type, T target) {
-        ProxyFactory proxy = new ProxyFactory(type, (MethodInterceptor) call -> {
-            String method = call.getMethod().getName();
-            if ((method.startsWith("prepare") || method.startsWith("execute") || method.equals("addBatch"))
-                    && call.getArguments().length > 0 && call.getArguments()[0] instanceof String sql) {
-                BodyWrites.check(sql);
-            }
-            Object result = call.proceed();
-            return method.equals("createStatement") && result instanceof Statement statement
-                    ? checking(Statement.class, statement)
-                    : result;
-        });
-        proxy.setTarget(target);
-        return type.cast(proxy.getProxy(BodyWritesOfJdbc.class.getClassLoader()));
     }
 }

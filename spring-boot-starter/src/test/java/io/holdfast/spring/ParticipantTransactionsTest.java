@@ -6,6 +6,7 @@ import static io.holdfast.spring.Banks.account;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.client.BranchMethod;
@@ -116,6 +117,31 @@ class ParticipantTransactionsTest {
                 context -> assertThatThrownBy(Banks.hold(context, 30)::get).hasStackTraceContaining("[holdfast P16]"));
         application.withPropertyValues("holdfast.checks=P16").run(
                 context -> assertThat(Banks.hold(context, 30)).isInstanceOf(Outcome.Confirmed.class));
+    }
+
+    static class WritesWithoutATransaction extends Banks.Bank {
+        private final JdbcTemplate template;
+
+        WritesWithoutATransaction(DataSource db) {
+            super(db);
+            template = new JdbcTemplate(db);
+        }
+
+        @Override
+        public void hold(int amount) {
+            template.update("update account set held = ?", amount);
+        }
+    }
+
+    @Test
+    void aWriteThatNothingCommitsIsAFailureUnderTheFenceIntent() {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setDataSource(Banks.database());
+            pool.setAutoCommit(false);
+            Banks.on(pool, WritesWithoutATransaction.class).withPropertyValues("holdfast.branches.money.fence=intent")
+                    .run(context -> assertThatThrownBy(Banks.hold(context, 30)::get)
+                            .hasStackTraceContaining("auto-commit off"));
+        }
     }
 
     @Test
