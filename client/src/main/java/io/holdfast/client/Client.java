@@ -351,7 +351,7 @@ public final class Client implements Holdfast {
     public <B> B offer(Class<B> contract, B participant, Fence fence, ParticipantAdvice advice) {
         Offer offer = new Offer(Contract.of(contract), participant, advice, fence,
                 access(nameOf(contract), fence),
-                watchers.of(nameOf(contract), link.deliveries()));
+                watchers.of(nameOf(contract), link.deliveries()), link);
         Offer before = offers.putIfAbsent(offer.branch(), offer);
         if (before != null) {
             throw new IllegalArgumentException("branch " + offer.branch() + " has two participants: "

@@ -7,6 +7,7 @@ import io.holdfast.api.RejectedException;
 import io.holdfast.client.link.Answer;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Deliveries;
+import io.holdfast.client.link.Link;
 import io.holdfast.client.link.Participant;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Delivery;
@@ -38,11 +39,12 @@ final class Offer implements Participant {
     private final Fence fence;
     private final Deliveries deliveries;
     private final FenceAccess access;
+    private final ExpiredActions expiredActions;
     /** The mean time of the last Trys of callers in this process. */
     private volatile long usualNanos = Long.MAX_VALUE;
 
     Offer(Contract contract, Object participant, ParticipantAdvice advice, Fence fence, FenceAccess access,
-            Deliveries deliveries) {
+            Deliveries deliveries, Link link) {
         if (contract.isXa() != fence.kind().equals(XA)) {
             throw new IllegalArgumentException(contract + " has the fence " + fence.kind() + "; allowed: "
                     + (contract.isXa()
@@ -55,6 +57,7 @@ final class Offer implements Participant {
         this.fence = fence;
         this.access = access;
         this.deliveries = deliveries;
+        this.expiredActions = new ExpiredActions(link, fence);
     }
 
     @Override
@@ -104,6 +107,7 @@ final class Offer implements Participant {
     public Answer call(BranchRequest request) {
         Operation operation = request.operation();
         try {
+            expiredActions.refuse(request);
             return answer(request, pass(request));
         } catch (OngoingException e) {
             return new Answer.Ongoing(e.askAgain());

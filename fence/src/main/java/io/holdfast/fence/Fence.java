@@ -2,6 +2,8 @@ package io.holdfast.fence;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -177,5 +179,10 @@ public interface Fence {
      */
     default int clean() throws Exception {
         return 0;
+    }
+
+    /** How long it remembers an action; empty if it does so for as long as the Saga is open. */
+    default Optional<Duration> actionRetention() {
+        return Optional.empty();
     }
 }

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.Callable;
@@ -47,6 +48,7 @@ public final class RedisFence implements Fence, AutoCloseable {
     private final @Nullable ChangeLog log;
     private final Accounts accounts;
     private final Fence branches;
+    private final Duration actionRetention;
     /** What each running method has named. */
     private final Map<TransactionContext, Set<String>> named = Collections.synchronizedMap(new WeakHashMap<>());
     /** For each running method, the calls that failed without a response from Redis and have not succeeded since. */
@@ -83,6 +85,7 @@ public final class RedisFence implements Fence, AutoCloseable {
             throw new UncheckedIOException("the log of the fence cannot be used: " + e.getMessage(), e);
         }
         Keys keys = new Keys(keep);
+        actionRetention = Duration.ofMillis(keys.keepOfActionsMillis());
         if (this.log == null) {
             accounts = new DirectAccounts(this.redis, keys);
             branches = IntentRows.fence(new RedisBranches(this.redis, keys));
@@ -264,6 +267,11 @@ public final class RedisFence implements Fence, AutoCloseable {
     @Override
     public String kind() {
         return branches.kind();
+    }
+
+    @Override
+    public Optional<Duration> actionRetention() {
+        return Optional.of(actionRetention);
     }
 
     @Override

@@ -43,6 +43,11 @@ final class TestLink extends EngineLink implements TestCoordinator {
     }
 
     @Override
+    public long wallMillis() {
+        return time.wallMillis();
+    }
+
+    @Override
     public void offer(Participant participant) {
         offered.put(participant.branch(), participant);
         super.offer(participant);

@@ -71,6 +71,10 @@ final class VirtualTime implements Runner, Executor {
         }
     }
 
+    long wallMillis() {
+        return clock.wallMillis();
+    }
+
     private Engine boot() {
         try {
             Engine booted = new Engine(log, store, participants, clock, new SplittableRandom(++boots),

@@ -21,13 +21,17 @@ import io.holdfast.client.link.Choice;
 import io.holdfast.client.link.Link;
 import io.holdfast.client.link.NewTransaction;
 import io.holdfast.client.link.NoAnswerException;
+import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
+import io.holdfast.fence.Passage;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -391,6 +395,52 @@ class CallerTest {
         coordinator.settle();
         assertThat(coordinator.state(gid)).isEqualTo(State.CONFIRMED);
         assertThat(warehouse.amounts()).isEqualTo("4 free, 0 held, 1 sold");
+    }
+
+    @Test
+    void anActionThatItsFenceMayHaveForgottenIsNotCompensatedSilently(Holdfast holdfast, TestCoordinator coordinator) {
+        Fence rows = new MemoryFence();
+        Fence expiring = new Fence() {
+            @Override
+            public String kind() {
+                return rows.kind();
+            }
+
+            @Override
+            public String id() throws Exception {
+                return rows.id();
+            }
+
+            @Override
+            public Passage pass(Delivery delivery, Callable<?> method) throws Exception {
+                return rows.pass(delivery, method);
+            }
+
+            @Override
+            public Optional<Duration> actionRetention() {
+                return Optional.of(Duration.ofMinutes(5));
+            }
+        };
+        Trip.Flight flight = holdfast.offer(Trip.Flight.class, new Trip.Flight() {
+            @Override
+            public void book(int seats) {
+                if (seats == 0) {
+                    throw new OngoingException(Duration.ofMinutes(1));
+                }
+            }
+
+            @Override
+            public void cancel(int seats) {
+                // Only the state of the Saga counts.
+            }
+        }, expiring);
+        for (int minutes : new int[]{4, 6}) {
+            String gid = holdfast.saga().then(flight::book, 1).then(flight::book, 0).start();
+            coordinator.advance(Duration.ofMinutes(minutes));
+            holdfast.cancel(gid);
+            coordinator.advance(Duration.ofSeconds(10));
+            assertThat(coordinator.state(gid)).isEqualTo(minutes == 4 ? State.CANCELLED : State.COMPENSATING);
+        }
     }
 
     @Test

@@ -44,6 +44,11 @@ public interface Link extends AutoCloseable {
     /** When a transaction began and was decided. */
     Timeline timeline(String gid);
 
+    /** The present time, for comparisons with a {@link Timeline}. */
+    default long wallMillis() {
+        return System.currentTimeMillis();
+    }
+
     /** The present state. */
     TransactionStatus find(String gid);
 

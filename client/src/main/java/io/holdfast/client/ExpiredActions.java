@@ -1,0 +1,34 @@
+package io.holdfast.client;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Operation;
+import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.link.Link;
+import io.holdfast.client.link.RefusedException;
+import io.holdfast.fence.Fence;
+import java.time.Duration;
+
+/** Refuses a Compensate whose action the fence may have forgotten, because it would count as empty and revert nothing. Thread-safe. */
+record ExpiredActions(Link link, Fence fence) {
+
+    void refuse(BranchRequest request) {
+        Duration retention = request.operation() == Operation.COMPENSATE ? fence.actionRetention().orElse(null) : null;
+        if (retention != null && age(request.gid()).compareTo(retention) >= 0) {
+            throw new IllegalStateException("the Saga is older than the " + retention.toDays() + " days for which the"
+                    + " fence " + fence.kind() + " remembers an action, so it needs manual review. Revert the action of"
+                    + " branch " + request.branchId() + " yourself, and settle the transaction");
+        }
+    }
+
+    /** Zero for a transaction of another coordinator, which calls over HTTP. */
+    private Duration age(String gid) {
+        try {
+            return Duration.ofMillis(link.wallMillis() - link.timeline(gid).beganMillis());
+        } catch (RefusedException e) {
+            if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.INVALID) {
+                return Duration.ZERO;
+            }
+            throw e;
+        }
+    }
+}
