@@ -398,3 +398,24 @@ class SelfCallInAnInnerClass : Refused {
 
     @GlobalTransaction fun order() = Unit
 }
+
+abstract class LazyBase {
+    protected val bank by lazy { RestClient.create() }
+}
+
+@Service
+@RefusedBy("T15")
+class PostsWithTheLazyClientOfItsBase :
+    LazyBase(),
+    Refused {
+    @GlobalTransaction fun order() = bank.pay()
+}
+
+@Service
+@RefusedBy("T12")
+class RequestInAFlowOnAnyDispatcher :
+    Caller(),
+    Refused {
+    @GlobalTransaction
+    fun order(threads: CoroutineDispatcher) = runBlocking { flow { emit(bank.pay()) }.flowOn(threads).collect() }
+}

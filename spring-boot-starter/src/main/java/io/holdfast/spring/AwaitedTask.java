@@ -27,7 +27,9 @@ record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
     static List<AwaitedTask> ofBody(ReachableCode code, Method method, CodeRegion body) {
         List<Lambdas> all = code.lambdasOf(method).stream().filter(lambdas -> body.passes(lambdas.task())).toList();
         List<AwaitedTask> tasks = new ArrayList<>(among(all));
-        if (code.fieldsOf(method, Object.class).stream().anyMatch(AwaitedTask::isSharedDispatcher)) {
+        // At run time nothing relates the operators of a flow to their transaction.
+        if (body.calls().stream().anyMatch(call -> call.methodName().equals("flowOn"))
+                || code.fieldsOf(method, Object.class).stream().anyMatch(AwaitedTask::isSharedDispatcher)) {
             all.stream().filter(lambdas -> lambdas.task().callee().name().startsWith("runBlocking")).forEach(
                     lambdas -> tasks.add(new AwaitedTask(lambdas.path(), Handoff.COROUTINE, lambdas.calls().get())));
         }

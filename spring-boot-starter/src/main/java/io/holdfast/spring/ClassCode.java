@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -180,7 +181,8 @@ final class ClassCode {
                 if (field.signature().endsWith("$delegate") && seen.add(field.signature())) {
                     // The initializer of a lazy property of Kotlin.
                     String initializer = field.signature().replace("$delegate", "_delegate$lambda");
-                    methods(type).values().stream().filter(method -> method.name().startsWith(initializer))
+                    methods(Objects.requireNonNullElse(load(field.owner()), type)).values().stream()
+                            .filter(method -> method.name().startsWith(initializer))
                             .forEach(open::add);
                 }
             }

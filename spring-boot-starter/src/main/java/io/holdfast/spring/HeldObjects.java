@@ -3,13 +3,17 @@ package io.holdfast.spring;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
@@ -19,13 +23,19 @@ import org.springframework.util.ReflectionUtils;
 final class HeldObjects {
 
     /** Through objects of the application and their collections. */
-    private static final int MAX_DEPTH = 3;
+    private static final int MAX_DEPTH = 5;
     private static final int MAX_ELEMENTS = 100;
     /** The code of such a proxy, and its adapters to the clients. */
     private static final List<String> PROXY_CODE = List.of("org.springframework.web.service.invoker.",
             "org.springframework.web.client.support.", "org.springframework.web.reactive.function.client.support.");
     /** From the interceptor of a proxy to its client. */
     private static final int PROXY_DEPTH = 10;
+
+    /** Those whose elements are in memory. */
+    private static final Pattern CONTAINER = Pattern
+            .compile(
+                    "(java\\.util|kotlin\\.collections|com\\.google\\.common\\.collect|org\\.springframework\\.util)\\..*");
+    private static final Pattern HOLDER = Pattern.compile("kotlin\\.(Pair|Triple|\\w*LazyImpl)");
 
     private final Predicate<Object> isWanted;
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -52,9 +62,9 @@ final class HeldObjects {
                     .forEach(advice -> visit(advice, PROXY_DEPTH));
         } else if (isWanted.test(value)) {
             found.add(value);
-        } else if (type.startsWith("java.util.")) {
+        } else if (value instanceof Object[] || CONTAINER.matcher(type).matches()) {
             elements(value).forEach(element -> visit(element, depth - 1));
-        } else if (isProxyCode(type) || !ReachableCode.isLibrary(type)) {
+        } else if (isProxyCode(type) || !ReachableCode.isLibrary(type) || HOLDER.matcher(type).matches()) {
             fields(value).forEach(content -> visit(content, depth - 1));
         }
     }
@@ -64,8 +74,15 @@ final class HeldObjects {
     }
 
     private static List<?> elements(Object container) {
-        Object values = container instanceof Map<?, ?> map ? map.values() : container;
         try {
+            Object values = container instanceof Map<?, ?> map ? map.values() : container;
+            if (container instanceof Object[] array) {
+                values = Arrays.asList(array);
+            } else if (container instanceof Optional<?> optional) {
+                values = optional.stream().toList();
+            } else if (container instanceof AtomicReference<?> reference) {
+                values = Collections.singletonList(reference.get());
+            }
             return values instanceof Collection<?> all ? all.stream().limit(MAX_ELEMENTS).toList() : List.of();
         } catch (RuntimeException changedMeanwhile) {
             return List.of();

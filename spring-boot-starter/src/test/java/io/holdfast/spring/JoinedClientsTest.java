@@ -20,12 +20,16 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import kotlin.Pair;
+import kotlin.collections.MapsKt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -295,6 +299,19 @@ class JoinedClientsTest {
             });
             assertThat(sent).allSatisfy(header -> assertThat(header).hasSize(1)).doesNotHaveDuplicates();
         });
+    }
+
+    record Regions(Object clients) {}
+
+    @Test
+    void clientsAreFoundInArraysAndInTheContainersOfKotlin() {
+        RestClient client = RestClient.create();
+        Map<String, RestClient> built = MapsKt.createMapBuilder();
+        built.put("eu", client);
+        for (Object container : List.of(new RestClient[]{client}, built, List.of(new Pair<>("eu", client)),
+                Optional.of(client))) {
+            assertThat(HeldObjects.of(new Regions(container), RestClient.class::isInstance)).containsExactly(client);
+        }
     }
 
     @Test
