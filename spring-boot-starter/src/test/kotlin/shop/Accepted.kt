@@ -122,3 +122,14 @@ class PostsBesideItsHelper :
         blockingOnIo { BankObject.pay() }
     }
 }
+
+class PlainRefills : Refills {
+    override fun refill(item: String) = Unit
+
+    override fun revert(item: String) = Unit
+}
+
+@Service
+class DelegatesItsOperations :
+    Refills by PlainRefills(),
+    Accepted

@@ -14,6 +14,7 @@ import javax.lang.model.element.ExecutableElement;
 import javax.lang.model.element.Modifier;
 import javax.lang.model.element.TypeElement;
 import javax.lang.model.element.VariableElement;
+import javax.lang.model.type.DeclaredType;
 import javax.lang.model.type.TypeKind;
 import javax.lang.model.type.TypeMirror;
 import javax.lang.model.util.ElementFilter;
@@ -58,10 +59,19 @@ final class ContractRule implements TypeRule {
     private void checkStrayMarks(TypeElement type) {
         for (ExecutableElement method : ElementFilter.methodsIn(type.getEnclosedElements())) {
             Role role = Role.of(method);
-            if (role != null) {
+            if (role != null && !isCopiedByKotlin(type, method, role)) {
                 report.at(method, Message.C20, type.getSimpleName(), method.getSimpleName(), role.mark());
             }
         }
+    }
+
+    /** Kotlin repeats the marks of an interface on the methods that it generates for delegation and default bodies. */
+    private static boolean isCopiedByKotlin(TypeElement type, ExecutableElement method, Role role) {
+        return Annotations.has(type, "kotlin.Metadata") && type.getInterfaces().stream()
+                .flatMap(contract -> ElementFilter
+                        .methodsIn(((DeclaredType) contract).asElement().getEnclosedElements()).stream())
+                .anyMatch(declared -> declared.getSimpleName().contentEquals(method.getSimpleName())
+                        && Role.of(declared) == role);
     }
 
     private void checkName(TypeElement type, AnnotationMirror branch) {
