@@ -3,10 +3,12 @@ package io.holdfast.spring;
 import io.holdfast.client.Fingerprint;
 import io.holdfast.client.ParticipantAdvice.Gate;
 import java.lang.reflect.Method;
+import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Check P14 at run time: a Try or action generates the id of the entity that is its payload. Phase 2 would get it without that id. */
+/** Check P14 at run time: a Try or action generates the id of an entity in its payload. Phase 2 would get it without that id. */
 final class GeneratedIdCheck {
 
     static final String CODE = "P14";
@@ -18,13 +20,20 @@ final class GeneratedIdCheck {
     static boolean appliesTo(ParticipantDefinition definition, Method operation) {
         return definition.style() == FenceStyle.TRANSACTION && !definition.fenceKind().equals("xa")
                 && !ParticipantDefinition.isPhaseTwo(operation) && operation.getParameterCount() == 1
-                && isMutable(operation.getParameterTypes()[0])
+                && mayHoldEntities(definition, operation.getParameterTypes()[0])
                 && DeclarationChecks.isOn(definition.beans(), CODE);
+    }
+
+    /** Check D01 allows only immutable classes. */
+    private static boolean mayHoldEntities(ParticipantDefinition definition, Class<?> payload) {
+        return !payload.isPrimitive() && payload != String.class && !DeclarationChecks.isOn(definition.beans(), "D01")
+                || isMutable(payload);
     }
 
     /** An entity of MyBatis needs no annotation. */
     private static boolean isMutable(Class<?> type) {
-        return !type.isPrimitive() && !type.isRecord() && !type.isEnum() && !ReachableCode.isLibrary(type);
+        return !type.isPrimitive() && !type.isArray() && !type.isRecord() && !type.isEnum()
+                && !ReachableCode.isLibrary(type);
     }
 
     @SuppressWarnings("NullAway") // it does not infer the type of the inner lambda
@@ -32,14 +41,17 @@ final class GeneratedIdCheck {
         if (payload == null) {
             return fence;
         }
-        String id = Fingerprint.idOf(payload);
-        return remainder -> fence.pass(() -> OperationWatch.checked(remainder, () -> requireSame(id, payload)));
+        Map<Object, String> ids = new IdentityHashMap<>();
+        HeldObjects.all(payload).stream().filter(part -> isMutable(part.getClass()))
+                .forEach(part -> ids.put(part, Fingerprint.idOf(part)));
+        return remainder -> fence
+                .pass(() -> OperationWatch.checked(remainder, () -> ids.forEach(GeneratedIdCheck::requireSame)));
     }
 
-    private static void requireSame(String id, Object payload) {
+    private static void requireSame(Object payload, String id) {
         if (!Objects.equals(id, Fingerprint.idOf(payload))) {
             throw new IllegalStateException(
-                    "[holdfast " + CODE + "] the operation has generated the id of its payload, "
+                    "[holdfast " + CODE + "] the operation has generated an id in its payload, "
                             + payload.getClass().getSimpleName()
                             + ". Confirm, Cancel and Compensate get the payload without it."
                             + " Assign the id in the caller. If they find the row by another key, set "

@@ -51,6 +51,13 @@ final class HeldObjects {
         return search.found;
     }
 
+    /** The object, and all that the search reaches from it. */
+    static Set<Object> all(Object owner) {
+        HeldObjects search = new HeldObjects(value -> false);
+        search.visit(owner, MAX_DEPTH);
+        return search.seen;
+    }
+
     private void visit(@Nullable Object value, int depth) {
         if (value == null || depth < 0 || !seen.add(value)) {
             return;

@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import java.lang.StackWalker.StackFrame;
 import java.lang.reflect.Proxy;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.springframework.asm.ClassReader;
@@ -62,6 +63,9 @@ enum ResultUse {
         private final Set<ResultUse> uses;
         private boolean isInLine;
         private boolean hasResult;
+        /** The local variable that has taken the result; negative for none. */
+        private int holder = -1;
+        private final Set<Integer> read = new HashSet<>();
 
         Calls(String callee, int line, Set<ResultUse> uses) {
             super(SpringAsmInfo.ASM_VERSION);
@@ -89,7 +93,24 @@ enum ResultUse {
 
         @Override
         public void visitVarInsn(int opcode, int variable) {
+            if (hasResult && opcode == Opcodes.ISTORE && !read.contains(variable)) {
+                holder = variable;
+                hasResult = false;
+                return;
+            }
+            // A loop may read its variable before the call.
             next(EXAMINED);
+            if (opcode == Opcodes.ILOAD) {
+                read.add(variable);
+                hasResult = variable == holder;
+            }
+        }
+
+        @Override
+        public void visitEnd() {
+            if (holder >= 0 && !read.contains(holder)) {
+                uses.add(DISCARDED);
+            }
         }
 
         @Override

@@ -61,10 +61,11 @@ final class VersionConflicts implements TransactionSynchronization {
     private final Set<Row> seen = new LinkedHashSet<>();
     /** The entities of those. The plugin has raised their versions, so a repetition overwrites the other writer. */
     private final Set<Object> stale = Collections.newSetFromMap(new IdentityHashMap<>());
-    /** Conflicts whose count it has discarded. A later update of the row is another one. */
+    /** Conflicts whose count it has discarded, or that it has overwritten with the stale entity. A later update of the row is another one. */
     private final Set<Row> ignored = new LinkedHashSet<>();
     private boolean hasBatched;
     private boolean hasUnflushed;
+    private boolean lacksCounts;
     private boolean isCommitting;
 
     private VersionConflicts(Owner owner) {
@@ -122,6 +123,10 @@ final class VersionConflicts implements TransactionSynchronization {
     }
 
     private void requireNoneLost() {
+        if (lacksCounts && owner != Owner.APPLICATION) {
+            throw new IllegalStateException("the driver reports no update counts for this batch, so a conflict of"
+                    + " @Version would be lost. Switch off useBulkStmts, or update the rows one by one");
+        }
         Stream<Row> lost = switch (owner) {
             case APPLICATION -> Stream.empty();
             case SENDER -> ignored.stream();
@@ -157,13 +162,14 @@ final class VersionConflicts implements TransactionSynchronization {
         }
         Row row = new Row(entity.getClass(), idOf(entity));
         hasBatched |= rows == BatchExecutor.BATCH_UPDATE_RETURN_VALUE;
-        if (rows == Statement.SUCCESS_NO_INFO && owner == Owner.OPERATION) {
-            throw new IllegalStateException("the driver reports no update counts for this batch, so a conflict of"
-                    + " @Version would be lost. Switch off useBulkStmts, or update the rows one by one");
+        if (rows == Statement.SUCCESS_NO_INFO) {
+            lacksCounts = true;
         } else if (rows == 0) {
             (isReturned && ResultUse.isExamined() ? seen : ignored).add(row);
             stale.add(entity);
-        } else if (rows > 0 && !stale.contains(entity)) {
+        } else if (rows > 0 && stale.contains(entity)) {
+            ignored.add(row);
+        } else if (rows > 0) {
             seen.remove(row);
         }
         // No later check follows a listener.

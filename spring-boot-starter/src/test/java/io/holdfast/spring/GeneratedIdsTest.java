@@ -10,6 +10,7 @@ import io.holdfast.api.Confirm;
 import io.holdfast.api.Try;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
+import java.util.List;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -23,32 +24,34 @@ class GeneratedIdsTest {
         public @Nullable Long id;
     }
 
+    record Cart(List<Order> orders) {}
+
     @Branch("orders")
     interface Orders {
         @Try
-        void create(Order order);
+        void create(Cart cart);
 
         @Confirm
-        void pay(Order order);
+        void pay(Cart cart);
 
         @Cancel
-        void delete(Order order);
+        void delete(Cart cart);
     }
 
     record Shop(DataSource db) implements Orders {
         @Override
-        public void create(Order order) {
-            order.id = 7L;
+        public void create(Cart cart) {
+            cart.orders().get(0).id = 7L;
             Banks.move(db, "free", "held", 30);
         }
 
         @Override
-        public void pay(Order order) {
+        public void pay(Cart cart) {
             Banks.move(db, "held", "spent", 30);
         }
 
         @Override
-        public void delete(Order order) {
+        public void delete(Cart cart) {
             Banks.move(db, "held", "free", 30);
         }
     }
@@ -56,7 +59,8 @@ class GeneratedIdsTest {
     private static Outcome<Void> create(ApplicationContext context, @Nullable Long id) {
         Order order = new Order();
         order.id = id;
-        return context.getBean(Holdfast.class).tcc().and(context.getBean(Orders.class)::create, order).run();
+        return context.getBean(Holdfast.class).tcc()
+                .and(context.getBean(Orders.class)::create, new Cart(List.of(order))).run();
     }
 
     @Test

@@ -14,6 +14,7 @@ import com.baomidou.mybatisplus.extension.plugins.inner.OptimisticLockerInnerInt
 import io.holdfast.api.OngoingException;
 import io.holdfast.client.Messages;
 import java.util.List;
+import java.util.Objects;
 import javax.sql.DataSource;
 import org.apache.ibatis.mapping.Environment;
 import org.apache.ibatis.session.ExecutorType;
@@ -61,7 +62,8 @@ class VersionConflictsTest {
     }
 
     private static int save(Purses purses, Purse purse) {
-        return purses.updateById(purse);
+        int rows = purses.updateById(purse);
+        return rows;
     }
 
     @ParameterizedTest
@@ -152,10 +154,20 @@ class VersionConflictsTest {
             transaction.executeWithoutResult(status -> purses.updateById(new Purse(1)));
             transaction.setPropagationBehavior(TransactionTemplate.PROPAGATION_REQUIRES_NEW);
             Runnable sender = () -> assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
-                purses.updateById(new Purse(1));
+                save(purses, new Purse(1));
                 messages.then(context.getBean(Banks.Payment.class)::pay, 30).send();
             })).hasStackTraceContaining("another @Version");
             sender.run();
+            assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
+                Purse stale = new Purse(
+                        Objects.requireNonNull(db.queryForObject("select version - 1 from purse", Integer.class)));
+                for (int i = 0; i < 2; i++) {
+                    if (isSaved(purses, stale)) {
+                        break;
+                    }
+                }
+                messages.then(context.getBean(Banks.Payment.class)::pay, 30).send();
+            })).hasStackTraceContaining("another @Version");
             transaction.executeWithoutResult(status -> TransactionSynchronizationManager
                     .registerSynchronization(new TransactionSynchronization() {
                         @Override
