@@ -86,7 +86,9 @@ abstract class CallList<P> implements Calls<P> {
             return client.ofTenant(gid);
         }
         if (!(scope instanceof BranchScope branch)) {
-            return client.ofTenant(client.link().newGid());
+            String generated = client.ofTenant(client.link().newGid());
+            RetriedCall.began(generated, client);
+            return generated;
         }
         DerivedGid derived = branch.nextGid();
         LegacyTransactions.distinguish(labels, fingerprint());

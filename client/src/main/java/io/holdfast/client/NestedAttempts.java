@@ -5,11 +5,9 @@ import io.holdfast.api.UnavailableException;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.link.Link;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class NestedAttempts {
 
     private static final int MAX_ATTEMPTS = 1_000;
-    private static final int MAX_CAUSES = 20;
 
     /** By gid, the query for the outcome of each attempt that this delivery has run or found. */
     private final Map<String, Supplier<@Nullable Outcome<Void>>> awaited = new ConcurrentHashMap<>(0);
@@ -56,8 +53,7 @@ final class NestedAttempts {
 
     /** Supersedes the attempt whose cancel has caused a failure, once its reservations are released. Returns whether it has. */
     boolean supersede(Exception failure) {
-        return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES)
-                .filter(CancelledException.class::isInstance).map(cause -> ((CancelledException) cause).gid())
+        return Reasons.causes(failure, CancelledException.class).map(CancelledException::gid)
                 .filter(this::isReleased).findFirst().map(superseded::add).orElse(false);
     }
 

@@ -2,8 +2,10 @@ package io.holdfast.client;
 
 import io.holdfast.api.RejectedException;
 import io.holdfast.client.link.Answer;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The reason of a cancel. That of a definite no begins with its code, so that every service can tell. */
@@ -11,6 +13,7 @@ final class Reasons {
 
     /** The coordinator refuses a longer one, and would cancel nothing. */
     private static final int MAX_CHARS = 1_024;
+    private static final int MAX_CAUSES = 20;
     private static final Pattern REJECTED = Pattern.compile("\\[([A-Za-z0-9._-]{1,64})] (.*)", Pattern.DOTALL);
 
     private Reasons() {
@@ -37,6 +40,12 @@ final class Reasons {
         }
         boolean splitsPair = Character.isHighSurrogate(reason.charAt(MAX_CHARS - 1));
         return reason.substring(0, splitsPair ? MAX_CHARS - 1 : MAX_CHARS);
+    }
+
+    /** The failure and its causes that have a type. */
+    static <X extends Throwable> Stream<X> causes(Throwable failure, Class<X> type) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).filter(type::isInstance)
+                .map(type::cast);
     }
 
     /** The definite no that a reason tells of; null for any other reason. */

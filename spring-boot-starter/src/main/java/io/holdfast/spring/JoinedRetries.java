@@ -1,7 +1,9 @@
 package io.holdfast.spring;
 
+import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.Attempt;
 import io.holdfast.client.GuardedCall;
+import io.holdfast.client.RetriedCall;
 import io.holdfast.client.ReturnedValues;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
@@ -20,6 +22,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.core.Ordered;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.util.ClassUtils;
@@ -84,7 +87,14 @@ final class JoinedRetries extends AbstractBeanFactoryAwareAdvisingPostProcessor 
 
     private static @Nullable Object call(MethodInvocation invocation) throws Throwable {
         GuardedCall guarded = GuardedCall.begin();
-        if (guarded == null || !(invocation instanceof ProxyMethodInvocation shared)) {
+        if (!(invocation instanceof ProxyMethodInvocation shared)) {
+            return invocation.proceed();
+        }
+        if (guarded == null) {
+            // GlobalTransactions resolves the previous attempt of its own method, and has its value.
+            if (!AnnotatedElementUtils.hasAnnotation(implementation(invocation), GlobalTransaction.class)) {
+                shared.setUserAttribute(ATTRIBUTE, new RetriedCall());
+            }
             return invocation.proceed();
         }
         Call call = new Call(guarded);
@@ -114,9 +124,11 @@ final class JoinedRetries extends AbstractBeanFactoryAwareAdvisingPostProcessor 
 
     @SuppressWarnings("FutureReturnValueIgnored") // the caller of the method gets the future
     private static @Nullable Object attempt(MethodInvocation invocation) throws Exception {
-        if (!(invocation instanceof ProxyMethodInvocation shared
-                && shared.getUserAttribute(ATTRIBUTE) instanceof Call call)) {
-            return proceed(invocation);
+        Object state = invocation instanceof ProxyMethodInvocation shared ? shared.getUserAttribute(ATTRIBUTE) : null;
+        if (!(state instanceof Call call)) {
+            return state instanceof RetriedCall retried
+                    ? retried.attempt(() -> proceed(invocation))
+                    : proceed(invocation);
         }
         Attempt attempt = call.guarded.next();
         if (returnsFuture(invocation)) {

@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.GuardedCall;
+import io.holdfast.client.RetriedCall;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -29,16 +30,22 @@ final class JoinedRetryOperations implements BeanPostProcessor {
     }
 
     private static @Nullable Object execute(MethodInvocation invocation) throws Throwable {
-        GuardedCall call = OPERATIONS.contains(invocation.getMethod().getName()) ? GuardedCall.begin() : null;
-        if (call != null) {
+        if (OPERATIONS.contains(invocation.getMethod().getName())) {
+            GuardedCall call = GuardedCall.begin();
+            RetriedCall outside = new RetriedCall();
             Object[] arguments = invocation.getArguments();
             ProxyFactory code = new ProxyFactory();
             code.setTarget(arguments[0]);
             code.addInterface(invocation.getMethod().getParameterTypes()[0]);
             // The template also asks the code for its name, with a default method.
-            code.addAdvice((MethodInterceptor) attempt -> Modifier.isAbstract(attempt.getMethod().getModifiers())
-                    ? call.next().run(() -> JoinedRetries.proceed(attempt))
-                    : attempt.proceed());
+            code.addAdvice((MethodInterceptor) attempt -> {
+                if (!Modifier.isAbstract(attempt.getMethod().getModifiers())) {
+                    return attempt.proceed();
+                }
+                return call == null
+                        ? outside.attempt(() -> JoinedRetries.proceed(attempt))
+                        : call.next().run(() -> JoinedRetries.proceed(attempt));
+            });
             arguments[0] = code.getProxy();
         }
         return invocation.proceed();

@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import io.holdfast.client.Attempt;
 import io.holdfast.client.CurrentScope;
 import io.holdfast.client.GuardedCall;
+import io.holdfast.client.RetriedCall;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.retry.RetryCallback;
@@ -38,6 +39,10 @@ final class JoinedRetryTemplates implements BeanPostProcessor {
                 Running running = new Running(call, CurrentScope.get());
                 context.setAttribute(ATTRIBUTE, running);
                 running.nextAttempt();
+            } else {
+                RetriedCall outside = new RetriedCall();
+                context.setAttribute(ATTRIBUTE, outside);
+                outside.enter();
             }
             return true;
         }
@@ -48,14 +53,20 @@ final class JoinedRetryTemplates implements BeanPostProcessor {
                 Throwable failure) {
             if (context.getAttribute(ATTRIBUTE) instanceof Running running) {
                 running.nextAttempt();
+            } else if (context.getAttribute(ATTRIBUTE) instanceof RetriedCall outside
+                    && outside.unknownOutcome(failure) != null) {
+                context.setExhaustedOnly();
             }
         }
 
         @Override
         public <T, E extends Throwable> void close(RetryContext context, RetryCallback<T, E> callback,
                 @Nullable Throwable failure) {
-            if (context.removeAttribute(ATTRIBUTE) instanceof Running running) {
+            Object state = context.removeAttribute(ATTRIBUTE);
+            if (state instanceof Running running) {
                 CurrentScope.set(running.callerScope());
+            } else if (state instanceof RetriedCall outside) {
+                outside.exit();
             }
         }
     }

@@ -26,12 +26,15 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.retry.annotation.Backoff;
 import org.springframework.retry.annotation.EnableRetry;
 import org.springframework.retry.annotation.Retryable;
+import org.springframework.retry.support.RetryTemplate;
 
 /** The table of outcomes in docs/java.md, as the caller of an annotated method sees it. */
 class GlobalTransactionTest {
@@ -132,6 +135,41 @@ class GlobalTransactionTest {
                     assertThat(context.getBean(RetryingShop.class).order(attempts)).isEqualTo("sold");
                     assertThat(attempts).hasSize(1);
                     assertThat(losesConfirmation).isFalse();
+                });
+    }
+
+    @EnableRetry(proxyTargetClass = true)
+    static class Facade {
+        @Retryable(maxAttempts = 5, backoff = @Backoff(delay = 1))
+        String retry(Callable<String> code) throws Exception {
+            return code.call();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void neitherDoesARetryInAnotherBean(boolean isTemplate) {
+        silent = null;
+        Applications.with(HoldfastAutoConfiguration.class, JoiningAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=embedded").withUserConfiguration(Application.class, Facade.class)
+                .withBean(RetryTemplate.class, () -> new RetryTemplate()).run(context -> {
+                    List<String> attempts = new ArrayList<>();
+                    Callable<String> order = () -> context.getBean(Shop.class).order("tea", () -> {
+                        attempts.add(TransactionContext.current().gid());
+                        if (attempts.size() == 1) {
+                            throw new IllegalStateException("a cancelled attempt is repeated");
+                        }
+                        losesConfirmation = true;
+                        return "sold";
+                    });
+                    assertThatThrownBy(() -> {
+                        if (isTemplate) {
+                            context.getBean(RetryTemplate.class).execute(retry -> order.call());
+                        } else {
+                            context.getBean(Facade.class).retry(order);
+                        }
+                    }).isInstanceOf(UnknownOutcomeException.class);
+                    assertThat(attempts).hasSize(2);
                 });
     }
 
