@@ -10,8 +10,10 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -31,6 +33,7 @@ final class BranchScope extends Scope {
     private final AtomicInteger begun = new AtomicInteger();
     private final BranchSagas sagas = new BranchSagas();
     private final NestedAttempts attempts = new NestedAttempts();
+    private final Queue<Runnable> finalChecks = new ConcurrentLinkedQueue<>();
     private @Nullable StepInputs stepInputs;
     /** The only thread that may write; null if any may. */
     private volatile @Nullable Thread writer;
@@ -170,6 +173,17 @@ final class BranchScope extends Scope {
             throw new NothingToUndoException();
         }
         sagas.starting(gid, outcome);
+    }
+
+    void checkAtEnd(Runnable check) {
+        finalChecks.add(check);
+    }
+
+    /** Called when its code has returned. */
+    void runFinalChecks() {
+        for (Runnable check = finalChecks.poll(); check != null; check = finalChecks.poll()) {
+            check.run();
+        }
     }
 
     NestedAttempts attempts() {

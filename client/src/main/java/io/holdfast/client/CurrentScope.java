@@ -85,4 +85,11 @@ public final class CurrentScope {
         set(scope);
         return before;
     }
+
+    /** Runs a check when the operation, step or undo of this thread returns, whichever fence it has. Does nothing elsewhere. */
+    public static void checkAtEnd(Runnable check) {
+        if (Scope.current() instanceof BranchScope branch) {
+            branch.checkAtEnd(check);
+        }
+    }
 }

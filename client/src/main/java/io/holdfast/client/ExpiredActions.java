@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import io.holdfast.api.BranchAddress;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Operation;
 import io.holdfast.client.link.BranchRequest;
@@ -13,14 +14,20 @@ record ExpiredActions(Link link, Fence fence) {
 
     void refuse(BranchRequest request) {
         Duration retention = request.operation() == Operation.COMPENSATE ? fence.actionRetention().orElse(null) : null;
-        if (retention != null && age(request.gid()).compareTo(retention) >= 0) {
+        if (retention != null && isFromOwnCoordinator(request) && age(request.gid()).compareTo(retention) >= 0) {
             throw new IllegalStateException("the Saga is older than the " + retention.toDays() + " days for which the"
                     + " fence " + fence.kind() + " remembers an action, so it needs manual review. Revert the action of"
                     + " branch " + request.branchId() + " yourself, and settle the transaction");
         }
     }
 
-    /** Zero for a transaction of another coordinator, which calls over HTTP. */
+    /** A call over HTTP names no fence, and its participant may have no coordinator to ask. */
+    private static boolean isFromOwnCoordinator(BranchRequest request) {
+        BranchAddress address = BranchAddress.tryParse(request.address());
+        return address != null && address.isFenced();
+    }
+
+    /** Zero for a transaction that the coordinator does not know. */
     private Duration age(String gid) {
         try {
             return Duration.ofMillis(link.wallMillis() - link.timeline(gid).beganMillis());

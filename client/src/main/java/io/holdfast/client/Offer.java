@@ -188,6 +188,7 @@ final class Offer implements Participant {
             throws Exception {
         scope.restart();
         Object result = deliveries.run(request, method);
+        scope.runFinalChecks();
         if (request.operation() == Operation.CANCEL || request.operation() == Operation.COMPENSATE) {
             scope.sagas().requireNoUndecided();
         }

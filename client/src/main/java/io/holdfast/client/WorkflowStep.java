@@ -83,6 +83,7 @@ final class WorkflowStep<T extends @Nullable Object> {
         }
         requireUnchanged(threadLocals);
         requireNoHiddenWait();
+        scope.runFinalChecks();
         steps.flush();
         requireUnchanged(variables);
         try {
@@ -213,6 +214,7 @@ final class WorkflowStep<T extends @Nullable Object> {
                     CapturedState variables = new CapturedState(undo, workflow.participant(), steps);
                     T argument = read(result);
                     undo.accept(argument);
+                    undoScope.runFinalChecks();
                     undoScope.sagas().requireNoUndecided();
                     new DetachedResult(name, argument, () -> read(result), true).requireSaved(steps);
                     hasChangedEntity = takesEntity() && !PayloadComparison.isExact(read(result), argument);

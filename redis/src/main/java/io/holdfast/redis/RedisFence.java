@@ -1,15 +1,16 @@
 package io.holdfast.redis;
 
 import io.holdfast.api.CancelledException;
-import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.client.Client;
+import io.holdfast.client.CurrentScope;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.IntentRows;
 import io.holdfast.fence.Passage;
+import io.holdfast.fence.RecordedSteps;
 import io.lettuce.core.AbstractRedisClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -124,13 +125,17 @@ public final class RedisFence implements Fence, AutoCloseable {
      * @return what is left
      * @throws RejectedException with the code {@code insufficient} if too little is free
      * @throws CancelledException if the branch was cancelled before
-     * @throws IllegalStateException if there is no such account, the method names it twice, or no Try or action runs
+     * @throws IllegalStateException if there is no such account, the method names it twice, or no Try or action runs; also in a workflow
      */
     public long hold(String account, long amount) {
         Accounts.Move move = move(Accounts.Kind.HOLD, account, amount, false);
         if (Client.operation() != Operation.TRY && Client.operation() != Operation.ACTION) {
             throw new IllegalStateException("hold(\"" + account + "\", " + amount + ") belongs into a Try or an action:"
                     + " after that nothing releases it");
+        }
+        if (RecordedSteps.current() != null) {
+            throw new IllegalStateException("hold(\"" + account + "\", " + amount + ") is called in a workflow, where"
+                    + " nothing releases it if its step rejects. Let the step start() a Saga whose action holds it");
         }
         return once(move, reply -> {
             return switch (reply.result()) {
@@ -210,23 +215,17 @@ public final class RedisFence implements Fence, AutoCloseable {
             return reply;
         } catch (RuntimeException e) {
             unresolved.computeIfAbsent(context, key -> new ConcurrentHashMap<>()).put(name, e);
+            CurrentScope.checkAtEnd(() -> requireResolved(context));
             throw e;
         }
     }
 
     /** A method that catches a failure of Redis and returns has not stored its effect. */
-    private void requireResolved(Delivery delivery) {
-        if (unresolved.isEmpty()) {
-            return;
-        }
-        Map<String, RuntimeException> failures;
-        try {
-            failures = unresolved.remove(TransactionContext.current());
-        } catch (NoTransactionException e) {
-            return;
-        }
+    private void requireResolved(TransactionContext context) {
+        Map<String, RuntimeException> failures = unresolved.remove(context);
         if (failures != null && !failures.isEmpty()) {
-            throw new IllegalStateException("the method of " + delivery.call() + " returned although "
+            throw new IllegalStateException("the method of branch " + context.branch() + " of " + context.gid()
+                    + " returned although "
                     + failures.keySet() + " failed, so its effect may not be stored. Let the exception propagate, or"
                     + " repeat the call until it succeeds", failures.values().iterator().next());
         }
@@ -281,11 +280,7 @@ public final class RedisFence implements Fence, AutoCloseable {
 
     @Override
     public Passage pass(Delivery delivery, Callable<?> method) throws Exception {
-        return branches.pass(delivery, () -> {
-            Object value = method.call();
-            requireResolved(delivery);
-            return value;
-        });
+        return branches.pass(delivery, method);
     }
 
     /** Closes its connection and its log. The client stays open. Safe to call twice. */

@@ -348,9 +348,10 @@ class RedisFenceIT {
                         key -> assertThat(commands.ttl(key)).isBetween(RedisFence.KEEP.toSeconds() - 60, 30 * 86_400L));
     }
 
-    @Test
-    void aMethodThatCatchesAFailureOfRedisIsNotDone() {
-        try (Shelf catching = new Shelf(fence, new Stocked() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMethodThatCatchesAFailureOfRedisIsNotDone(boolean hasAnotherFence) {
+        try (Shelf catching = new Shelf(hasAnotherFence ? Fence.none() : fence, new Stocked() {
             @Override
             public void reserve(Wish wish) {
                 commands.configSet("maxmemory", "1");

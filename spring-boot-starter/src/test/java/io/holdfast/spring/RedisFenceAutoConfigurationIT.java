@@ -3,13 +3,20 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.api.Operation;
+import io.holdfast.client.BranchMethod;
+import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
+import io.holdfast.client.Workflow;
+import io.holdfast.client.link.BranchRequest;
 import io.holdfast.fence.Fence;
 import io.holdfast.redis.RedisFence;
 import io.holdfast.testkit.component.RedisServer;
 import io.lettuce.core.RedisClient;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
@@ -87,6 +94,29 @@ class RedisFenceAutoConfigurationIT {
         Stock shelf(RedisFence redis) {
             return new Shelf(redis);
         }
+    }
+
+    record RedisTill(RedisFence redis) implements Banks.Payment {
+        @Override
+        public void pay(int amount) {
+            Workflow.step("hold", () -> redis.hold("coins", amount));
+        }
+
+        @Override
+        public void refund(int amount) {
+            // The step is refused.
+        }
+    }
+
+    @Test
+    void aWorkflowCannotHold() {
+        application.withUserConfiguration(RedisTill.class).withBean(DataSource.class, Databases::fresh)
+                .withBean(LettuceConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", port()))
+                .withPropertyValues("holdfast.branches.payment.fence=steps")
+                .run(context -> assertThat(Objects.requireNonNull(context.getBean(Client.class).participant("payment"))
+                        .call(new BranchRequest("order", "payment.1", Operation.ACTION, "branch:payment",
+                                BranchMethod.payload(1), Duration.ofSeconds(20))))
+                        .asString().contains("is called in a workflow"));
     }
 
     @Test

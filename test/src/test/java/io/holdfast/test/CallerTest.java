@@ -407,8 +407,8 @@ class CallerTest {
             }
 
             @Override
-            public String id() throws Exception {
-                return rows.id();
+            public String id() {
+                return "0123456789abcdef";
             }
 
             @Override
