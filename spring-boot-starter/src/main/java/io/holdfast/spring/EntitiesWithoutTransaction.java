@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import java.util.IdentityHashMap;
 import java.util.Map;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.DeleteContext;
 import org.hibernate.event.spi.DeleteEvent;
@@ -13,8 +14,12 @@ import org.hibernate.event.spi.MergeEventListener;
 import org.hibernate.event.spi.PersistContext;
 import org.hibernate.event.spi.PersistEvent;
 import org.hibernate.event.spi.PersistEventListener;
+import org.hibernate.event.spi.PostInsertEvent;
+import org.hibernate.event.spi.PostInsertEventListener;
 import org.hibernate.event.spi.PostLoadEvent;
 import org.hibernate.event.spi.PostLoadEventListener;
+import org.hibernate.persister.entity.EntityPersister;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -24,6 +29,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class EntitiesWithoutTransaction
         implements
             PostLoadEventListener,
+            PostInsertEventListener,
             MergeEventListener,
             PersistEventListener,
             DeleteEventListener {
@@ -36,6 +42,7 @@ final class EntitiesWithoutTransaction
     static void watch(EventListenerRegistry events) {
         EntitiesWithoutTransaction listener = new EntitiesWithoutTransaction();
         events.appendListeners(EventType.POST_LOAD, listener);
+        events.appendListeners(EventType.POST_INSERT, listener);
         events.appendListeners(EventType.MERGE, listener);
         events.appendListeners(EventType.PERSIST, listener);
         events.appendListeners(EventType.DELETE, listener);
@@ -59,9 +66,35 @@ final class EntitiesWithoutTransaction
 
     @Override
     public void onPostLoad(PostLoadEvent event) {
+        watch(event.getEntity(), event.getPersister(), event.getSession());
+    }
+
+    @Override
+    public void onPostInsert(PostInsertEvent event) {
+        watch(event.getEntity(), event.getPersister(), event.getSession());
+    }
+
+    @Override
+    public boolean requiresPostCommitHandling(EntityPersister persister) {
+        return false;
+    }
+
+    /** An entity of a writing transaction is watched from its commit. */
+    private static void watch(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
         Map<Object, LoadedEntity> loaded = OF_OPERATION.current();
-        if (loaded != null && !isFlushed() && loaded.size() < MAX_ENTITIES) {
-            loaded.put(event.getEntity(), new LoadedEntity(event));
+        if (loaded == null || loaded.size() >= MAX_ENTITIES) {
+            return;
+        }
+        Runnable note = () -> loaded.put(entity, new LoadedEntity(entity, persister, session));
+        if (!isFlushed()) {
+            note.run();
+        } else if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    note.run();
+                }
+            });
         }
     }
 

@@ -1,8 +1,11 @@
 package io.holdfast.spring;
 
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.hibernate.CacheMode;
@@ -12,6 +15,7 @@ import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.PostLoadEvent;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.CollectionType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +31,7 @@ final class LoadedEntity {
         this(event.getEntity(), event.getPersister(), event.getSession());
     }
 
-    private LoadedEntity(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
+    LoadedEntity(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
         this.entity = entity;
         this.persister = persister;
         this.session = session;
@@ -66,14 +70,42 @@ final class LoadedEntity {
     }
 
     private boolean isLost(int attribute, Function<Object, @Nullable Object> rows) {
-        Object value = persister.getValue(entity, attribute);
-        if (value instanceof PersistentCollection<?> tracked && tracked.isDirty() && tracked.wasInitialized()
-                && value instanceof Collection<?> items) {
-            Object stored = rows.apply(entity);
-            return stored != null && persister.getValue(stored, attribute) instanceof Collection<?> saved
-                    && saved.size() != items.size();
+        if (persister.getPropertyTypes()[attribute] instanceof CollectionType collection) {
+            Object value = persister.getValue(entity, attribute);
+            Object stored = isChanged(collection, value) ? rows.apply(entity) : null;
+            return stored != null && !hasSameElements(collection, value, persister.getValue(stored, attribute));
         }
         Object stored = content(entity, attribute).equals(original.get(attribute)) ? null : rows.apply(entity);
         return stored != null && content(stored, attribute).equals(original.get(attribute));
+    }
+
+    /** Hibernate wraps every collection that it has loaded or saved. */
+    private boolean isChanged(CollectionType type, @Nullable Object collection) {
+        if (!(collection instanceof PersistentCollection<?> tracked)) {
+            return collection != null;
+        }
+        return tracked.wasInitialized() && (tracked.isDirty() || hasChangedElement(type, tracked));
+    }
+
+    /** A change in place does not mark the collection, and Hibernate's own comparison needs an open session. */
+    private boolean hasChangedElement(CollectionType type, PersistentCollection<?> collection) {
+        Object snapshot = collection.getStoredSnapshot();
+        if (collection instanceof Set && snapshot instanceof Map<?, ?> copies) {
+            snapshot = copies.keySet();
+        }
+        return snapshot != null && type.getElementType(session.getFactory()).isComponentType()
+                && !hasSameElements(type, collection, snapshot);
+    }
+
+    /** A merge gives the id of a new entity only to its copy, so entities are only counted. The order of a bag is not stored. */
+    private boolean hasSameElements(CollectionType type, Object collection, @Nullable Object stored) {
+        Hibernate.initialize(stored);
+        if (!(AttributeContent.of(type, collection, session) instanceof Collection<?> items
+                && AttributeContent.of(type, stored, session) instanceof Collection<?> saved)) {
+            return true;
+        }
+        return items.size() == saved.size()
+                && (type.getElementType(session.getFactory()).isEntityType()
+                        || new HashSet<>(saved).containsAll(items));
     }
 }

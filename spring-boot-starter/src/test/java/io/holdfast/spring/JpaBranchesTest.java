@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static io.holdfast.client.Workflow.step;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Action;
@@ -45,6 +46,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.hibernate.engine.jdbc.connections.spi.AbstractDataSourceBasedMultiTenantConnectionProviderImpl;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -350,6 +352,8 @@ class JpaBranchesTest {
         public Amount amount = new Amount();
         @ElementCollection(fetch = FetchType.EAGER)
         public List<String> history = new ArrayList<>();
+        @ElementCollection(fetch = FetchType.EAGER)
+        public Map<String, Amount> pockets = new HashMap<>(Map.of("EUR", new Amount()));
     }
 
     @Embeddable
@@ -389,7 +393,7 @@ class JpaBranchesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"status", "amount", "history"})
+    @ValueSource(strings = {"status", "amount", "history", "history anew", "pockets"})
     void soHasAChangeToAnEntityThatWasLoadedBetweenSteps(String attribute) {
         application(Voucher.class).withPropertyValues("holdfast.branches.job.fence=steps").run(context -> {
             code = () -> {
@@ -398,10 +402,13 @@ class JpaBranchesTest {
                 switch (attribute) {
                     case "status" -> voucher.status = "sent";
                     case "amount" -> voucher.amount.cents = 10;
+                    case "history anew" -> voucher.history = List.of("sent");
+                    case "pockets" -> voucher.pockets.values().forEach(pocket -> pocket.cents = 10);
                     default -> voucher.history.add("sent");
                 }
             };
-            assertThat(deliver(context, Operation.ACTION)).asString().contains("Voucher." + attribute, "not saved");
+            assertThat(deliver(context, Operation.ACTION)).asString()
+                    .contains("Voucher." + attribute.replace(" anew", ""), "not saved");
         });
     }
 
@@ -425,6 +432,34 @@ class JpaBranchesTest {
                     voucher.amount.cents = 10;
                 }
             };
+            assertThat(deliver(context, Operation.ACTION)).asString().contains(response);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"found, Voucher.status", "created, Voucher.status", "unchanged, Done", "rolled back, Done"})
+    void alsoAfterTheTransactionOfAServiceHasReturnedIt(String way, String response) {
+        application(Voucher.class).withPropertyValues("holdfast.branches.job.fence=intent").run(context -> {
+            Runnable create = () -> transaction(context)
+                    .executeWithoutResult(status -> entities(context).persist(new Voucher()));
+            if (!way.equals("created")) {
+                create.run();
+            }
+            ThrowingCallable service = () -> {
+                Voucher voucher = transaction(context).execute(status -> {
+                    Voucher managed = entities(context).merge(new Voucher());
+                    managed.history.add("seen");
+                    managed.amount.cents = 10;
+                    if (way.equals("rolled back")) {
+                        throw new IllegalStateException("the operation takes another path");
+                    }
+                    return managed;
+                });
+                if (!way.equals("unchanged")) {
+                    Objects.requireNonNull(voucher).status = "sent";
+                }
+            };
+            code = () -> assertThat(catchThrowable(service) != null).isEqualTo(way.equals("rolled back"));
             assertThat(deliver(context, Operation.ACTION)).asString().contains(response);
         });
     }
