@@ -21,6 +21,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -198,13 +199,25 @@ final class Offer implements Participant {
         return result;
     }
 
+    @SuppressWarnings("NullAway") // it does not infer the type of the lambda
     private @Nullable Object invoke(BranchRequest request, ParticipantAdvice.Gate gate) throws Exception {
         Method method = contract.operations().get(request.operation());
         if (method == null) {
             // The database confirms and cancels an XA branch.
             return gate.pass(() -> contract.method(request.operation()));
         }
-        return advice.invoke(participant, method, Contract.arguments(method, request.payload()), gate);
+        @Nullable
+        Object[] arguments = Contract.arguments(method, request.payload());
+        AtomicBoolean hasPassed = new AtomicBoolean();
+        return advice.invoke(participant, method, arguments, remainder -> {
+            // A rollback does not restore the argument that a retry by advice passes again.
+            if (hasPassed.getAndSet(true)
+                    && !PayloadComparison.isExact(arguments, Contract.arguments(method, request.payload()))) {
+                throw new IllegalStateException(method.getName() + " of branch " + branch() + " has changed its payload"
+                        + " and failed, so advice cannot retry it with that object. Change a copy");
+            }
+            return gate.pass(remainder);
+        });
     }
 
     /** Runs the method once more if it has failed with the cancel of a transaction that it can begin anew. */

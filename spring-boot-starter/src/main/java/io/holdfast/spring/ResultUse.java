@@ -82,25 +82,30 @@ enum ResultUse {
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            if (owner.matches("java/lang/(Integer|Boolean)") && name.matches("valueOf|intValue|booleanValue")) {
+                return;
+            }
             next(EXAMINED);
             hasResult = isInLine && name.equals(callee) && (descriptor.endsWith(")I") || descriptor.endsWith(")Z"));
         }
 
         @Override
         public void visitInsn(int opcode) {
-            next(opcode == Opcodes.POP ? DISCARDED : opcode == Opcodes.IRETURN ? RETURNED : EXAMINED);
+            next(opcode == Opcodes.POP
+                    ? DISCARDED
+                    : opcode == Opcodes.IRETURN || opcode == Opcodes.ARETURN ? RETURNED : EXAMINED);
         }
 
         @Override
         public void visitVarInsn(int opcode, int variable) {
-            if (hasResult && opcode == Opcodes.ISTORE && !read.contains(variable)) {
+            if (hasResult && (opcode == Opcodes.ISTORE || opcode == Opcodes.ASTORE) && !read.contains(variable)) {
                 holder = variable;
                 hasResult = false;
                 return;
             }
             // A loop may read its variable before the call.
             next(EXAMINED);
-            if (opcode == Opcodes.ILOAD) {
+            if (opcode == Opcodes.ILOAD || opcode == Opcodes.ALOAD) {
                 read.add(variable);
                 hasResult = variable == holder;
             }

@@ -3,11 +3,11 @@ package io.holdfast.spring;
 import io.holdfast.client.Fingerprint;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.ibatis.cache.CacheKey;
@@ -24,10 +24,12 @@ import org.apache.ibatis.session.ResultHandler;
 import org.apache.ibatis.session.RowBounds;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Fails an operation, or the sender of a message, that has ignored a conflict of MyBatis-Plus's {@code @Version}, which is only reported as an update count of zero. Belongs
@@ -35,7 +37,8 @@ import org.springframework.util.ClassUtils;
  */
 final class VersionConflicts implements TransactionSynchronization {
 
-    static final boolean HAS_MYBATIS_PLUS = ClassUtils.isPresent("com.baomidou.mybatisplus.annotation.Version",
+    private static final String VERSION = "com.baomidou.mybatisplus.annotation.Version";
+    static final boolean HAS_MYBATIS_PLUS = ClassUtils.isPresent(VERSION,
             VersionConflicts.class.getClassLoader());
     /** The plugin adds it to the parameters of an update by id. */
     private static final String ORIGINAL_VERSION = "MP_OPTLOCK_VERSION_ORIGINAL";
@@ -59,8 +62,8 @@ final class VersionConflicts implements TransactionSynchronization {
     private Owner owner;
     /** Conflicts that the application has seen, until it repeats the update. */
     private final Set<Row> seen = new LinkedHashSet<>();
-    /** The entities of those. The plugin has raised their versions, so a repetition overwrites the other writer. */
-    private final Set<Object> stale = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** The entities of those, with their original versions. The plugin has raised their versions, so a repetition overwrites the other writer. */
+    private final Map<Object, Object> stale = new IdentityHashMap<>();
     /** Conflicts whose count it has discarded, or that it has overwritten with the stale entity. A later update of the row is another one. */
     private final Set<Row> ignored = new LinkedHashSet<>();
     private boolean hasBatched;
@@ -122,6 +125,16 @@ final class VersionConflicts implements TransactionSynchronization {
         requireNoneLost();
     }
 
+    /** A retry of the whole method may pass the same entities again. */
+    @Override
+    public void afterCompletion(int status) {
+        if (status != STATUS_COMMITTED && owner != Owner.APPLICATION) {
+            stale.forEach((entity, version) -> ReflectionUtils.doWithFields(entity.getClass(),
+                    field -> field.set(entity, version),
+                    field -> MergedAnnotations.from(field).isPresent(VERSION) && field.trySetAccessible()));
+        }
+    }
+
     private void requireNoneLost() {
         if (lacksCounts && owner != Owner.APPLICATION) {
             throw new IllegalStateException("the driver reports no update counts for this batch, so a conflict of"
@@ -166,8 +179,8 @@ final class VersionConflicts implements TransactionSynchronization {
             lacksCounts = true;
         } else if (rows == 0) {
             (isReturned && ResultUse.isExamined() ? seen : ignored).add(row);
-            stale.add(entity);
-        } else if (rows > 0 && stale.contains(entity)) {
+            stale.putIfAbsent(entity, ((Map<?, ?>) Objects.requireNonNull(parameter)).get(ORIGINAL_VERSION));
+        } else if (rows > 0 && stale.containsKey(entity)) {
             ignored.add(row);
         } else if (rows > 0) {
             seen.remove(row);

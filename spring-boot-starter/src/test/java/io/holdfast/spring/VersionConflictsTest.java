@@ -158,6 +158,12 @@ class VersionConflictsTest {
                 messages.then(context.getBean(Banks.Payment.class)::pay, 30).send();
             })).hasStackTraceContaining("another @Version");
             sender.run();
+            Purse argument = new Purse(1);
+            assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
+                Integer unused = purses.updateById(argument);
+                messages.then(context.getBean(Banks.Payment.class)::pay, 30).send();
+            })).hasStackTraceContaining("another @Version");
+            assertThat(argument.version).as("for a retry with the same entity").isEqualTo(1);
             assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
                 Purse stale = new Purse(
                         Objects.requireNonNull(db.queryForObject("select version - 1 from purse", Integer.class)));

@@ -11,13 +11,17 @@ import io.holdfast.api.Try;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationContext;
+import org.springframework.retry.annotation.Backoff;
+import org.springframework.retry.annotation.EnableRetry;
+import org.springframework.retry.annotation.Retryable;
 
-/** Phase 2 never gets an entity without the id that its Try has generated. */
-class GeneratedIdsTest {
+/** What an operation changes in its payload reaches neither phase 2 nor a retry, and is refused where that matters. */
+class ChangedPayloadsTest {
 
     static class Order {
         @TableId
@@ -78,6 +82,43 @@ class GeneratedIdsTest {
         Banks.with(Shop.class).withPropertyValues("holdfast.checks=D01,P14").run(context -> {
             create(context, null).get();
             assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
+        });
+    }
+
+    @EnableRetry(proxyTargetClass = true)
+    static class AddsASample implements Orders {
+        final List<Integer> sizes = new CopyOnWriteArrayList<>();
+
+        List<Integer> sizes() {
+            return sizes;
+        }
+
+        @Override
+        @Retryable(backoff = @Backoff(delay = 1))
+        public void create(Cart cart) {
+            cart.orders().add(new Order());
+            sizes.add(cart.orders().size());
+            if (sizes.size() == 1) {
+                throw new IllegalStateException("a conflict");
+            }
+        }
+
+        @Override
+        public void pay(Cart cart) {
+            // Only the attempts of the Try count.
+        }
+
+        @Override
+        public void delete(Cart cart) {
+            // Only the attempts of the Try count.
+        }
+    }
+
+    @Test
+    void aRetryNeverGetsThePayloadThatAFailedAttemptHasChanged() {
+        Banks.with(AddsASample.class).withPropertyValues("holdfast.checks=D01").run(context -> {
+            assertThatThrownBy(create(context, 7L)::get).hasStackTraceContaining("has changed its payload");
+            assertThat(context.getBean(AddsASample.class).sizes()).containsExactly(2);
         });
     }
 }
