@@ -44,4 +44,9 @@ public record BranchMethod(String branch, Operation operation, boolean isXa) {
     public static byte[] payload(Object value) {
         return Payloads.write(value);
     }
+
+    /** The {@link TransactionContext#key} of a branch. */
+    public static String key(String gid, String branchId) {
+        return BranchScope.keyOf(gid, branchId);
+    }
 }

@@ -1,15 +1,17 @@
 package io.holdfast.redis;
 
+import io.holdfast.client.BranchMethod;
 import io.lettuce.core.KeyScanCursor;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.ScanArgs;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,16 +24,24 @@ final class BranchImport {
 
     private final RedisLink redis;
     private final ChangeLog log;
-    private final Set<String> sources = ConcurrentHashMap.newKeySet();
+    private final Set<String> sources = new HashSet<>();
+    /** By the key of each branch, the state that was copied. */
+    private final Map<String, String> copied = new HashMap<>();
+    private boolean isTruncated;
 
     BranchImport(RedisLink redis, ChangeLog log) {
         this.redis = redis;
         this.log = log;
     }
 
-    /** @param source the session of the previous writer; empty if it is unknown */
-    void copyOnce(String source) throws IOException {
-        if (sources.contains(source)) {
+    /**
+     * Copies again only if the previous writer has gone on since, as it does during a rolling deployment.
+     *
+     * @param source   the session of the previous writer; empty if it is unknown
+     * @param branches the keys of the latest branches of the account that is taken over
+     */
+    synchronized void copy(String source, Set<String> branches) throws IOException {
+        if (sources.contains(source) && (isTruncated || copied.keySet().containsAll(branches))) {
             return;
         }
         RedisClusterAsyncCommands<String, String> commands = redis.commands();
@@ -42,12 +52,17 @@ final class BranchImport {
             page = RedisLink.await(commands.scan(page, filter), RedisLink.PATIENCE);
             copy(commands, page.getKeys());
         }
-        if (!page.isFinished()) {
+        isTruncated = !page.isFinished();
+        if (isTruncated) {
             LOG.atWarn().addKeyValue("keys", PAGE_KEYS * MAX_PAGES)
                     .log("Redis has too many keys to copy all branches of"
                             + " the previous instance into this log; keep its folder until its transactions have finished");
         }
         sources.add(source);
+    }
+
+    synchronized boolean has(String branch) {
+        return copied.containsKey(branch);
     }
 
     private void copy(RedisClusterAsyncCommands<String, String> commands, List<String> keys) throws IOException {
@@ -61,8 +76,12 @@ final class BranchImport {
         for (Map.Entry<Change, RedisFuture<String>> entry : values.entrySet()) {
             Change line = entry.getKey();
             String value = RedisLink.await(entry.getValue(), RedisLink.PATIENCE);
-            if (value != null) {
+            if (value != null && (line.kind() != Change.Kind.BRANCH
+                    || !value.equals(copied.get(BranchMethod.key(line.subject(), line.key()))))) {
                 log.write(new Change(line.kind(), line.subject(), line.key(), value));
+                if (line.kind() == Change.Kind.BRANCH) {
+                    copied.put(BranchMethod.key(line.subject(), line.key()), value);
+                }
             }
         }
     }

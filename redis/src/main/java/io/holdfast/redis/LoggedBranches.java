@@ -20,11 +20,13 @@ final class LoggedBranches implements IntentRows {
     private final RedisBranches rows;
     private final ChangeLog log;
     private final Recovery recovery;
+    private final Ownership ownership;
 
-    LoggedBranches(RedisBranches rows, ChangeLog log, Recovery recovery) {
+    LoggedBranches(RedisBranches rows, ChangeLog log, Recovery recovery, Ownership ownership) {
         this.rows = rows;
         this.log = log;
         this.recovery = recovery;
+        this.ownership = ownership;
     }
 
     @Override
@@ -43,6 +45,12 @@ final class LoggedBranches implements IntentRows {
         Callable<Found> step = rows.prepare(delivery, waits, next, runs);
         Found result = recovery.run(delivery.timeout(), () -> {
             String logged = log.ask(ledger -> ledger.openState(call.gid(), call.branchId()));
+            if (!isTry && logged.isEmpty()) {
+                if (recovery.wasFlushed(delivery.timeout())) {
+                    throw new RestoreRequiredException();
+                }
+                ownership.requireRestoredByNewerLogs();
+            }
             Found found = step.call();
             if (found.state().isEmpty() && (!logged.isEmpty() || !isTry && recovery.wasFlushed(delivery.timeout()))) {
                 throw new RestoreRequiredException();

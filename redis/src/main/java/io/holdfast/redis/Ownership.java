@@ -1,6 +1,7 @@
 package io.holdfast.redis;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -25,6 +26,8 @@ final class Ownership {
     private final BranchImport branches;
     /** An account is taken from another instance only once, so that two instances do not take turns. */
     private final Set<String> claimed = ConcurrentHashMap.newKeySet();
+    /** The accounts that Redis has lost, and that only a newer log can restore. */
+    private final Set<String> awaited = ConcurrentHashMap.newKeySet();
 
     Ownership(RedisLink redis, ChangeLog log) {
         this.redis = redis;
@@ -61,9 +64,7 @@ final class Ownership {
             boolean loads = load != null && (known == null || load.version() > known.version());
             if (logged != null && isOutdated(account, logged, stored)) {
                 if (load == null || load.version() <= logged.version()) {
-                    throw new IllegalStateException("another instance has taken over the account " + account
-                            + ", and Redis has lost its changes since. Start the instance that has the newer log, or"
-                            + " load the account with a higher version");
+                    throw outdated(account);
                 }
             } else if (stored == null) {
                 if (logged != null) {
@@ -95,6 +96,7 @@ final class Ownership {
         AccountState logged = Objects.requireNonNull(log.ask(ledger -> ledger.state(account)));
         StoredAccount stored = StoredAccount.read(redis, account);
         if (isOutdated(account, logged, stored)) {
+            awaited.add(account);
             return;
         }
         requireOrdered(account, stored, logged);
@@ -111,6 +113,23 @@ final class Ownership {
         } else if (!logged.includes(state)) {
             supersede(account);
         }
+    }
+
+    /** A newer instance restores its branches before its accounts. Until then a missing branch may only be lost. */
+    void requireRestoredByNewerLogs() throws Exception {
+        for (String account : awaited) {
+            AccountState logged = log.ask(ledger -> ledger.state(account));
+            if (logged != null && isOutdated(account, logged, StoredAccount.read(redis, account))) {
+                throw outdated(account);
+            }
+            awaited.remove(account);
+        }
+    }
+
+    private static IllegalStateException outdated(String account) {
+        return new IllegalStateException("another instance has taken over the account " + account
+                + ", and Redis has lost its changes since. Start the instance that has the newer log, or"
+                + " load the account with a higher version");
     }
 
     /** Records that the log must not be used to restore an account. */
@@ -193,7 +212,12 @@ final class Ownership {
         History.Writer last = stored.state().history().current();
         String source = stored.tracking() == StoredAccount.Tracking.COMPLETE && last != null ? last.session() : "";
         if (!source.equals(log.session())) {
-            branches.copyOnce(source);
+            Set<String> latest = new HashSet<>(stored.state().holds().keySet());
+            // A branch whose mark has expired has no row either.
+            stored.journal().stream().map(JournalEntry::branch).filter(branch -> !branches.has(branch))
+                    .filter(branch -> redis.get(Keys.mark(account, branch), RedisLink.PATIENCE) != null).limit(1)
+                    .forEach(latest::add);
+            branches.copy(source, latest);
         }
     }
 

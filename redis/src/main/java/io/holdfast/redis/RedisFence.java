@@ -95,7 +95,8 @@ public final class RedisFence implements Fence, AutoCloseable {
             Recovery recovery = new Recovery(this.redis, keys, this.log, ownership);
             this.redis.afterInspection(recovery::verify);
             accounts = new LoggedAccounts(this.redis, keys, this.log, recovery, ownership);
-            branches = IntentRows.fence(new LoggedBranches(new RedisBranches(this.redis, keys), this.log, recovery));
+            branches = IntentRows
+                    .fence(new LoggedBranches(new RedisBranches(this.redis, keys), this.log, recovery, ownership));
         }
     }
 

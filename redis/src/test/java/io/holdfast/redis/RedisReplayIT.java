@@ -175,6 +175,36 @@ class RedisReplayIT {
     }
 
     @Test
+    void eachTakeoverCopiesTheBranchesThatThePreviousInstanceHasRunSince() throws Exception {
+        Instance old = start("old");
+        old.fence.load("milk", 100, 1);
+        Instance next = start("next");
+        assertThat(old.shelf.deliverUntilDone("g1", "01", ACTION, new Wish("milk", 30)))
+                .isInstanceOf(Answer.Done.class);
+        old.stop();
+        next.fence.load("milk", 100, 1);
+        server.command("FLUSHALL");
+
+        assertThat(next.shelf.deliverUntilDone("g1", "01", COMPENSATE, new Wish("milk", 30)))
+                .isInstanceOf(Answer.Done.class);
+        assertThat(server.command("HGET", "holdfast:{milk}", "free")).isEqualTo("100");
+    }
+
+    @Test
+    void aSupersededInstanceDoesNotTakeALostBranchForAnEmptyOne() throws Exception {
+        Instance old = start("old");
+        Instance next = start("next");
+        assertThat(old.shelf.deliver("g0", TRY, new Wish("tea", 1))).isInstanceOf(Answer.Failed.class);
+        next.done("g1", TRY, 30);
+        next.stop();
+        server.command("FLUSHALL");
+
+        assertThat(old.shelf.deliver("g1", CANCEL, new Wish("tea", 30))).asString().contains("has taken over");
+        start("next").done("g1", CANCEL, 30);
+        assertThat(amounts()).isEqualTo("100 0");
+    }
+
+    @Test
     void aLogDoesNotOverwriteWhatAnInstanceWithoutOneHasChanged() throws Exception {
         start("log").stop();
         Instance plain = start(null);
