@@ -235,7 +235,7 @@ final class Offer implements Participant {
         }
     }
 
-    /** A repeated action finds the Saga that it has started. If that one is cancelled, it stays so: the action says no. */
+    /** A repeated action finds the Saga that it has started. If that one is cancelled, it stays so: the action rejects. */
     private static @Nullable Object definite(BranchScope scope, Callable<@Nullable Object> method) throws Exception {
         try {
             return withNewAttempt(scope, method);
