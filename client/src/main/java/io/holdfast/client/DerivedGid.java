@@ -15,8 +15,17 @@ record DerivedGid(String prefix, String role, boolean isForward, int position) {
     static final String ADVICE = "A transaction without a gid is identified by its position in the operation. Name each one with"
             + " gid(...), or begin the same ones in the same order in every attempt";
 
-    private static final Pattern FROM_COMPENSATION = Pattern
-            .compile("(.*:)?b-[0-9a-f]{32}-(cancel|compensate|undo)-\\d+(-[0-9a-f]+)?(\\.retry-\\d+)?");
+    private static final Pattern FROM_COMPENSATION = derivedBy("cancel|compensate|undo");
+    private static final Pattern FROM_CONFIRM = derivedBy("confirm");
+
+    private static Pattern derivedBy(String roles) {
+        return Pattern.compile("(.*:)?b-[0-9a-f]{32}-(" + roles + ")-\\d+(-[0-9a-f]+)?(\\.retry-\\d+)?");
+    }
+
+    /** The gid of an attempt, counted from 1, of a transaction that an operation has to begin anew. */
+    static String ofAttempt(String first, int attempt) {
+        return attempt == 1 ? first : first + ".retry-" + attempt;
+    }
 
     /** The form for forward operations. Earlier versions used it for all operations. */
     String unqualified() {
@@ -30,5 +39,10 @@ record DerivedGid(String prefix, String role, boolean isForward, int position) {
     /** Whether a Cancel, Compensate or undo has derived this gid. */
     static boolean isFromCompensation(String gid) {
         return FROM_COMPENSATION.matcher(gid).matches();
+    }
+
+    /** Whether a Confirm has derived this gid. */
+    static boolean isFromConfirm(String gid) {
+        return FROM_CONFIRM.matcher(gid).matches();
     }
 }

@@ -157,7 +157,7 @@ final class MessagePlan extends CallList<Message> implements Message {
     private OutgoingMessage withFirstUsableGid(String first, Connection transaction) throws SQLException {
         String digest = digest();
         for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-            OutgoingMessage message = withReusedGid(attempt == 1 ? first : first + ".retry-" + attempt, digest,
+            OutgoingMessage message = withReusedGid(DerivedGid.ofAttempt(first, attempt), digest,
                     transaction);
             if (message != null) {
                 return message;

@@ -27,7 +27,7 @@ final class NestedAttempts {
     String gid(Client client, String first) {
         String gid = first;
         for (int attempt = 2; attempt <= MAX_ATTEMPTS; attempt++) {
-            String next = first + ".retry-" + attempt;
+            String next = DerivedGid.ofAttempt(first, attempt);
             if (!superseded.contains(gid) && !exists(client.link(), next)) {
                 break;
             }

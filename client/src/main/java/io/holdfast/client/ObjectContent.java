@@ -51,14 +51,19 @@ final class ObjectContent {
     /** Containers of the JDK whose text shows their content. */
     private static final Pattern DESCRIBED = Pattern.compile("java\\.(nio\\.\\w+Buffer|io\\.(String|CharArray)Writer"
             + "|io\\.ByteArrayOutputStream|util\\.(BitSet|StringJoiner|\\w+Statistics|concurrent\\.atomic\\.\\w+))");
-    private static final ClassValue<Boolean> IS_OPAQUE = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            return INFRASTRUCTURE.matcher(type.getName()).matches();
-        }
-    };
+    private static final ClassValue<Boolean> IS_OPAQUE = matching(INFRASTRUCTURE);
+    private static final ClassValue<Boolean> IS_COROUTINE = matching(COROUTINE);
 
     private ObjectContent() {
+    }
+
+    private static ClassValue<Boolean> matching(Pattern name) {
+        return new ClassValue<>() {
+            @Override
+            protected Boolean computeValue(Class<?> type) {
+                return name.matcher(type.getName()).matches();
+            }
+        };
     }
 
     static List<@Nullable Object> of(Object value) {
@@ -81,7 +86,7 @@ final class ObjectContent {
                     ? Arrays.asList(segments.toArray())
                     : Fingerprint.fields(value, field -> WRAPPER_CONTENT.contains(field.getName()));
         }
-        if (COROUTINE.matcher(type.getName()).matches()) {
+        if (IS_COROUTINE.get(type)) {
             return children(value);
         }
         if (IS_OPAQUE.get(type)) {

@@ -126,6 +126,11 @@ final class Offer implements Participant {
 
     /** The transaction that has started a refund is reported as cancelled, so the refund must not end without its effect. */
     private Answer rejection(BranchRequest request, String code, String reason) {
+        if (DerivedGid.isFromConfirm(request.gid())) {
+            LOG.atError().addKeyValue("gid", request.gid()).log("branch {} rejects transaction {}, which a Confirm has"
+                    + " started. Unless that one asks for the outcome, the effect is missing: {}", contract.name(),
+                    request.gid(), reason);
+        }
         if (request.operation() != Operation.ACTION || !DerivedGid.isFromCompensation(request.gid())) {
             return new Answer.Rejected(code, reason);
         }
@@ -188,7 +193,13 @@ final class Offer implements Participant {
     private @Nullable Object runMethod(BranchRequest request, BranchScope scope, Callable<@Nullable Object> method)
             throws Exception {
         scope.restart();
-        Object result = deliveries.run(request, method);
+        Object result;
+        try {
+            result = deliveries.run(request, method);
+        } catch (OngoingException commits) {
+            scope.runFinalChecks();
+            throw commits;
+        }
         scope.runFinalChecks();
         if (request.operation() == Operation.CANCEL || request.operation() == Operation.COMPENSATE) {
             scope.sagas().requireNoUndecided();

@@ -77,6 +77,7 @@ final class WorkflowStep<T extends @Nullable Object> {
         } catch (Exception e) {
             threadLocals.revert();
             if (e instanceof OngoingException) {
+                scope.runFinalChecks();
                 requireUnchanged(variables);
             }
             throw e;

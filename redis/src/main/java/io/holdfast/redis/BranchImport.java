@@ -25,7 +25,7 @@ final class BranchImport {
     private final RedisLink redis;
     private final ChangeLog log;
     private final Set<String> sources = new HashSet<>();
-    /** By the key of each branch, the state that was copied. */
+    /** By the key of each branch, the state that was copied. Holds the keys of two full scans at most. */
     private final Map<String, String> copied = new HashMap<>();
     private boolean isTruncated;
 
@@ -43,6 +43,10 @@ final class BranchImport {
     synchronized void copy(String source, Set<String> branches) throws IOException {
         if (sources.contains(source) && (isTruncated || copied.keySet().containsAll(branches))) {
             return;
+        }
+        if (copied.size() > PAGE_KEYS * MAX_PAGES) {
+            // The scan then writes lines that the log already has, which changes nothing.
+            copied.clear();
         }
         RedisClusterAsyncCommands<String, String> commands = redis.commands();
         ScanArgs filter = ScanArgs.Builder.matches(Keys.ALL).limit(PAGE_KEYS);

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.NoTransactionException;
+import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import io.holdfast.client.link.Answer;
 import io.holdfast.components.FreePort;
@@ -362,10 +363,14 @@ class RedisFenceIT {
                 }
                 if (wish.pieces() == 2) {
                     fence.hold("tea", 1);
+                } else if (wish.pieces() == 3) {
+                    throw new OngoingException(Duration.ofSeconds(1));
                 }
             }
         })) {
             assertThat(catching.deliver(gid, TRY, ONE)).asString().contains("effect may not be stored");
+            assertThat(catching.deliver(gid + "c", TRY, new Wish("tea", 3))).asString()
+                    .contains("effect may not be stored");
             assertThat(catching.deliver(gid + "b", TRY, new Wish("tea", 2))).isInstanceOf(Answer.Done.class);
         }
         assertThat(amounts()).containsExactly("4", "1");
