@@ -105,9 +105,10 @@ public final class MessageMarkers {
         }
     }
 
-    /** Whether DDL may have committed the marker of a transaction that was then rolled back. On PostgreSQL it commits nothing. */
+    /** Whether DDL may have committed the marker of a transaction that was then rolled back. On PostgreSQL and in XA it commits nothing. */
     public boolean mayHaveSurvivedRollback(String gid, Connection connection) throws SQLException {
-        return Dialect.of(connection) != Dialect.POSTGRESQL && mayExist(gid, connection);
+        return !connection.isWrapperFor(PreparingConnection.class) && Dialect.of(connection) != Dialect.POSTGRESQL
+                && mayExist(gid, connection);
     }
 
     private boolean mayExist(String gid, Connection connection) throws SQLException {

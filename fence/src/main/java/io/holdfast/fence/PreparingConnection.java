@@ -41,6 +41,11 @@ final class PreparingConnection implements InvocationHandler {
                 return false;
             case "setAutoCommit" :
                 return null;
+            case "isWrapperFor" :
+                if (arguments != null && arguments[0] == PreparingConnection.class) {
+                    return true;
+                }
+                break;
             case "isClosed" :
                 return closed;
             case "close" :

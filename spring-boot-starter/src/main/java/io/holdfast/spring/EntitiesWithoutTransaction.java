@@ -56,7 +56,7 @@ final class EntitiesWithoutTransaction
 
     private static IllegalStateException refusal(String problem) {
         return new IllegalStateException(problem + ". The fence of this branch opens no transaction: write"
-                + " @Transactional on the operation, without readOnly");
+                + " @Transactional, without readOnly, on the operation or on a method that loads and changes the entity");
     }
 
     private static boolean isFlushed() {

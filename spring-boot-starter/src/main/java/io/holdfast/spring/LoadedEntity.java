@@ -1,12 +1,15 @@
 package io.holdfast.spring;
 
+import java.time.temporal.Temporal;
 import java.util.Collection;
+import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.hibernate.CacheMode;
 import org.hibernate.Hibernate;
@@ -51,32 +54,49 @@ final class LoadedEntity {
     }
 
     /**
-     * The name of an attribute that has changed, while the database still has the original.
+     * The name of an attribute that has changed, while the database still has the original. For a workflow, whose earlier runs may have saved
+     * a value that was overwritten since.
      *
      * @param stored finds the row of an entity
      */
-    Optional<String> lostAttribute(Function<Object, @Nullable Object> stored) {
-        return IntStream.range(0, original.size()).filter(i -> isLost(i, stored))
-                .mapToObj(i -> persister.getEntityName() + "." + persister.getPropertyNames()[i]).findFirst();
+    Optional<String> unwrittenAttribute(Function<Object, @Nullable Object> stored) {
+        return attribute(i -> isLost(i, stored, false));
     }
 
-    /** As {@link #lostAttribute(Function)}, in a new session, which connects only if something has changed. */
+    /** The name of an attribute that has changed, while the database has another value. Connects only if something has changed. */
     Optional<String> lostAttribute() {
         try (Session other = session.getFactory().openSession()) {
             other.setCacheMode(CacheMode.IGNORE);
-            return lostAttribute(changed -> Hibernate.unproxy(
-                    other.find(persister.getMappedClass(), persister.getIdentifier(changed, session))));
+            Function<Object, @Nullable Object> stored = changed -> Hibernate
+                    .unproxy(other.find(persister.getMappedClass(), persister.getIdentifier(changed, session)));
+            return attribute(i -> isLost(i, stored, !isTime(i)));
         }
     }
 
-    private boolean isLost(int attribute, Function<Object, @Nullable Object> rows) {
+    private Optional<String> attribute(IntPredicate condition) {
+        return IntStream.range(0, original.size()).filter(condition)
+                .mapToObj(i -> persister.getEntityName() + "." + persister.getPropertyNames()[i]).findFirst();
+    }
+
+    /** The database rounds a time, so its value differs from the one that was written. */
+    private boolean isTime(int attribute) {
+        Object value = persister.getValue(entity, attribute);
+        return value instanceof Temporal || value instanceof Date;
+    }
+
+    private boolean isLost(int attribute, Function<Object, @Nullable Object> rows, boolean needsSameValue) {
         if (persister.getPropertyTypes()[attribute] instanceof CollectionType collection) {
             Object value = persister.getValue(entity, attribute);
             Object stored = isChanged(collection, value) ? rows.apply(entity) : null;
             return stored != null && !hasSameElements(collection, value, persister.getValue(stored, attribute));
         }
-        Object stored = content(entity, attribute).equals(original.get(attribute)) ? null : rows.apply(entity);
-        return stored != null && content(stored, attribute).equals(original.get(attribute));
+        Object changed = content(entity, attribute);
+        Object stored = changed.equals(original.get(attribute)) ? null : rows.apply(entity);
+        if (stored == null) {
+            return false;
+        }
+        Object inRow = content(stored, attribute);
+        return needsSameValue ? !inRow.equals(changed) : inRow.equals(original.get(attribute));
     }
 
     /** Hibernate wraps every collection that it has loaded or saved. */

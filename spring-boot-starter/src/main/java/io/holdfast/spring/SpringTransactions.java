@@ -20,6 +20,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -163,6 +164,11 @@ final class SpringTransactions implements Transactions {
         try {
             manager.commit(transaction);
         } catch (RuntimeException e) {
+            if (e instanceof UnexpectedRollbackException && !isCommitted.get()) {
+                throw new UnexpectedRollbackException("the operation, step or undo has caught an exception that has"
+                        + " marked its transaction as rollback-only, such as one of a @Transactional method. Let that"
+                        + " exception propagate", e);
+            }
             if (!isCommitted.get()) {
                 throw e;
             }

@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.Client;
 import io.holdfast.client.CurrentScope;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.OutcomeCallback;
@@ -33,21 +34,33 @@ final class TransactionalEvents {
     }
 
     /**
-     * Refuses an event of the application that is left to Spring in a joined request or between steps, where no transaction commits.
+     * Refuses an event of the application that is left to Spring where no transaction commits: in a joined request, between steps, or in an
+     * operation that has opened none.
      *
      * @param hasFallback whether its listener also runs without a transaction
      */
     static void refuseSkipped(ApplicationEvent event, boolean hasFallback) {
-        boolean isJoined = CurrentScope.isInBody();
-        if (!isJoined && !RecordedSteps.isBetweenSteps() || ReachableCode.isLibrary(nameOf(event))
-                || hasFallback && !TransactionSynchronizationManager.isActualTransactionActive()) {
+        boolean hasTransaction = TransactionSynchronizationManager.isActualTransactionActive();
+        if (ReachableCode.isLibrary(nameOf(event)) || hasFallback && !hasTransaction) {
             return;
         }
         String problem = "a transactional listener of " + nameOf(event) + " would never run";
-        throw isJoined
-                ? StrayWrite.IN_BODY.refusal(problem
-                        + ": another service decides this transaction. Publish the event in the Confirm or Cancel of a branch")
-                : RecordedSteps.refusal(problem + " between the steps of a workflow. Publish the event in a step");
+        if (CurrentScope.isInBody()) {
+            throw StrayWrite.IN_BODY.refusal(problem
+                    + ": another service decides this transaction. Publish the event in the Confirm or Cancel of a branch");
+        }
+        if (RecordedSteps.isBetweenSteps()) {
+            throw RecordedSteps.refusal(problem + " between the steps of a workflow. Publish the event in a step");
+        }
+        if (!hasTransaction && Client.operation() != null) {
+            IllegalStateException refusal = new IllegalStateException(problem + ", because this operation has no"
+                    + " database transaction. Publish the event in a @Transactional method, or set fallbackExecution"
+                    + " on the listener");
+            CurrentScope.checkAtEnd(() -> {
+                throw refusal;
+            });
+            throw refusal;
+        }
     }
 
     private static String nameOf(ApplicationEvent event) {

@@ -20,6 +20,8 @@ import io.holdfast.client.TenantSource;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.link.Answer;
 import io.holdfast.client.link.BranchRequest;
+import io.holdfast.fence.Fence;
+import io.holdfast.fence.MessageMarkers;
 import io.holdfast.spring.MessagePhasesTest.Invoice;
 import io.holdfast.spring.MessagePhasesTest.Sender;
 import io.holdfast.spring.MessagesTest.Post;
@@ -41,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +62,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -317,6 +321,32 @@ class JpaBranchesTest {
     }
 
     @Test
+    void theMessageOfARejectedXaTryIsNotLookedForAfterTheRollback() {
+        application(Invoice.class).withBean(Prepared.class, () -> number -> code.run()).run(context -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            CompletableFuture<Boolean> mayHaveSurvived = new CompletableFuture<>();
+            code = () -> {
+                String message = context.getBean(Sender.class).send("rejected");
+                Connection connection = DataSourceUtils.getConnection(pool);
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCompletion(int status) {
+                        try {
+                            mayHaveSurvived.complete(
+                                    new MessageMarkers(Fence.local(pool)).mayHaveSurvivedRollback(message, connection));
+                        } catch (SQLException e) {
+                            mayHaveSurvived.completeExceptionally(e);
+                        }
+                    }
+                });
+                throw new RejectedException("no funds");
+            };
+            assertCancelled(holdfast.tcc().and(holdfast.branch(Prepared.class)::prepare, 1).run(), "no funds");
+            assertThat(mayHaveSurvived).isCompletedWithValue(false);
+        });
+    }
+
+    @Test
     void aPostCommitCallbackOfHibernateSendsWithoutAutoCommit() {
         pool.setAutoCommit(false);
         application(Invoice.class).run(context -> {
@@ -415,6 +445,7 @@ class JpaBranchesTest {
     @ParameterizedTest
     @CsvSource({"detached, Voucher.status was changed and not saved",
             "changed after the save, Voucher.amount was changed",
+            "detached and overwritten, Voucher.status was changed and not saved", "detached and updated, Done",
             "read-only, read-only transaction", "saved, Done"})
     void soHasOneUnderAFenceWithoutATransaction(String way, String response) {
         application(Voucher.class).withPropertyValues("holdfast.branches.job.fence=intent").run(context -> {
@@ -425,8 +456,11 @@ class JpaBranchesTest {
             code = () -> {
                 Voucher voucher = entities(context).find(Voucher.class, 1L);
                 voucher.status = "sent";
-                if (!way.equals("detached")) {
+                if (!way.startsWith("detached")) {
                     transaction.executeWithoutResult(status -> entities(context).merge(voucher));
+                } else if (!way.equals("detached")) {
+                    new JdbcTemplate(pool).update("update Voucher set status = ?",
+                            way.endsWith("updated") ? "sent" : "paid");
                 }
                 if (way.equals("changed after the save")) {
                     voucher.amount.cents = 10;

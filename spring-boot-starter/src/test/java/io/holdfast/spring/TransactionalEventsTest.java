@@ -180,6 +180,38 @@ class TransactionalEventsTest {
                 });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOperationWithoutATransactionFailsEvenIfItCatchesTheRefusal(boolean opensOne) {
+        CompletableFuture<ApplicationContext> publisher = new CompletableFuture<>();
+        application().withPropertyValues("holdfast.branches.money.fence=intent")
+                .withBean(Banks.Bank.class, () -> new Banks.Bank(database) {
+                    @Override
+                    public void hold(int amount) {
+                        Runnable publish = () -> publisher.join().publishEvent(new Ordered("a"));
+                        if (opensOne) {
+                            new TransactionTemplate(new DataSourceTransactionManager(database))
+                                    .executeWithoutResult(status -> publish.run());
+                        } else {
+                            assertThatThrownBy(publish::run).isInstanceOf(IllegalStateException.class);
+                        }
+                    }
+
+                    @Override
+                    public void release(int amount) {
+                        // Nothing is held.
+                    }
+                }).run(context -> {
+                    publisher.complete(context);
+                    if (opensOne) {
+                        assertThat(Banks.hold(context, 1)).isNotInstanceOf(Outcome.Cancelled.class);
+                        assertThat(listeners.calls).contains("before", "committed");
+                    } else {
+                        assertThatThrownBy(Banks.hold(context, 1)::get).hasStackTraceContaining("would never run");
+                    }
+                });
+    }
+
     @Test
     void aListenerBeginsTransactionsAfterTheCommit() {
         application().run(context -> {
