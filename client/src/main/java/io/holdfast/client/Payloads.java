@@ -1,19 +1,24 @@
 package io.holdfast.client;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Type;
+import java.math.BigDecimal;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.MapperConfig;
-import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
@@ -26,6 +31,8 @@ import tools.jackson.databind.module.SimpleModule;
 final class Payloads {
 
     private static final byte[] NOTHING = {};
+    /** A number with a larger exponent is not written out. */
+    private static final int MAX_ZEROS = 100;
 
     private static final JsonMapper JSON = JsonMapper.builder().addModule(KotlinInstantiators.module())
             // A set keeps the order in which its sender iterates over it.
@@ -39,7 +46,11 @@ final class Payloads {
             .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
             .build();
 
-    private static final JsonMapper STRICT_JSON = JSON.rebuild()
+    /** Jackson would cut off the fraction of a number for a field that takes whole ones. */
+    private static final JsonMapper EXACT_JSON = JSON.rebuild().disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .build();
+
+    private static final JsonMapper STRICT_JSON = EXACT_JSON.rebuild()
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
     /** Ignores {@code @JsonInclude}, which can turn an empty value into null or a default. */
@@ -139,13 +150,34 @@ final class Payloads {
         try {
             try {
                 return STRICT_JSON.readValue(payload, type);
-            } catch (UnrecognizedPropertyException ofAnotherRelease) {
+            } catch (MismatchedInputException ofAnotherRelease) {
+                requireNoFractionLost(payload, type);
                 return readKnownFields(payload, type);
             }
         } catch (JacksonException e) {
             throw new IllegalArgumentException(
                     "a payload cannot be read as " + type.toCanonical() + ": " + e.getOriginalMessage(), e);
         }
+    }
+
+    /** Accepts {@code 12.0} for a whole number. */
+    private static void requireNoFractionLost(byte[] payload, JavaType type) {
+        ByteArrayOutputStream normalized = new ByteArrayOutputStream();
+        try (JsonParser in = JSON.createParser(payload); JsonGenerator out = JSON.createGenerator(normalized)) {
+            for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+                if (token == JsonToken.VALUE_NUMBER_FLOAT && isWhole(in.getDecimalValue())) {
+                    out.writeNumber(in.getBigIntegerValue());
+                } else {
+                    out.copyCurrentEventExact(in);
+                }
+            }
+        }
+        var unused = EXACT_JSON.readValue(normalized.toByteArray(), type);
+    }
+
+    private static boolean isWhole(BigDecimal number) {
+        int scale = number.stripTrailingZeros().scale();
+        return scale <= 0 && scale > -MAX_ZEROS;
     }
 
     /** A record without any known field is of another type, such as the input of a Try that has since come to return a value. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
@@ -57,5 +58,17 @@ class PayloadsTest {
 
         assertThatThrownBy(() -> Payloads.read(line, Payloads.type(Hold.class))).hasMessageContaining("none of them");
         assertThat(Payloads.read(line, Payloads.type(Renamed.class))).isEqualTo(new Renamed("tea"));
+    }
+
+    private static Object line(String json) {
+        return Objects.requireNonNull(Payloads.read(json.getBytes(StandardCharsets.UTF_8), Payloads.type(Line.class)));
+    }
+
+    @Test
+    void aFractionIsNotCutOff() {
+        assertThatThrownBy(() -> line("{\"pieces\": 12.99}")).hasMessageContaining("12.99");
+        assertThatThrownBy(() -> line("{\"unit\": \"kg\", \"pieces\": 0.5}")).hasMessageContaining("0.5");
+        assertThat(line("{\"item\": \"tea\", \"pieces\": 12.0, \"price\": 4.00, \"size\": \"SMALL\"}"))
+                .isEqualTo(new Line("tea", 12, new BigDecimal("4.00"), Size.SMALL));
     }
 }
