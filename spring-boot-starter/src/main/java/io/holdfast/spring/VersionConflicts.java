@@ -54,7 +54,7 @@ final class VersionConflicts implements TransactionSynchronization {
     private enum Owner {
         /** It has sent no message, so its conflicts are its own matter. */
         APPLICATION,
-        /** It may handle a conflict in any way, but not discard its count. */
+        /** It may handle a conflict in any way, but not discard, log or only return its count. */
         SENDER,
         OPERATION
     }
@@ -178,7 +178,7 @@ final class VersionConflicts implements TransactionSynchronization {
         if (rows == Statement.SUCCESS_NO_INFO) {
             lacksCounts = true;
         } else if (rows == 0) {
-            (isReturned && ResultUse.isExamined() ? seen : ignored).add(row);
+            (isReturned && isExamined() ? seen : ignored).add(row);
             stale.putIfAbsent(entity, ((Map<?, ?>) Objects.requireNonNull(parameter)).get(ORIGINAL_VERSION));
         } else if (rows > 0 && stale.containsKey(entity)) {
             ignored.add(row);
@@ -189,6 +189,10 @@ final class VersionConflicts implements TransactionSynchronization {
         if (isCommitting) {
             requireNoneLost();
         }
+    }
+
+    private boolean isExamined() {
+        return owner == Owner.OPERATION ? ResultUse.isExamined() : ResultUse.isExaminedInTransaction();
     }
 
     private static String idOf(Object entity) {

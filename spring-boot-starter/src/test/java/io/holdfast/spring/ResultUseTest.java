@@ -1,0 +1,102 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** What counts as a decision on an update count before the commit. */
+class ResultUseTest {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ResultUseTest.class);
+
+    record Response(boolean isSuccess) {
+        static Response of(int rows) {
+            return new Response(rows > 0);
+        }
+    }
+
+    private final List<Object> sent = new ArrayList<>();
+    private boolean isExamined;
+    private final IntSupplier update = (IntSupplier) Proxy.newProxyInstance(getClass().getClassLoader(),
+            new Class<?>[]{IntSupplier.class}, (proxy, method, arguments) -> {
+                isExamined = ResultUse.isExaminedInTransaction();
+                return 0;
+            });
+
+    private boolean examines(Supplier<?> sender) {
+        var unused = new TransactionTemplate(new DataSourceTransactionManager(Databases.fresh()))
+                .execute(status -> sender.get());
+        return isExamined;
+    }
+
+    private int returnsCount() {
+        int rows = update.getAsInt();
+        sent.add("message");
+        return rows;
+    }
+
+    private boolean returnsComparison() {
+        int rows = update.getAsInt();
+        sent.add("message");
+        return rows == 1;
+    }
+
+    private boolean returnsEarly() {
+        if (update.getAsInt() == 0) {
+            return false;
+        }
+        sent.add("message");
+        return true;
+    }
+
+    @Test
+    void aCountThatOnlyLeavesTheTransactionIsNotExamined() {
+        assertThat(examines(() -> returnsCount())).isFalse();
+        assertThat(examines(() -> returnsComparison())).isFalse();
+        assertThat(examines(() -> Response.of(returnsCount()))).isFalse();
+    }
+
+    @Test
+    void neitherIsOneThatIsOnlyLogged() {
+        assertThat(examines(() -> {
+            boolean isSaved = update.getAsInt() > 0;
+            LOG.debug("saved: {}, messages: {}", isSaved, sent.size());
+            LOG.debug("saved: " + isSaved);
+            return sent.add("message");
+        })).isFalse();
+    }
+
+    @Test
+    void aDecisionInTheTransactionIsAnExamination() {
+        assertThat(examines(() -> returnsEarly())).isTrue();
+        assertThat(examines(() -> returnsComparison() ? "saved" : String.valueOf(sent.size()))).isTrue();
+        assertThat(examines(() -> {
+            int rows = update.getAsInt();
+            LOG.debug("rows: {}", rows);
+            if (rows > 0) {
+                sent.add("message");
+            }
+            return rows;
+        })).isTrue();
+        assertThat(examines(() -> {
+            int total = 0;
+            for (int i = 0; i < 2; i++) {
+                total += update.getAsInt();
+            }
+            return total;
+        })).isTrue();
+        assertThat(examines(() -> {
+            sent.add(update.getAsInt());
+            return sent;
+        })).isTrue();
+    }
+}
