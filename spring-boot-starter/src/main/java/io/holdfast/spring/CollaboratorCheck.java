@@ -32,7 +32,7 @@ final class CollaboratorCheck {
         ReachableCode code = new ReachableCode(definition.beans(), participant);
         for (Method operation : definition.operations()) {
             try {
-                verify(definition, operation, code.from(operation));
+                verify(definition, code, operation);
                 if ((definition.requiresAtomicity() || definition.style() == FenceStyle.STEPS)
                         && AwaitedTaskCheck.isOn(definition.beans())) {
                     AwaitedTaskCheck.verifyOperation(code, operation);
@@ -48,11 +48,12 @@ final class CollaboratorCheck {
         }
     }
 
-    private static void verify(ParticipantDefinition definition, Method operation, List<Call> calls) {
+    private static void verify(ParticipantDefinition definition, ReachableCode code, Method operation) {
+        List<Call> calls = code.from(operation);
         boolean hasNoUser = !operation.isAnnotationPresent(Try.class) && !DeclarationChecks.areOff(definition.beans())
                 && calls.stream().noneMatch(CollaboratorCheck::setsAuthentication);
         if (definition.requiresAtomicity() || definition.style() == FenceStyle.STEPS) {
-            OwnConnectionCheck.verify(definition, calls);
+            OwnConnectionCheck.verify(definition, new IndependentCode(code, operation), calls);
         }
         boolean hasOneTransaction = definition.requiresAtomicity() || definition.style() == FenceStyle.STEPS
                 && DeclarationChecks.isOn(definition.beans(), SecondTransaction.CHECK);

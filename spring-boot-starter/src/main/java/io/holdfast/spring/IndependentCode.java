@@ -1,12 +1,14 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.TransactionContext;
+import io.holdfast.spring.ReachableCode.Call;
 import io.holdfast.spring.ReachableCode.Lambdas;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.function.Predicate;
 import org.springframework.scheduling.annotation.Async;
 
-/** The parts of a body whose effects may remain after a cancel: blocks of {@code independently}, and tasks that may outlive it. */
+/** The parts of a body or operation whose effects may remain after a cancel: blocks of {@code independently}, and tasks that may outlive it. */
 record IndependentCode(ReachableCode code, Method method) {
 
     /** Whether one of them has an effect, or may have it because its lambda is unknown. */
@@ -15,6 +17,13 @@ record IndependentCode(ReachableCode code, Method method) {
                 .anyMatch(lambdas -> lambdas.task().isUnknown() || effect.test(code.regionOf(lambdas)))
                 || code.from(method).stream().filter(call -> WritingCalls.annotations(call).contains(Async.class))
                         .map(code::regionOf).anyMatch(effect);
+    }
+
+    /** Whether a block of {@code independently} has an effect, or may have it. */
+    boolean hasInBlock(Predicate<List<Call>> effect) {
+        return code.lambdasOf(method).stream().filter(IndependentCode::isIndependent)
+                .filter(lambdas -> lambdas.task().callee().name().equals("independently"))
+                .anyMatch(lambdas -> lambdas.task().isUnknown() || effect.test(lambdas.calls().get()));
     }
 
     private static boolean isIndependent(Lambdas lambdas) {

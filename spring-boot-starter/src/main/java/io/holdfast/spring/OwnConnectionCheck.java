@@ -15,9 +15,11 @@ final class OwnConnectionCheck {
     }
 
     /** @throws WrongSetupException for the first such call */
-    static void verify(ParticipantDefinition definition, List<Call> calls) {
-        if (!DeclarationChecks.isOn(definition.beans(), CODE) || AwaitedTaskCheck.isIndependent(calls)
-                || calls.stream().anyMatch(OwnConnectionCheck::writesInTransaction)) {
+    static void verify(ParticipantDefinition definition, IndependentCode independent, List<Call> calls) {
+        if (!DeclarationChecks.isOn(definition.beans(), CODE)
+                || calls.stream().anyMatch(OwnConnectionCheck::writesInTransaction)
+                || AwaitedTaskCheck.isIndependent(calls) && independent.hasInBlock(block -> block.stream()
+                        .anyMatch(call -> beginsJpaTransaction(call) || opensConnection(call)))) {
             return;
         }
         for (Call call : calls) {

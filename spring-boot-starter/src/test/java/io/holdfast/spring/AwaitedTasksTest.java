@@ -215,6 +215,14 @@ class AwaitedTasksTest {
         }
     }
 
+    static class AlsoWritesAnAuditLog extends WritesOnItsOwnConnection {
+        @Override
+        public void refill(String item) {
+            super.refill(item);
+            TransactionContext.independently(() -> System.out.println(item));
+        }
+    }
+
     static class Wallet {
         @Transactional(propagation = Propagation.REQUIRES_NEW)
         public void debit() {
@@ -268,11 +276,12 @@ class AwaitedTasksTest {
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T13]"));
     }
 
-    @Test
-    void neitherCanAnOperation() {
-        application(WritesOnItsOwnConnection.class)
+    @ParameterizedTest
+    @ValueSource(classes = {WritesOnItsOwnConnection.class, AlsoWritesAnAuditLog.class})
+    void neitherCanAnOperation(Class<?> bean) {
+        application(bean)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast P10]"));
-        application(WritesOnItsOwnConnection.class).withPropertyValues("holdfast.checks=P10")
+        application(bean).withPropertyValues("holdfast.checks=P10")
                 .run(context -> assertThat(context).hasNotFailed());
     }
 

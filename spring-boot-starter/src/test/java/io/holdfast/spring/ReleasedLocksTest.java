@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.baomidou.mybatisplus.extension.toolkit.ChainWrappers;
+import io.holdfast.client.TransactionContext;
 import io.holdfast.client.Workflow;
 import io.holdfast.spring.Banks.Till;
 import java.util.Map;
@@ -125,6 +126,29 @@ class ReleasedLocksTest {
         }
     }
 
+    static class LockedWithAnAuditLog extends Base {
+        LockedWithAnAuditLog(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public synchronized void pay(int amount) {
+            payIfUntouched(amount);
+            TransactionContext.independently(() -> Banks.move(db, "held", "held", 0));
+        }
+    }
+
+    static class LockAroundAnIndependentBlock extends Base {
+        LockAroundAnIndependentBlock(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public synchronized void pay(int amount) {
+            TransactionContext.independently(() -> payIfUntouched(amount));
+        }
+    }
+
     static class HarmlessLocks extends Base {
         HarmlessLocks(DataSource db) {
             super(db);
@@ -157,7 +181,7 @@ class ReleasedLocksTest {
 
     @ParameterizedTest
     @ValueSource(classes = {SynchronizedMethod.class, SynchronizedBlock.class, LockingHelper.class, LockedChains.class,
-            LockedMapper.class})
+            LockedMapper.class, LockedWithAnAuditLog.class})
     void aReadAndAWriteUnderALockAreRefused(Class<?> participant) {
         Banks.with(participant)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast P13]"));
@@ -168,6 +192,7 @@ class ReleasedLocksTest {
     @Test
     void otherLocksAreAccepted() {
         Banks.with(HarmlessLocks.class).run(context -> assertThat(context).hasNotFailed());
+        Banks.with(LockAroundAnIndependentBlock.class).run(context -> assertThat(context).hasNotFailed());
         Banks.with(LockAroundAStep.class).withPropertyValues("holdfast.branches.payment.fence=steps")
                 .run(context -> assertThat(context).hasNotFailed());
     }
