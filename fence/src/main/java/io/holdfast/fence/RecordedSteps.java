@@ -3,14 +3,11 @@ package io.holdfast.fence;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.RejectedException;
 import io.holdfast.fence.StepTable.Row;
-import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -26,16 +23,13 @@ public final class RecordedSteps {
     public static final int MAX_RESULT_CHARS = 1_048_576;
     /** The longest name of a step, in characters. */
     public static final int MAX_NAME_CHARS = 128;
-    /** Each run reads all results. */
-    private static final long MAX_CHARS = 16L * MAX_RESULT_CHARS;
     /** Each of them keeps an entity or a result in memory until the run ends. */
     static final int MAX_FINAL_CHECKS = 200_000;
-    private static final int MAX_REASON_CHARS = 4_096;
     /** The time of the replays grows with the square of the steps. */
     private static final int MAX_REPLAYED_FOR_UNDO = 500;
     private static final long LEAST_WAIT_MILLIS = 50;
     private static final long MOST_WAIT_MILLIS = 60_000;
-    private static final Duration AT_ONCE = Duration.ofMillis(1);
+    static final Duration AT_ONCE = Duration.ofMillis(1);
     private static final ThreadLocal<@Nullable RecordedSteps> CURRENT = new ThreadLocal<>();
 
     /** Takes a step back. */
@@ -84,7 +78,7 @@ public final class RecordedSteps {
     public static final class RepeatException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        private final OngoingException waits;
+        final OngoingException waits;
 
         public RepeatException(OngoingException waits) {
             super("the step waits for another transaction", null, false, false);
@@ -97,10 +91,10 @@ public final class RecordedSteps {
     private final StepLog log;
     /** Without row 0. */
     private final List<Row> recorded;
+    private final StepRecorder recorder;
     private final boolean takesBack;
     private final long untilNanos;
     private final Deque<Undoable> undoable = new ArrayDeque<>();
-    private long chars;
     private int last;
     private long recordedAtMillis;
     private boolean isInStep;
@@ -126,7 +120,7 @@ public final class RecordedSteps {
         this.takesBack = takesBack;
         // The rest is for the step that has begun by then, and for the answer.
         untilNanos = System.nanoTime() + timeout.toNanos() / 2;
-        recorded.forEach(row -> chars += row.result().length());
+        recorder = new StepRecorder(log, recorded, takesBack, this::askAgain);
     }
 
     /** Those of the workflow that runs on this thread; null for none. */
@@ -430,7 +424,7 @@ public final class RecordedSteps {
             requireTime();
             if (found == null && undo != null) {
                 // If the process dies in this step, a Compensate knows that it may have run.
-                found = record(new Row(number, name, StepState.BEGUN, StepProgress.UNCHANGED.column()), null, null);
+                found = recorder.begin(number, name);
             }
             if (found == null || found.state() == StepState.BEGUN) {
                 requireSame(number, name, found);
@@ -461,7 +455,7 @@ public final class RecordedSteps {
     private Row runUnlessCancelled(int number, String name, Callable<String> work, @Nullable Undo undo)
             throws Exception {
         try {
-            Row row = run(number, name, work, undo);
+            Row row = recorder.run(number, name, work, undo);
             hasMoved |= !WaitingStep.isCancelled(row);
             return row;
         } catch (OngoingException waits) {
@@ -471,72 +465,5 @@ public final class RecordedSteps {
             }
             throw waits;
         }
-    }
-
-    private Row run(int number, String name, Callable<String> work, @Nullable Undo undo) throws Exception {
-        try {
-            return record(new Row(number, name, StepState.DONE, ""), work, undo);
-        } catch (RepeatException rolledBack) {
-            return record(new Row(number, name, StepState.DONE, ""), () -> {
-                throw rolledBack.waits;
-            }, undo);
-        } catch (RejectedException no) {
-            String why = String.valueOf(no.getMessage()).replace('\0', ' ');
-            why = why.substring(0, Math.min(MAX_REASON_CHARS, why.length()));
-            // Repairs a character that was cut in two.
-            why = new String(why.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
-            return record(new Row(number, name, StepState.REFUSED, no.code() + "\n" + why), null, undo);
-        }
-    }
-
-    /** Records a step, unless another run was faster. Returns what is recorded. */
-    private Row record(Row row, @Nullable Callable<String> work, @Nullable Undo undo) throws Exception {
-        return Objects.requireNonNull(log.change(askAgain(), (connection, now) -> {
-            if (now != (takesBack ? StepState.CANCELLING : StepState.RUNNING)) {
-                // It has ended, or is taken back: the next call finds that out.
-                throw new OngoingException(AT_ONCE);
-            }
-            Row before = log.table().find(connection, log.call(), row.step());
-            if (before != null && (before.state() != StepState.BEGUN || WaitingStep.isCancelled(before))) {
-                return before;
-            }
-            if (before != null && row.state() == StepState.BEGUN) {
-                // Another run has begun it, and may have recorded its progress.
-                return before;
-            }
-            if (before != null && undo != null && row.state() == StepState.REFUSED) {
-                new WaitingStep(log, row.step(), undo).rejected(before);
-            }
-            Callable<String> step = work == null ? null : watched(connection, row, before, work, undo);
-            Row complete = step == null ? row : new Row(row.step(), row.name(), row.state(), result(row, step));
-            if (before == null) {
-                log.table().insert(connection, log.call(), complete);
-            } else {
-                log.table().update(connection, log.call(), complete);
-            }
-            return complete;
-        }));
-    }
-
-    /** The work of a step, which records its progress if it waits. */
-    private Callable<String> watched(Connection connection, Row row, @Nullable Row before, Callable<String> work,
-            @Nullable Undo undo) {
-        if (before == null) {
-            return () -> StepWithoutUndo.run(log, connection, row, work);
-        }
-        return undo == null
-                ? work
-                : () -> new WaitingStep(log, row.step(), undo).run(connection, before, work, takesBack);
-    }
-
-    private String result(Row row, Callable<String> work) throws Exception {
-        String result = work.call();
-        if (result.length() > MAX_RESULT_CHARS || chars + result.length() > MAX_CHARS) {
-            throw new IllegalStateException("step \"" + row.name() + "\" returns " + result.length()
-                    + " characters of JSON; allowed: " + MAX_RESULT_CHARS + ", and " + MAX_CHARS
-                    + " in all steps together. Write them to a table, and return their key");
-        }
-        chars += result.length();
-        return result;
     }
 }
