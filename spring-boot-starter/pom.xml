@@ -11,6 +11,7 @@
   <properties><maven.compiler.release>${sdk.release}</maven.compiler.release><hibernate.version>6.6.18.Final</hibernate.version>
     <!-- Where Spring Boot 4 has moved classes. -->
     <spring-boot4.version>4.1.2</spring-boot4.version>
+    <hibernate7.version>7.4.13.Final</hibernate7.version>
     <servlet.version>6.0.0</servlet.version>
     <tomcat.version>10.1.55</tomcat.version>
     <!-- The oldest that applications have: that of Spring Boot 3.5. -->
@@ -133,6 +134,30 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <!-- For HibernateLinkageTest. -->
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>hibernate-of-spring-boot-4</id>
+            <phase>process-test-classes</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate7.version}</version>
+                  <outputDirectory>${project.build.testOutputDirectory}</outputDirectory><destFileName>hibernate-7.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
   <profiles>
     <profile>
       <!-- mvn -Pkotlin: also compiles, lints and runs the tests in src/test/kotlin. -->

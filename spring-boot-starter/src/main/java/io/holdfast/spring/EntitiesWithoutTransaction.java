@@ -1,7 +1,9 @@
 package io.holdfast.spring;
 
+import java.lang.reflect.Method;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.DeleteContext;
@@ -21,6 +23,8 @@ import org.hibernate.event.spi.PostLoadEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Fails an operation whose fence opens no transaction if JPA drops its changes: those to a detached entity, and those in a read-only
@@ -36,6 +40,8 @@ final class EntitiesWithoutTransaction
 
     /** Further entities of an operation are not watched. */
     private static final int MAX_ENTITIES = 200_000;
+    /** Its return type differs between Hibernate 6 and 7. */
+    private static final Method SESSION_OF_INSERT = ClassUtils.getMethod(PostInsertEvent.class, "getSession");
     static final OperationWatch<Map<Object, LoadedEntity>> OF_OPERATION = new OperationWatch<>(IdentityHashMap::new,
             EntitiesWithoutTransaction::requireSaved);
 
@@ -71,7 +77,10 @@ final class EntitiesWithoutTransaction
 
     @Override
     public void onPostInsert(PostInsertEvent event) {
-        watch(event.getEntity(), event.getPersister(), event.getSession());
+        if (OF_OPERATION.current() != null) {
+            watch(event.getEntity(), event.getPersister(), (SharedSessionContractImplementor) Objects
+                    .requireNonNull(ReflectionUtils.invokeMethod(SESSION_OF_INSERT, event)));
+        }
     }
 
     @Override
