@@ -116,22 +116,28 @@ final class SpringSurroundings implements Surroundings {
         }
     }
 
+    /** Also in a listener after a commit, because the session of a request outlives its transactions. */
+    private static boolean mayHaveIdleSession() {
+        return HAS_HIBERNATE && (!TransactionSynchronizationManager.isActualTransactionActive()
+                || TransactionProgress.isBetweenTransactions());
+    }
+
     @Override
     public boolean cachesRows() {
-        return HAS_HIBERNATE && !TransactionSynchronizationManager.isActualTransactionActive()
+        return mayHaveIdleSession()
                 && StaleEntities.arePossible(TransactionSynchronizationManager.getResourceMap().values());
     }
 
     @Override
     public void afterCancel() {
-        if (HAS_HIBERNATE && !TransactionSynchronizationManager.isActualTransactionActive()) {
+        if (mayHaveIdleSession()) {
             StaleEntities.discardChanges(TransactionSynchronizationManager.getResourceMap().values());
         }
     }
 
     @Override
     public void afterBranches() {
-        if (HAS_HIBERNATE && !TransactionSynchronizationManager.isActualTransactionActive()) {
+        if (mayHaveIdleSession()) {
             StaleEntities.reload(TransactionSynchronizationManager.getResourceMap().values());
         }
     }

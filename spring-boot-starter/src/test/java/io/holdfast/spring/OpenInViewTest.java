@@ -40,6 +40,7 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -108,6 +109,21 @@ class OpenInViewTest {
             shelf.visits += isChangedBefore ? 1 : 0;
             order(context);
         })).isEqualTo(isChangedBefore ? "4 0 2" : "4 0 1");
+    }
+
+    @Test
+    void soDoesOneAfterATransactionOfAListener() {
+        assertThat(afterRequest((context, shelf) -> new TransactionTemplate(new JpaTransactionManager(
+                (EntityManagerFactory) TransactionSynchronizationManager.getResourceMap().keySet().iterator().next()))
+                .executeWithoutResult(
+                        status -> TransactionSynchronizationManager
+                                .registerSynchronization(new TransactionSynchronization() {
+                                    @Override
+                                    public void afterCompletion(int outcome) {
+                                        order(context);
+                                    }
+                                }))))
+                .isEqualTo("4 0 1");
     }
 
     @Test
