@@ -21,7 +21,6 @@ import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -43,7 +42,7 @@ final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPostProce
         setProxyTargetClass(true);
         setBeforeExistingAdvisors(false);
         setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
-        this.advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, GlobalTransaction.class, true),
+        this.advisor = new DefaultPointcutAdvisor(new TransactionPointcut(),
                 new Advice(client));
     }
 
@@ -168,10 +167,8 @@ final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPostProce
 
         private static String deadline(MethodInvocation invocation) {
             Object target = invocation.getThis();
-            Method method = target == null
-                    ? invocation.getMethod()
-                    : AopUtils.getMostSpecificMethod(invocation.getMethod(), AopUtils.getTargetClass(target));
-            GlobalTransaction mark = AnnotatedElementUtils.findMergedAnnotation(method, GlobalTransaction.class);
+            GlobalTransaction mark = TransactionPointcut.annotationOf(invocation.getMethod(),
+                    target == null ? invocation.getMethod().getDeclaringClass() : AopUtils.getTargetClass(target));
             return mark == null ? "" : mark.deadline();
         }
     }
