@@ -67,6 +67,11 @@ interface BranchRows extends OwnTable {
         return found;
     }
 
+    /** @throws IllegalStateException if the fence intent has left the row, which this transaction has locked, in its present state */
+    default void requireNoIntent(Connection connection, BranchCall call) throws SQLException {
+        // That fence uses only the layout of FenceTable.
+    }
+
     /** Decides a call. If its method has to run, the row is {@link BranchState#RUNNING} until {@link #complete}. */
     default Transition begin(Connection connection, BranchCall call, boolean met, long nowMillis) throws SQLException {
         if (call.operation() == Operation.CONFIRM && beginConfirm(connection, call)) {
@@ -77,6 +82,9 @@ interface BranchRows extends OwnTable {
                 first.result() == FenceResult.RAN ? BranchState.RUNNING : first.next(), met, nowMillis);
         Transition transition = Transition.of(call.operation(), found);
         if (found != null && transition.result() == FenceResult.RAN) {
+            if (found.isUnfinished()) {
+                requireNoIntent(connection, call);
+            }
             markRunning(connection, call, nowMillis);
         }
         return transition;

@@ -27,9 +27,13 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
     /** The row of the table's own id. Ids of transactions are never empty. */
     private static final String ID_GID = "''";
     private static final String ID_BRANCH = "'id'";
+    /** From this value on, {@code met} says that the fence intent has begun a method. Earlier releases only compare it with 0. */
+    private static final int MET_OF_INTENT = 1_000_000_000;
 
     private final String table;
     private final String changeSql;
+    private final String intentSql;
+    private final String endIntentSql;
     private final String completeSql;
     private final String leftSql;
     private final String stateSql;
@@ -43,8 +47,10 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
     FenceTable(String table, String nowSql) {
         this.table = table;
         insertSql = "insert into " + table + " " + COLUMNS + " values (?, ?, ?, 0, ?)";
-        changeSql = "update " + table + " set state = ?, changed_at_millis = " + nowSql + " + ?" + KEY
-                + " and state = ?";
+        String change = "state = ?, changed_at_millis = " + nowSql + " + ?" + KEY + " and state = ?";
+        changeSql = "update " + table + " set " + change;
+        intentSql = "update " + table + " set met = " + MET_OF_INTENT + ", " + change;
+        endIntentSql = "update " + table + " set met = 1, " + change;
         leftSql = "select changed_at_millis - " + nowSql + " from " + table + KEY;
         stateSql = "select state from " + table + KEY;
         updateSql = "update " + table + " set state = ?, changed_at_millis = ?" + KEY;
@@ -165,7 +171,29 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
      */
     final boolean change(Connection connection, BranchCall call, BranchState from, BranchState to, long aheadMillis)
             throws SQLException {
-        try (PreparedStatement change = connection.prepareStatement(changeSql)) {
+        return change(changeSql, connection, call, from, to, aheadMillis);
+    }
+
+    /** As {@link #change}, for the fence intent. */
+    final boolean changeIntent(Connection connection, BranchCall call, BranchState from, BranchState to,
+            long aheadMillis)
+            throws SQLException {
+        return change(to.isUnfinished() ? intentSql : endIntentSql, connection, call, from, to, aheadMillis);
+    }
+
+    @Override
+    public final void requireNoIntent(Connection connection, BranchCall call) throws SQLException {
+        Row row = lock(connection, call);
+        if (row != null && row.met() >= MET_OF_INTENT) {
+            throw new IllegalStateException(call + " continues what an instance with the fence intent has begun, which"
+                    + " may have had any part of its effect. It waits for an instance with that fence");
+        }
+    }
+
+    private boolean change(String sql, Connection connection, BranchCall call, BranchState from, BranchState to,
+            long aheadMillis)
+            throws SQLException {
+        try (PreparedStatement change = connection.prepareStatement(sql)) {
             change.setString(1, to.column());
             change.setLong(2, aheadMillis);
             change.setString(3, column(call.gid()));

@@ -39,9 +39,9 @@ final class SqlIntentRows extends InDatabase<FenceTable> implements IntentRows, 
                         : found;
                 BranchState to = BranchState.ofColumn(column);
                 if (to == TRYING) {
-                    table.change(connection, call, present, to, runs.toMillis());
+                    table.changeIntent(connection, call, present, to, runs.toMillis());
                 } else if (to != present) {
-                    table.change(connection, call, present, to, 0);
+                    table.changeIntent(connection, call, present, to, 0);
                 }
             }
             return new Found(state, Duration.ZERO);
@@ -52,7 +52,8 @@ final class SqlIntentRows extends InDatabase<FenceTable> implements IntentRows, 
     public String end(Delivery delivery, String from, String next) throws Exception {
         FenceTable table = database.rows();
         return transaction(delivery, (connection, met) -> {
-            if (table.change(connection, delivery.call(), BranchState.ofColumn(from), BranchState.ofColumn(next), 0)) {
+            if (table.changeIntent(connection, delivery.call(), BranchState.ofColumn(from), BranchState.ofColumn(next),
+                    0)) {
                 return from;
             }
             @Nullable

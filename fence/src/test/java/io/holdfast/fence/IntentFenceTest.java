@@ -1,13 +1,20 @@
 package io.holdfast.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
+import io.holdfast.api.RejectedException;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class IntentFenceTest {
 
@@ -35,5 +42,35 @@ class IntentFenceTest {
 
         assertThat(passage.result()).isEqualTo(FenceResult.REFUSED);
         assertThat(held).hasValue(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TRY, CANCEL", "ACTION, COMPENSATE"})
+    void theFenceLocalDoesNotRevertAnAttemptThatMayHaveHadNoEffect(Operation forward, Operation backward)
+            throws Exception {
+        JdbcDataSource database = new JdbcDataSource();
+        database.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        Fence intent = Fence.intent(database, FenceSettings.defaults());
+        Fence local = Fence.local(database);
+        AtomicInteger releases = new AtomicInteger();
+
+        assertThatThrownBy(() -> intent.pass(delivery("rejected", forward), () -> {
+            throw new RejectedException("sold out");
+        })).isInstanceOf(RejectedException.class);
+        assertThatThrownBy(() -> local.pass(delivery("rejected", backward), releases::incrementAndGet))
+                .hasMessageContaining("waits for an instance with that fence");
+        assertThat(releases).hasValue(0);
+        assertThat(intent.pass(delivery("rejected", backward), () -> 0).result()).isEqualTo(FenceResult.RAN);
+
+        intent.pass(delivery("held", forward), () -> 0);
+        assertThatThrownBy(() -> local.pass(delivery("held", backward), () -> {
+            throw new OngoingException();
+        })).isInstanceOf(OngoingException.class);
+        local.pass(delivery("held", backward), releases::incrementAndGet);
+        assertThat(releases).hasValue(1);
+    }
+
+    private static Delivery delivery(String gid, Operation operation) {
+        return new Delivery(new BranchCall(gid, "stock.1", operation), Duration.ofSeconds(30), () -> 0);
     }
 }
