@@ -44,6 +44,7 @@ public final class Client implements Holdfast {
     private static final AtomicInteger THREADS = new AtomicInteger();
 
     private final Link link;
+    private final UnansweredSagas unansweredSagas = new UnansweredSagas();
     private final ClientSettings settings;
     private final Surroundings surroundings;
     private final OpenTransactions.Registration forCleanUp;
@@ -259,7 +260,7 @@ public final class Client implements Holdfast {
         try {
             return learned(Outcomes.of(link.find(gid)));
         } catch (RefusedException e) {
-            return untold(gid, e);
+            return untold(gid, e, false);
         } catch (NoAnswerException e) {
             return new Outcomes.Pending<>(gid, "the coordinator does not answer");
         }
@@ -272,7 +273,7 @@ public final class Client implements Holdfast {
             return learned(Outcomes.of(link.decide(gid, Choice.cancel("cancelled by its caller", ANSWER_LIMIT))));
         } catch (RefusedException e) {
             TransactionStatus now = e.transaction();
-            return now == null ? untold(gid, e) : Outcomes.of(now);
+            return now == null ? untold(gid, e, true) : Outcomes.of(now);
         } catch (NoAnswerException e) {
             return new Outcomes.Pending<>(gid, "the coordinator does not answer");
         }
@@ -289,11 +290,19 @@ public final class Client implements Holdfast {
     }
 
     /** A refusal says nothing about the transaction, unless there is none. */
-    private static Outcome<Void> untold(String gid, RefusedException refused) {
+    private Outcome<Void> untold(String gid, RefusedException refused, boolean cancels) {
         if (refused.code() == ErrorCode.NOT_FOUND) {
-            throw notFound(gid, refused);
+            Outcome<Void> outcome = unansweredSagas.resolve(link, gid, cancels);
+            if (outcome == null) {
+                throw notFound(gid, refused);
+            }
+            return outcome;
         }
         return new Outcomes.Pending<>(gid, "the coordinator has refused to answer: " + refused.getMessage());
+    }
+
+    UnansweredSagas unansweredSagas() {
+        return unansweredSagas;
     }
 
     static NoTransactionException notFound(String gid, RefusedException refused) {
@@ -331,7 +340,7 @@ public final class Client implements Holdfast {
             surroundings.beforeWaiting();
             return Outcomes.of(link.await(gid, Link.Until.DECIDED, wait));
         } catch (RefusedException e) {
-            return untold(gid, e);
+            return untold(gid, e, false);
         } catch (NoAnswerException e) {
             return new Outcomes.Pending<>(gid, "the coordinator does not answer");
         }

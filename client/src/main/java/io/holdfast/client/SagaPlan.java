@@ -98,6 +98,10 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
                     : OpenTransaction.refusedBegin(e);
         } catch (NoAnswerException e) {
             if (e.mayHaveBeenDone()) {
+                // The retry of an operation submits its Saga again.
+                if (!(scope instanceof BranchScope)) {
+                    client.unansweredSagas().add(id, gid != null);
+                }
                 throw new UnknownOutcomeException(id, "the coordinator has not answered to the begin", e);
             }
             throw new UnavailableException(ErrorCode.NO_LEADER, "no coordinator answers: " + e.getMessage(), e);

@@ -1,0 +1,64 @@
+package io.holdfast.client;
+
+import io.holdfast.client.link.Choice;
+import io.holdfast.client.link.Link;
+import io.holdfast.client.link.NewTransaction;
+import io.holdfast.client.link.NoAnswerException;
+import io.holdfast.client.link.RefusedException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Sagas of this process whose begin got no response. The network may still deliver it, so the coordinator's "not found" is not final
+ * until a cancelled transaction has taken the gid. Thread-safe.
+ */
+final class UnansweredSagas {
+
+    private static final int MAX_SAGAS = 100_000;
+    /** Longer than TCP retransmits on a connection that was closed. */
+    private static final Duration IN_FLIGHT = Duration.ofMinutes(20);
+
+    private record Begin(long sentNanos, boolean isNamed) {}
+
+    private final Map<String, Begin> begins = new LinkedHashMap<>();
+
+    synchronized void add(String gid, boolean isNamed) {
+        begins.remove(gid);
+        if (begins.size() == MAX_SAGAS) {
+            begins.remove(begins.keySet().iterator().next());
+        }
+        begins.put(gid, new Begin(System.nanoTime(), isNamed));
+    }
+
+    private synchronized @Nullable Begin inFlight(String gid) {
+        Begin begin = begins.get(gid);
+        return begin != null && System.nanoTime() - begin.sentNanos() < IN_FLIGHT.toNanos() ? begin : null;
+    }
+
+    /**
+     * The outcome of a gid that the coordinator does not know; null unless its begin may still arrive.
+     *
+     * @param cancels whether the caller wants it cancelled; otherwise a named Saga can still be repeated
+     */
+    @Nullable
+    Outcome<Void> resolve(Link link, String gid, boolean cancels) {
+        Begin begin = inFlight(gid);
+        if (begin == null) {
+            return null;
+        }
+        Outcome<Void> pending = new Outcomes.Pending<>(gid, "its begin may still arrive");
+        if (begin.isNamed() && !cancels) {
+            return pending;
+        }
+        try {
+            // Refused if the Saga has begun meanwhile. Without the cancel, its deadline ends it.
+            link.begin(new NewTransaction(gid, false, Client.ANSWER_LIMIT, Map.of(), List.of(), Client.ANSWER_LIMIT));
+            return Outcomes.of(link.decide(gid, Choice.cancel("the Saga never began", Client.ANSWER_LIMIT)));
+        } catch (RefusedException | NoAnswerException e) {
+            return pending;
+        }
+    }
+}
