@@ -3,17 +3,19 @@ package io.holdfast.spring;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.springframework.asm.Handle;
 import org.springframework.asm.Label;
 import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
 import org.springframework.asm.SpringAsmInfo;
-import org.springframework.asm.Type;
 
-/** Follows the number or boolean that a call returns through the instructions of one method, and collects its uses. */
+/**
+ * Follows the number or boolean that a call returns through the instructions of one method, and collects its uses. Whatever a statement
+ * computes from it counts as that result, until the statement returns, stores, tests or drops it.
+ */
 final class ResultFlow extends MethodVisitor {
 
     private static final Pattern LOGGER = Pattern.compile("java/io/PrintStream|.*[/$](K?Logger|Log)");
+    private static final Pattern COLLECTING = Pattern.compile("java/util/.*\\.(add|put|offer|merge|set).*");
 
     /** Where the result is. A comparison such as {@code count > 0} compiles to a jump, a constant, a goto and another constant. */
     private enum Position {
@@ -23,13 +25,13 @@ final class ResultFlow extends MethodVisitor {
     private final String callee;
     private final int line;
     private final Set<ResultUse> uses;
-    private final Set<Integer> read = new HashSet<>();
+    /** The local variables that have taken the result. */
+    private final Set<Integer> holders = new HashSet<>();
+    /** The variables that a jump has tested. A loop may do so before the call. */
+    private final Set<Integer> tested = new HashSet<>();
+    private int lastLoaded = -1;
     private boolean isInLine;
     private Position position = Position.ABSENT;
-    /** The local variable that has taken the result; negative for none. */
-    private int holder = -1;
-    private boolean isOperandInLine;
-    private boolean isLoggingLine;
 
     /** @param line that of the call; negative if it is unknown */
     ResultFlow(String callee, int line, Set<ResultUse> uses) {
@@ -42,40 +44,23 @@ final class ResultFlow extends MethodVisitor {
 
     @Override
     public void visitLineNumber(int number, Label start) {
-        endLine();
         isInLine = number == line;
-    }
-
-    private void endLine() {
-        if (isOperandInLine) {
-            uses.add(isLoggingLine ? ResultUse.LOGGED : ResultUse.EXAMINED);
-        }
-        isOperandInLine = false;
-        isLoggingLine = false;
     }
 
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        isLoggingLine |= LOGGER.matcher(owner).matches();
-        if (position == Position.ON_STACK && isConversion(owner, name, descriptor)) {
-            return;
+        if (COLLECTING.matcher(owner + "." + name).matches()) {
+            use(ResultUse.EXAMINED);
+        } else if (LOGGER.matcher(owner).matches() || name.startsWith("set") && descriptor.endsWith(")V")) {
+            use(ResultUse.STORED);
+        } else if (descriptor.endsWith(")V") && !name.equals("<init>") && !owner.startsWith("kotlin/")) {
+            use(ResultUse.EXAMINED);
+        } else {
+            compute();
         }
-        useAsOperand();
         if (isInLine && name.equals(callee) && (descriptor.endsWith(")I") || descriptor.endsWith(")Z"))) {
             position = Position.ON_STACK;
         }
-    }
-
-    /** Boxing, or a function of the count alone, such as one that wraps it in a response. */
-    private static boolean isConversion(String owner, String name, String descriptor) {
-        return owner.startsWith("java/")
-                ? owner.matches("java/lang/(Integer|Boolean)") && name.matches("valueOf|intValue|booleanValue")
-                : Type.getArgumentTypes(descriptor).length == 1 && !descriptor.endsWith(")V");
-    }
-
-    @Override
-    public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-        useAsOperand();
     }
 
     @Override
@@ -88,31 +73,40 @@ final class ResultFlow extends MethodVisitor {
             };
         } else if (opcode == Opcodes.POP) {
             use(ResultUse.DISCARDED);
-        } else if (opcode == Opcodes.IRETURN || opcode == Opcodes.ARETURN) {
+        } else if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.ARETURN) {
             use(ResultUse.RETURNED);
+        } else if (opcode == Opcodes.IASTORE || opcode == Opcodes.BASTORE || opcode == Opcodes.ATHROW
+                || opcode == Opcodes.RETURN) {
+            use(ResultUse.EXAMINED);
         } else {
-            useAsOperand();
+            compute();
+        }
+    }
+
+    @Override
+    public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+        if (opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC) {
+            use(ResultUse.EXAMINED);
         }
     }
 
     @Override
     public void visitVarInsn(int opcode, int variable) {
-        // A loop may read its variable before the call.
-        if (position == Position.ON_STACK && (opcode == Opcodes.ISTORE || opcode == Opcodes.ASTORE)
-                && !read.contains(variable) && holder < 0) {
-            holder = variable;
-            position = Position.ABSENT;
-            return;
-        }
-        useAsOperand();
-        if (opcode == Opcodes.ILOAD || opcode == Opcodes.ALOAD) {
-            read.add(variable);
-            position = variable == holder ? Position.ON_STACK : Position.ABSENT;
+        compute();
+        if (opcode < Opcodes.ISTORE) {
+            lastLoaded = variable;
+            position = holders.contains(variable) ? Position.ON_STACK : position;
+        } else if (position == Position.ON_STACK) {
+            holders.add(variable);
+            use(tested.contains(variable) ? ResultUse.EXAMINED : ResultUse.STORED);
         }
     }
 
     @Override
     public void visitJumpInsn(int opcode, Label target) {
+        if (opcode != Opcodes.GOTO) {
+            tested.add(lastLoaded);
+        }
         if (opcode != Opcodes.GOTO && position == Position.ON_STACK) {
             position = Position.AFTER_JUMP;
         } else if (opcode == Opcodes.GOTO && position == Position.AFTER_FIRST_CONSTANT) {
@@ -123,19 +117,20 @@ final class ResultFlow extends MethodVisitor {
     }
 
     @Override
-    public void visitEnd() {
-        endLine();
-        if (holder >= 0 && !read.contains(holder)) {
-            uses.add(ResultUse.DISCARDED);
-        }
+    public void visitTableSwitchInsn(int min, int max, Label otherwise, Label... targets) {
+        use(ResultUse.EXAMINED);
     }
 
-    private void useAsOperand() {
-        if (position == Position.ON_STACK) {
-            isOperandInLine = true;
-            position = Position.ABSENT;
-        }
+    @Override
+    public void visitLookupSwitchInsn(Label otherwise, int[] keys, Label[] targets) {
         use(ResultUse.EXAMINED);
+    }
+
+    /** For an instruction that leaves the result in its statement. */
+    private void compute() {
+        if (position != Position.ON_STACK) {
+            use(ResultUse.EXAMINED);
+        }
     }
 
     /** A jump that turns out to be no comparison is a decision. */

@@ -14,7 +14,11 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** What the application does with the result of the library call that this thread is in, according to its class files. */
 enum ResultUse {
-    DISCARDED, LOGGED, RETURNED, EXAMINED;
+    DISCARDED,
+    /** In a variable, a property or a log. */
+    STORED,
+    RETURNED,
+    EXAMINED;
 
     private static final Set<String> TRANSACTION_BOUNDARIES = Set.of(TransactionAspectSupport.class.getName(),
             TransactionTemplate.class.getName());
@@ -48,7 +52,7 @@ enum ResultUse {
             Class<?> type = stack.get(i).getDeclaringClass();
             if (!ReachableCode.isLibrary(type) && !Proxy.isProxyClass(type) && !type.getName().contains("$$")) {
                 Set<ResultUse> uses = in(stack.get(i), stack.get(i - 1).getMethodName());
-                if (uses.isEmpty() || uses.contains(DISCARDED) || uses.equals(Set.of(LOGGED))) {
+                if (uses.isEmpty() || uses.contains(DISCARDED) || uses.equals(Set.of(STORED))) {
                     return isExamined && uses.isEmpty();
                 }
                 isExamined |= uses.contains(EXAMINED);

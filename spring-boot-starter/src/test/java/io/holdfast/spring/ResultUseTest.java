@@ -63,13 +63,22 @@ class ResultUseTest {
         assertThat(examines(() -> returnsCount())).isFalse();
         assertThat(examines(() -> returnsComparison())).isFalse();
         assertThat(examines(() -> Response.of(returnsCount()))).isFalse();
+        assertThat(examines(() -> List.of(new Response(returnsComparison()), "saved"))).isFalse();
+        assertThat(examines(() -> {
+            int total = 0;
+            for (int i = 0; i < 2; i++) {
+                total += update.getAsInt();
+            }
+            return total;
+        })).isFalse();
     }
 
     @Test
     void neitherIsOneThatIsOnlyLogged() {
         assertThat(examines(() -> {
             boolean isSaved = update.getAsInt() > 0;
-            LOG.debug("saved: {}, messages: {}", isSaved, sent.size());
+            LOG.debug("saved: {}, messages: {}, {}", isSaved, // The statement continues.
+                    sent.size(), sent);
             LOG.debug("saved: " + isSaved);
             return sent.add("message");
         })).isFalse();
@@ -92,7 +101,14 @@ class ResultUseTest {
             for (int i = 0; i < 2; i++) {
                 total += update.getAsInt();
             }
-            return total;
+            return total == 2 && sent.add("message");
+        })).isTrue();
+        assertThat(examines(() -> {
+            int rows = -1;
+            while (rows < 0) {
+                rows = update.getAsInt();
+            }
+            return sent;
         })).isTrue();
         assertThat(examines(() -> {
             sent.add(update.getAsInt());
