@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 final class GeneratedIdCheck {
 
     static final String CODE = "P14";
+    private static final ThreadLocal<@Nullable Runnable> OF_OPERATION = new ThreadLocal<>();
 
     private GeneratedIdCheck() {
     }
 
-    /** Only a fence that rolls the operation back can refuse it before any effect. */
     static boolean appliesTo(ParticipantDefinition definition, Method operation) {
-        return definition.style() == FenceStyle.TRANSACTION && !definition.fenceKind().equals("xa")
+        return definition.style() != FenceStyle.STEPS && !definition.fenceKind().equals("xa")
                 && !ParticipantDefinition.isPhaseTwo(operation) && operation.getParameterCount() == 1
                 && mayHoldEntities(definition, operation.getParameterTypes()[0])
                 && DeclarationChecks.isOn(definition.beans(), CODE);
@@ -44,8 +44,24 @@ final class GeneratedIdCheck {
         Map<Object, String> ids = new IdentityHashMap<>();
         HeldObjects.all(payload).stream().filter(part -> isMutable(part.getClass()))
                 .forEach(part -> ids.put(part, Fingerprint.idOf(part)));
-        return remainder -> fence
-                .pass(() -> OperationWatch.checked(remainder, () -> ids.forEach(GeneratedIdCheck::requireSame)));
+        Runnable check = () -> ids.forEach(GeneratedIdCheck::requireSame);
+        return remainder -> fence.pass(() -> {
+            Runnable outer = OF_OPERATION.get();
+            OF_OPERATION.set(check);
+            try {
+                return OperationWatch.checked(remainder, check);
+            } finally {
+                OF_OPERATION.set(outer);
+            }
+        });
+    }
+
+    /** Called before a commit, so that an operation whose fence opens no transaction is refused before that write. */
+    static void beforeCommit() {
+        Runnable check = OF_OPERATION.get();
+        if (check != null) {
+            check.run();
+        }
     }
 
     private static void requireSame(Object payload, String id) {

@@ -71,6 +71,9 @@ final class TransactionGuard implements BeanPostProcessor {
             if (HAS_JDBC && transaction.isNewTransaction() && !transaction.isReadOnly()) {
                 SeparateTransactions.requireCommittable(manager);
             }
+            if (transaction.isNewTransaction()) {
+                GeneratedIdCheck.beforeCommit();
+            }
             // The transactions of templates have no name, and cannot be told apart.
             if (!transaction.getTransactionName().isEmpty()) {
                 SilentRollbacks.committed(transaction.getTransactionName());

@@ -19,6 +19,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.retry.annotation.Backoff;
 import org.springframework.retry.annotation.EnableRetry;
 import org.springframework.retry.annotation.Retryable;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** What an operation changes in its payload reaches neither phase 2 nor a retry, and is refused where that matters. */
 class ChangedPayloadsTest {
@@ -60,6 +61,8 @@ class ChangedPayloadsTest {
         }
     }
 
+    private TransactionTemplate transaction = new TransactionTemplate();
+
     private static Outcome<Void> create(ApplicationContext context, @Nullable Long id) {
         Order order = new Order();
         order.id = id;
@@ -75,6 +78,32 @@ class ChangedPayloadsTest {
             create(context, 7L).get();
             assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
         });
+    }
+
+    @Test
+    void soIsItsOwnTransactionUnderAFenceWithoutOne() {
+        DataSource database = Banks.database();
+        Banks.on(database).withPropertyValues("holdfast.checks=D01", "holdfast.branches.orders.fence=intent")
+                .withBean(Orders.class, () -> new Orders() {
+                    @Override
+                    public void create(Cart cart) {
+                        transaction.executeWithoutResult(status -> new Shop(database).create(cart));
+                    }
+
+                    @Override
+                    public void pay(Cart cart) {
+                        throw new UnsupportedOperationException();
+                    }
+
+                    @Override
+                    public void delete(Cart cart) {
+                        // It finds no row without the id.
+                    }
+                }).run(context -> {
+                    transaction = context.getBean(TransactionTemplate.class);
+                    assertThatThrownBy(create(context, null)::get).hasStackTraceContaining("[holdfast P14]");
+                    assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
+                });
     }
 
     @Test
