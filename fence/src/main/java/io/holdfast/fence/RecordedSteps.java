@@ -415,6 +415,13 @@ public final class RecordedSteps {
         }
         if (unfinished != null && unfinished.step() == number) {
             requireSame(number, name, unfinished);
+            if (undo != null) {
+                throw changed("has an undo for step " + number + ", \"" + name + "\", which has written without one");
+            }
+        }
+        if (found != null && found.state() == StepState.BEGUN && undo == null) {
+            requireSame(number, name, found);
+            throw lacksUndo(found);
         }
         if (found == null || found.state() == StepState.BEGUN) {
             if (number > MAX_STEPS) {
@@ -434,7 +441,7 @@ public final class RecordedSteps {
         requireSame(number, name, found);
         if (WaitingStep.isCancelled(found)) {
             if (undo == null) {
-                throw changed("has no undo for step " + number + ", \"" + name + "\", which had one");
+                throw lacksUndo(found);
             }
             undoable.push(new Undoable(found, undo));
             hasSeenAll = true;
@@ -443,6 +450,10 @@ public final class RecordedSteps {
         last = number;
         recordedAtMillis = found.changedAtMillis();
         return found;
+    }
+
+    private IllegalStateException lacksUndo(Row step) {
+        return changed("has no undo for step " + step.step() + ", \"" + step.name() + "\", which had one");
     }
 
     private void requireSame(int number, String name, @Nullable Row found) {

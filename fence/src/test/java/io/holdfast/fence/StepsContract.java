@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@link Fence#steps} keeps to on every database. Each step writes its name, and its undo the name with a minus. */
 abstract class StepsContract {
@@ -335,6 +337,19 @@ abstract class StepsContract {
         assertThatThrownBy(() -> compensate(gid, code)).hasMessage("the undo fails");
         assertThat(compensate(gid, code)).isEqualTo(FenceResult.RAN);
         assertThat(done(gid)).containsExactly("flight", "seat", "-seat", "-flight", "compensate");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWaitingStepDoesNotContinueWithAnUndoThatWasAddedOrRemoved(boolean hadUndo) throws Exception {
+        RecordedSteps.Undo undo = undo(() -> write(gid, "-seat"));
+        assertThatThrownBy(() -> act(gid, () -> steps().step("seat", () -> {
+            write(gid, "seat");
+            throw new OngoingException();
+        }, hadUndo ? undo : null))).isInstanceOf(OngoingException.class);
+
+        assertThatThrownBy(() -> act(gid, () -> steps().step("seat", () -> "", hadUndo ? null : undo)))
+                .hasMessageContaining("undo for step 1");
     }
 
     @Test
