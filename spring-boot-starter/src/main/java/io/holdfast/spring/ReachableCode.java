@@ -169,13 +169,13 @@ final class ReachableCode {
     }
 
     /** The calls that leave the last lambda of each call of certain methods, in all code that an operation reaches. */
-    List<Call> fromLastLambdas(Method operation, Predicate<ClassCode.Member> callees) {
-        List<Call> found = new ArrayList<>();
+    List<List<Call>> fromLastLambdas(Method operation, Predicate<ClassCode.Member> callees) {
+        List<List<Call>> found = new ArrayList<>();
         for (Call caller : applicationCodeOf(operation)) {
             List<ClassCode.Body> bodies = code.closure(caller.type(), List.of(caller.signature()));
             bodies.stream().flatMap(body -> body.tasks().stream()).filter(task -> callees.test(task.callee()))
                     .forEach(task -> found
-                            .addAll(follow(callsIn(code.closure(caller.type(), task.lastLambda()), bodies, caller))));
+                            .add(follow(callsIn(code.closure(caller.type(), task.lastLambda()), bodies, caller))));
         }
         return found;
     }

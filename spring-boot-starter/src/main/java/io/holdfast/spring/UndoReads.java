@@ -13,15 +13,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.asm.Type;
 
 /**
  * The fields that the undos of a workflow read through accessors, according to its class files. Immutable.
  *
  * @param savesObjects whether an undo writes, or filters by, a whole entity that it has not loaded itself
+ * @param parameters   the classes of the objects that such an undo passes to a statement of a mapper, which may read any of their fields
  */
-record UndoReads(Set<Property> properties, boolean savesObjects) implements Predicate<Field> {
+record UndoReads(Set<Property> properties, boolean savesObjects, Set<String> parameters) implements Predicate<Field> {
 
-    static final UndoReads NONE = new UndoReads(Set.of(), false);
+    static final UndoReads NONE = new UndoReads(Set.of(), false, Set.of());
 
     private static final Logger LOG = LoggerFactory.getLogger(UndoReads.class);
     private static final Pattern WITH_UNDO = Pattern.compile("step\\(.*(Runnable;Ljava/lang/Runnable|Consumer);\\).*");
@@ -38,11 +40,16 @@ record UndoReads(Set<Property> properties, boolean savesObjects) implements Pred
         }
         ReachableCode code = new ReachableCode(definition.beans(), participant);
         try {
-            List<Call> calls = definition.operations().stream().filter(ParticipantDefinition::isAction)
+            List<List<Call>> undos = definition.operations().stream().filter(ParticipantDefinition::isAction)
                     .flatMap(action -> code.fromLastLambdas(action, UndoReads::takesUndo).stream()).toList();
-            return new UndoReads(calls.stream().flatMap(UndoReads::properties).collect(Collectors.toUnmodifiableSet()),
-                    calls.stream().anyMatch(call -> SAVES.matcher(call.signature()).matches()) && calls.stream()
-                            .noneMatch(WritingCalls::isQuery));
+            List<Call> withoutLoading = undos.stream().filter(undo -> undo.stream().noneMatch(WritingCalls::isQuery))
+                    .flatMap(List::stream).toList();
+            return new UndoReads(
+                    undos.stream().flatMap(List::stream).flatMap(UndoReads::properties)
+                            .collect(Collectors.toUnmodifiableSet()),
+                    withoutLoading.stream().anyMatch(call -> SAVES.matcher(call.signature()).matches()),
+                    withoutLoading.stream().filter(WritingCalls::includes).flatMap(UndoReads::parameters)
+                            .collect(Collectors.toUnmodifiableSet()));
         } catch (LinkageError | TypeNotPresentException e) {
             LOG.debug("The undos of branch {} cannot be checked", definition.branch(), e);
             return NONE;
@@ -51,6 +58,11 @@ record UndoReads(Set<Property> properties, boolean savesObjects) implements Pred
 
     private static boolean takesUndo(ClassCode.Member callee) {
         return callee.owner().equals(Workflow.class.getName()) && WITH_UNDO.matcher(callee.signature()).matches();
+    }
+
+    private static Stream<String> parameters(Call call) {
+        return Stream.of(Type.getArgumentTypes(call.signature().substring(call.methodName().length())))
+                .map(Type::getClassName);
     }
 
     private static Stream<Property> properties(Call call) {
@@ -63,8 +75,9 @@ record UndoReads(Set<Property> properties, boolean savesObjects) implements Pred
     @Override
     public boolean test(Field field) {
         String name = field.getName().toLowerCase(Locale.ROOT);
-        return savesObjects && Fingerprint.isEntity(field.getDeclaringClass()) || properties.stream().anyMatch(
-                property -> property.name().equals(name)
-                        && field.getDeclaringClass().isAssignableFrom(property.type()));
+        return parameters.contains(field.getDeclaringClass().getName())
+                || savesObjects && Fingerprint.isEntity(field.getDeclaringClass()) || properties.stream().anyMatch(
+                        property -> property.name().equals(name)
+                                && field.getDeclaringClass().isAssignableFrom(property.type()));
     }
 }

@@ -30,7 +30,10 @@ import kotlin.coroutines.EmptyCoroutineContext;
 import kotlin.jvm.internal.Ref;
 import kotlinx.coroutines.BuildersKt;
 import kotlinx.coroutines.CoroutineStart;
+import org.apache.ibatis.annotations.Update;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A value that differs between the runs of a workflow is refused where a step or undo depends on it. */
 class WorkflowDeterminismTest {
@@ -64,6 +67,48 @@ class WorkflowDeterminismTest {
         public void pay(int amount) {
             Order order = load();
             step("pay", () -> effects.add("paid"), () -> effects.add(order.status()));
+            throw new RejectedException("no");
+        }
+    }
+
+    interface Orders {
+        default void updateById(Object order) {
+        }
+
+        @Update("update orders set status = #{order.status}")
+        default void restore(long id, Order order) {
+        }
+    }
+
+    static class SavesBesideAnUndoThatLoads extends Base {
+        final Orders orders = new Orders() {
+        };
+
+        SavesBesideAnUndoThatLoads(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            Order order = load();
+            step("fee", () -> runs.incrementAndGet(), () -> Banks.account(db));
+            step("pay", () -> effects.add("paid"), () -> orders.updateById(order));
+            throw new RejectedException("no");
+        }
+    }
+
+    static class PassesAnOrderToAMapper extends Base {
+        final Orders orders = new Orders() {
+        };
+
+        PassesAnOrderToAMapper(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            Order order = load();
+            step("pay", () -> effects.add("paid"), () -> orders.restore(7, order));
             throw new RejectedException("no");
         }
     }
@@ -241,6 +286,12 @@ class WorkflowDeterminismTest {
                 .contains("has other values");
         assertThat(deliver(UndoesByTheId.class, 1, Operation.COMPENSATE, "was new", "undo 7"))
                 .isInstanceOf(Answer.Done.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {SavesBesideAnUndoThatLoads.class, PassesAnOrderToAMapper.class})
+    void soDoesOneThatWritesAWholeObject(Class<? extends Base> workflow) {
+        assertThat(deliver(workflow, 1, Operation.COMPENSATE, "paid")).asString().contains("has other values");
     }
 
     @Test
