@@ -125,13 +125,16 @@ final class SpringSurroundings implements Surroundings {
     @Override
     public boolean cachesRows() {
         return mayHaveIdleSession()
-                && StaleEntities.arePossible(TransactionSynchronizationManager.getResourceMap().values());
+                && (StaleEntities.arePossible(TransactionSynchronizationManager.getResourceMap().values())
+                        || StaleEntities.arePossible(SuspendedSessions.holders()));
     }
 
     @Override
     public void afterCancel() {
         if (mayHaveIdleSession()) {
             StaleEntities.discardChanges(TransactionSynchronizationManager.getResourceMap().values());
+            // Their changes belong to transactions that continue.
+            StaleEntities.reload(SuspendedSessions.holders());
         }
     }
 
@@ -139,6 +142,7 @@ final class SpringSurroundings implements Surroundings {
     public void afterBranches() {
         if (mayHaveIdleSession()) {
             StaleEntities.reload(TransactionSynchronizationManager.getResourceMap().values());
+            StaleEntities.reload(SuspendedSessions.holders());
         }
     }
 
@@ -171,7 +175,7 @@ final class SpringSurroundings implements Surroundings {
             throw new IllegalStateException(what + " while a database transaction is open"
                     + (name == null ? "" : " (" + name + ")") + ": that one would be committed after the decision."
                     + (Client.operation() == null
-                            ? " Remove @Transactional there, or write @Transactional(propagation = NOT_SUPPORTED)"
+                            ? " Remove @Transactional there, or give that method propagation = NOT_SUPPORTED"
                             : " Send a message, or give the branch the fence intent. In a workflow, start() a Saga and"
                                     + " ask for its outcome"));
         }

@@ -23,6 +23,10 @@ final class TransactionGuard implements BeanPostProcessor {
 
     private static final boolean HAS_JDBC = ClassUtils.isPresent("org.springframework.jdbc.datasource.ConnectionHolder",
             TransactionGuard.class.getClassLoader());
+    private static final boolean HAS_JPA = HAS_JDBC
+            && ClassUtils.isPresent("org.springframework.orm.jpa.EntityManagerHolder",
+                    TransactionGuard.class.getClassLoader())
+            && ClassUtils.isPresent("jakarta.persistence.EntityManager", TransactionGuard.class.getClassLoader());
     private static final boolean HAS_SHARDS = HAS_JDBC
             && ClassUtils.isPresent(ShardingHints.MANAGER, TransactionGuard.class.getClassLoader());
 
@@ -58,6 +62,9 @@ final class TransactionGuard implements BeanPostProcessor {
 
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (HAS_JPA && failure == null && transaction.isNewTransaction()) {
+                SuspendedSessions.begun(transaction);
+            }
             if (HAS_JDBC && failure == null && transaction.isNewTransaction() && !transaction.isReadOnly()) {
                 SeparateTransactions.observe(manager);
             }
@@ -78,6 +85,18 @@ final class TransactionGuard implements BeanPostProcessor {
             if (!transaction.getTransactionName().isEmpty()) {
                 SilentRollbacks.committed(transaction.getTransactionName());
             }
+        }
+
+        @Override
+        public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (HAS_JPA) {
+                SuspendedSessions.ended(transaction);
+            }
+        }
+
+        @Override
+        public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+            afterCommit(transaction, failure);
         }
 
         @Override

@@ -126,6 +126,24 @@ class OpenInViewTest {
                 .isEqualTo("4 0 1");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void andOneOfATransactionThatWasSuspended(boolean isChangedBefore) {
+        assertThat(afterRequest((context, shelf) -> {
+            JpaTransactionManager manager = new JpaTransactionManager(
+                    (EntityManagerFactory) TransactionSynchronizationManager.getResourceMap().keySet().iterator()
+                            .next());
+            new TransactionGuard().postProcessAfterInitialization(manager, "manager");
+            TransactionTemplate notSupported = new TransactionTemplate(manager);
+            notSupported.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+            new TransactionTemplate(manager).executeWithoutResult(outer -> {
+                shelf.visits += isChangedBefore ? 1 : 0;
+                notSupported.executeWithoutResult(none -> order(context));
+            });
+            assertThat(SuspendedSessions.holders()).isEmpty();
+        })).isEqualTo(isChangedBefore ? "4 0 2" : "4 0 1");
+    }
+
     @Test
     void aVersionedEntityKeepsWhatABranchHasWrittenWithoutANewVersion() {
         assertThat(afterRequest((context, shelf) -> {
