@@ -1,8 +1,13 @@
 package io.holdfast.spring;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.springframework.asm.Label;
 import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
@@ -22,13 +27,22 @@ final class ResultFlow extends MethodVisitor {
         ABSENT, ON_STACK, AFTER_JUMP, AFTER_FIRST_CONSTANT, AFTER_GOTO
     }
 
+    /** A jump that depends on a variable. */
+    private record Test(int assignedAt, int testedAt) {}
+
     private final String callee;
     private final int line;
     private final Set<ResultUse> uses;
     /** The local variables that have taken the result. */
     private final Set<Integer> holders = new HashSet<>();
-    /** The variables that a jump has tested. A loop may do so before the call. */
-    private final Set<Integer> tested = new HashSet<>();
+    /** Those of them that no other path can have assigned since. */
+    private final Set<Integer> current = new HashSet<>();
+    /** The labels so far. Their number is the place in the method. */
+    private final Map<Label, Integer> places = new HashMap<>();
+    private final Map<Integer, Integer> assignedAt = new HashMap<>();
+    private final Map<Integer, Test> tests = new HashMap<>();
+    /** Earlier tests of the holders, which examine the result if a loop returns to them. */
+    private final List<Test> earlierTests = new ArrayList<>();
     private int lastLoaded = -1;
     private boolean isInLine;
     private Position position = Position.ABSENT;
@@ -40,6 +54,11 @@ final class ResultFlow extends MethodVisitor {
         this.line = line;
         this.uses = uses;
         isInLine = line < 0;
+    }
+
+    @Override
+    public void visitLabel(Label label) {
+        places.put(label, places.size() + 1);
     }
 
     @Override
@@ -58,7 +77,7 @@ final class ResultFlow extends MethodVisitor {
         } else {
             compute();
         }
-        if (isInLine && name.equals(callee) && (descriptor.endsWith(")I") || descriptor.endsWith(")Z"))) {
+        if (isInLine && name.equals(callee) && descriptor.matches(".*\\)(I|Z|Ljava/lang/(Integer|Boolean);)")) {
             position = Position.ON_STACK;
         }
     }
@@ -96,16 +115,28 @@ final class ResultFlow extends MethodVisitor {
         if (opcode < Opcodes.ISTORE) {
             lastLoaded = variable;
             position = holders.contains(variable) ? Position.ON_STACK : position;
-        } else if (position == Position.ON_STACK) {
-            holders.add(variable);
-            use(tested.contains(variable) ? ResultUse.EXAMINED : ResultUse.STORED);
+            return;
         }
+        if (position == Position.ON_STACK) {
+            holders.add(variable);
+            current.add(variable);
+            Stream.ofNullable(tests.get(variable)).forEach(earlierTests::add);
+            use(ResultUse.STORED);
+        } else if (current.remove(variable)) {
+            holders.remove(variable);
+        }
+        assignedAt.put(variable, places.size());
     }
 
     @Override
     public void visitJumpInsn(int opcode, Label target) {
+        current.clear();
         if (opcode != Opcodes.GOTO) {
-            tested.add(lastLoaded);
+            tests.put(lastLoaded, new Test(assignedAt.getOrDefault(lastLoaded, 0), places.size()));
+        }
+        int start = places.getOrDefault(target, 0);
+        if (earlierTests.stream().anyMatch(test -> test.assignedAt() < start && start <= test.testedAt())) {
+            uses.add(ResultUse.EXAMINED);
         }
         if (opcode != Opcodes.GOTO && position == Position.ON_STACK) {
             position = Position.AFTER_JUMP;

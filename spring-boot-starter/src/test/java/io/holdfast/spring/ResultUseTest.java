@@ -74,6 +74,32 @@ class ResultUseTest {
     }
 
     @Test
+    void neitherIsOneWhoseVariableIsTestedForAnotherValue() {
+        assertThat(examines(() -> {
+            for (String item : List.of("tea")) {
+                sent.add(item);
+            }
+            int rows = update.getAsInt();
+            return rows;
+        })).isFalse();
+        assertThat(examines(() -> {
+            int rows = update.getAsInt();
+            LOG.debug("rows: {}", rows);
+            rows = sent.size();
+            return rows == 0 ? "none" : "some";
+        })).isFalse();
+    }
+
+    private Boolean save() {
+        return update.getAsInt() > 0;
+    }
+
+    @Test
+    void aBoxedResultCanBeExamined() {
+        assertThat(examines(() -> save() ? "saved" : "repeated")).isTrue();
+    }
+
+    @Test
     void neitherIsOneThatIsOnlyLogged() {
         assertThat(examines(() -> {
             boolean isSaved = update.getAsInt() > 0;
