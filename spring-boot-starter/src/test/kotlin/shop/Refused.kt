@@ -16,6 +16,7 @@ import kotlinx.coroutines.launch
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.supervisorScope
 import kotlinx.coroutines.withContext
+import org.springframework.boot.web.client.RestTemplateBuilder
 import org.springframework.stereotype.Service
 import org.springframework.web.client.RestClient
 import org.springframework.web.client.support.RestClientAdapter
@@ -279,6 +280,42 @@ class PostsWithALazyClient : Refused {
     private val bank by lazy { RestClient.create() }
 
     @GlobalTransaction fun order() = bank.pay()
+}
+
+@Service
+@RefusedBy("T15")
+class PostsWithALazyReference : Refused {
+    private val bank by lazy(::newBank)
+
+    private fun newBank() = RestClient.create()
+
+    @GlobalTransaction fun order() = bank.pay()
+}
+
+@Service
+@RefusedBy("T15")
+class PostsWithItsOwnBuilder : Refused {
+    @GlobalTransaction fun order() = RestTemplateBuilder().build().postForLocation("/pay", null)
+}
+
+@Service
+@RefusedBy("T15")
+class ReplacesTheInterceptors : Refused {
+    @GlobalTransaction fun order(builder: RestTemplateBuilder) =
+        builder.build().apply { interceptors = listOf() }.postForLocation("/pay", null)
+}
+
+@Service
+@RefusedBy("T11")
+class SelfCallBesideAPlan : Refused {
+    fun all(
+        holdfast: Holdfast,
+        gid: String?,
+    ) {
+        if (gid == null) one() else holdfast.held(gid).run().get()
+    }
+
+    @GlobalTransaction fun one() = Unit
 }
 
 private val topLevelBank = RestClient.create()

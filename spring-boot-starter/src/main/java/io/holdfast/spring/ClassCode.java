@@ -68,6 +68,14 @@ final class ClassCode {
                     new ArrayList<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
         }
 
+        /** The calls that it makes itself, not in the lambdas that it passes. */
+        Body withoutLambdas() {
+            Body direct = empty(name).with(obtained);
+            direct.calls.addAll(calls);
+            tasks.forEach(task -> direct.calls.removeAll(task.entry().calls()));
+            return direct;
+        }
+
         /** The part of it that holds a lock. */
         Body criticalSection() {
             Body section = empty(name).with(obtained);
@@ -179,11 +187,13 @@ final class ClassCode {
             }
             for (Member field : body.fields()) {
                 if (field.signature().endsWith("$delegate") && seen.add(field.signature())) {
-                    // The initializer of a lazy property of Kotlin.
+                    // The initializer of a lazy property of Kotlin: a lambda, or the class of a function reference.
                     String initializer = field.signature().replace("$delegate", "_delegate$lambda");
                     methods(Objects.requireNonNullElse(load(field.owner()), type)).values().stream()
                             .filter(method -> method.name().startsWith(initializer))
                             .forEach(open::add);
+                    Class<?> reference = load(field.owner() + "$" + field.signature().replace("$delegate", "$2"));
+                    open.addAll(reference == null ? List.of() : methods(reference).values());
                 }
             }
             for (String created : body.created()) {

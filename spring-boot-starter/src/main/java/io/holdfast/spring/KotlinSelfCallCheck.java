@@ -54,9 +54,14 @@ final class KotlinSelfCallCheck {
         return mistakes;
     }
 
-    /** None if that code starts a transaction itself. */
+    /** If that code starts a transaction itself, its lambdas and helpers may run in it. */
     private static List<ClassCode.Member> ownCalls(ClassCode code, Class<?> type, List<String> signatures) {
-        return usesTcc(code.closure(type, signatures)) ? List.of() : new SelfCalls(code, type).from(signatures);
+        SelfCalls calls = new SelfCalls(code, type);
+        return usesTcc(code.closure(type, signatures))
+                ? calls.in(
+                        signatures.stream().flatMap(signature -> Stream.ofNullable(code.methods(type).get(signature)))
+                                .map(ClassCode.Body::withoutLambdas).toList())
+                : calls.from(signatures);
     }
 
     /** Except those that a transaction creates, which run in it. */

@@ -26,7 +26,9 @@ final class UnjoinedClientCheck {
             + "|Operations|ExtensionsKt)#" + EFFECT + ".*|\\." + EFFECT + "Exchange)|http\\.(HttpMethod|RequestEntity)#"
             + EFFECT + ")");
     private static final Pattern NEW_SPRING_CLIENT = Pattern.compile("org\\.springframework\\.(web\\..*"
-            + "(\\.(Rest|Web)Client#(create|builder)|\\.RestTemplate))");
+            + "(\\.(Rest|Web)Client#(create|builder)|\\.RestTemplate)|boot\\..*\\.RestTemplateBuilder"
+            // That removes the interceptor of Holdfast.
+            + "|.*#setInterceptors)");
     /** The types of fields that may hold a client, besides the interfaces of the application. */
     private static final Pattern HOLDER = Pattern
             .compile("org\\.springframework\\.web\\..*|kotlin\\.Lazy|java\\.util\\..*Map");
@@ -53,7 +55,8 @@ final class UnjoinedClientCheck {
                             + use.get().replace('#', '.')
                             + "). The called service would keep its effect after a cancel.",
                     "Make a client of Spring a bean, or build it from an injected builder; one that is static or"
-                            + " lazily created does not join by itself. With other clients, use"
+                            + " lazily created does not join by itself. Add interceptors instead of replacing them."
+                            + " With other clients, use"
                             + " TransactionContext.current().send. If the effect is meant to remain, run it in"
                             + " TransactionContext.independently, or switch the check off:\n\n"
                             + DeclarationChecks.SETTING + "=" + CODE);
