@@ -123,7 +123,7 @@ final class BranchSagas {
             }
             throw OpenTransaction.refusedBegin(e);
         } catch (NoAnswerException e) {
-            throw OutgoingMessage.unavailable(e);
+            throw e.asUnavailable();
         }
     }
 

@@ -39,7 +39,7 @@ final class LegacyTransactions {
             String recorded = client.link().label(gid, LABEL);
             return recorded != null && !recorded.equals(input);
         } catch (NoAnswerException e) {
-            throw OutgoingMessage.unavailable(e);
+            throw e.asUnavailable();
         }
     }
 
@@ -74,7 +74,7 @@ final class LegacyTransactions {
             }
             throw OpenTransaction.refusedBegin(e);
         } catch (NoAnswerException e) {
-            throw OutgoingMessage.unavailable(e);
+            throw e.asUnavailable();
         }
     }
 

@@ -171,7 +171,10 @@ final class MessagePlan extends CallList<Message> implements Message {
     private @Nullable OutgoingMessage withReusedGid(String id, String digest, Connection transaction)
             throws SQLException {
         NewTransaction saga = saga(id, digest, transaction);
-        return switch (commits.markers().claim(id, digest, transaction)) {
+        Connection limited = Scope.current() instanceof BranchScope branch
+                ? MessageMarkers.limited(transaction, branch.remaining())
+                : transaction;
+        return switch (commits.markers().claim(id, digest, limited)) {
             case NEW -> OutgoingMessage.written(client, commits, id, saga);
             case UNCHECKED -> new OutgoingMessage(client, commits, id, isSubmitted(id) ? null : saga);
             case SENT -> new OutgoingMessage(client, commits, id, null);
@@ -197,7 +200,7 @@ final class MessagePlan extends CallList<Message> implements Message {
             }
             throw OpenTransaction.refusedBegin(e);
         } catch (NoAnswerException e) {
-            throw OutgoingMessage.unavailable(e);
+            throw e.asUnavailable();
         }
     }
 

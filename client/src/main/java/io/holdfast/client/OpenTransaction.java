@@ -219,7 +219,7 @@ final class OpenTransaction {
             throw refusedBegin(e);
         } catch (NoAnswerException e) {
             // If it has begun after all, its deadline cancels it.
-            throw new UnavailableException(ErrorCode.NO_LEADER, "no coordinator answers: " + e.getMessage(), e);
+            throw e.asUnavailable();
         }
     }
 

@@ -1,9 +1,7 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Decision;
-import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
-import io.holdfast.api.UnavailableException;
 import io.holdfast.client.link.NewTransaction;
 import io.holdfast.client.link.NoAnswerException;
 import io.holdfast.client.link.RefusedException;
@@ -81,7 +79,7 @@ final class OutgoingMessage implements Commits.Part {
             throw OpenTransaction.refusedBegin(e);
         } catch (NoAnswerException e) {
             // If it has begun, it finds that nothing was committed.
-            throw unavailable(e);
+            throw e.asUnavailable();
         }
         return new Outcomes.Pending<>(gid, "it has only begun");
     }
@@ -96,9 +94,5 @@ final class OutgoingMessage implements Commits.Part {
 
     static IllegalStateException cancelledBefore(String gid) {
         return new IllegalStateException(gid + " was cancelled before. Send with another gid");
-    }
-
-    static UnavailableException unavailable(NoAnswerException cause) {
-        return new UnavailableException(ErrorCode.NO_LEADER, "no coordinator answers: " + cause.getMessage(), cause);
     }
 }

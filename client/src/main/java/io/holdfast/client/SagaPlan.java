@@ -93,6 +93,9 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
                 return begin(id, bound, steps.stream().map(Steps::fromAnyOrigin).toList());
             }
         } catch (RefusedException e) {
+            if (isWaitedFor && UnansweredSagas.isRuledOut(e)) {
+                return id;
+            }
             throw gid == null && e.code() == ErrorCode.BRANCH_CONFLICT
                     ? new IllegalStateException(e.getMessage() + ". " + DerivedGid.ADVICE, e)
                     : OpenTransaction.refusedBegin(e);
@@ -104,7 +107,7 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
                 }
                 throw new UnknownOutcomeException(id, "the coordinator has not answered to the begin", e);
             }
-            throw new UnavailableException(ErrorCode.NO_LEADER, "no coordinator answers: " + e.getMessage(), e);
+            throw e.asUnavailable();
         }
     }
 

@@ -5,6 +5,7 @@ import io.holdfast.client.link.Link;
 import io.holdfast.client.link.NewTransaction;
 import io.holdfast.client.link.NoAnswerException;
 import io.holdfast.client.link.RefusedException;
+import io.holdfast.client.link.TransactionStatus;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +21,8 @@ final class UnansweredSagas {
     private static final int MAX_SAGAS = 100_000;
     /** Longer than TCP retransmits on a connection that was closed. */
     private static final Duration IN_FLIGHT = Duration.ofMinutes(20);
+
+    private static final String NEVER_BEGAN = "the Saga never began";
 
     private record Begin(long sentNanos, boolean isNamed) {}
 
@@ -56,9 +59,15 @@ final class UnansweredSagas {
         try {
             // Refused if the Saga has begun meanwhile. Without the cancel, its deadline ends it.
             link.begin(new NewTransaction(gid, false, Client.ANSWER_LIMIT, Map.of(), List.of(), Client.ANSWER_LIMIT));
-            return Outcomes.of(link.decide(gid, Choice.cancel("the Saga never began", Client.ANSWER_LIMIT)));
+            return Outcomes.of(link.decide(gid, Choice.cancel(NEVER_BEGAN, Client.ANSWER_LIMIT)));
         } catch (RefusedException | NoAnswerException e) {
             return pending;
         }
+    }
+
+    /** Whether the begin of a Saga was refused because {@link #resolve} has cancelled its gid, in any process. */
+    static boolean isRuledOut(RefusedException refused) {
+        TransactionStatus existing = refused.transaction();
+        return existing != null && existing.reason().equals(NEVER_BEGAN);
     }
 }

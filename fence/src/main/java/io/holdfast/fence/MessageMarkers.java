@@ -4,6 +4,7 @@ import io.holdfast.api.Operation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,11 @@ public final class MessageMarkers {
                 ? BoundTransaction.on(local.database.source())
                 : null;
         return branch != null && branch.connection().unwrap(Connection.class) == transaction.unwrap(Connection.class);
+    }
+
+    /** The transaction of a sender, on which a marker waits no longer than the remaining time for another sender of its gid. */
+    public static Connection limited(Connection transaction, Duration remaining) throws SQLException {
+        return TimedConnection.of(transaction, System.nanoTime() + remaining.toNanos());
     }
 
     /** Writes the marker of a message whose gid is unique. */

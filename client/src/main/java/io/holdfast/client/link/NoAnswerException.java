@@ -1,5 +1,7 @@
 package io.holdfast.client.link;
 
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.UnavailableException;
 import org.jspecify.annotations.Nullable;
 
 /** The coordinator has not answered. */
@@ -18,5 +20,13 @@ public final class NoAnswerException extends RuntimeException {
     /** Whether the request may have been carried out. */
     public boolean mayHaveBeenDone() {
         return mayHaveBeenDone;
+    }
+
+    /** What the application gets if the request has no effect. */
+    public UnavailableException asUnavailable() {
+        String summary = Thread.currentThread().isInterrupted()
+                ? "the thread was interrupted"
+                : "no coordinator answers";
+        return new UnavailableException(ErrorCode.NO_LEADER, summary + ": " + getMessage(), this);
     }
 }

@@ -3,10 +3,13 @@ package io.holdfast.tests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
+import io.holdfast.api.Compensate;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
 import io.holdfast.client.Holdfast;
+import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Delivery;
@@ -26,9 +29,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -128,6 +133,44 @@ class XaContentionIT {
             }
             Eventually.holds("all are committed", LIMIT,
                     () -> run(pool, "select sum(balance) from account") == 2 * CALLERS);
+        }
+    }
+
+    @Branch(value = "sender", timeout = "2s")
+    interface Sender {
+        @Action
+        void send(int id);
+
+        @Compensate
+        void undo(int id);
+    }
+
+    @Test
+    void aBranchWaitsForAnotherSenderOfItsGidOnlyUntilItsTimeout() throws Exception {
+        try (Holdfast holdfast = embedded(); Connection first = pool.getConnection()) {
+            Messages messages = holdfast.messages(Fence.local(pool, CREATE));
+            Sender receiver = holdfast.branch(Sender.class);
+            first.setAutoCommit(false);
+            messages.then(receiver::send, 0).gid("notice").send(first);
+            CompletableFuture<SQLException> failure = new CompletableFuture<>();
+            holdfast.offer(Sender.class, new Sender() {
+                @Override
+                public void send(int id) {
+                    try (Connection second = pool.getConnection()) {
+                        second.setAutoCommit(false);
+                        messages.then(receiver::send, 0).gid("notice").send(second);
+                    } catch (SQLException e) {
+                        failure.complete(e);
+                    }
+                }
+
+                @Override
+                public void undo(int id) {
+                    throw new UnsupportedOperationException();
+                }
+            }, Fence.none());
+            holdfast.saga().then(receiver::send, 1).start();
+            assertThat(failure.get(LIMIT.toSeconds(), TimeUnit.SECONDS).getSQLState()).isEqualTo("57014");
         }
     }
 
