@@ -15,14 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.ReflectiveMethodInvocation;
 import org.springframework.core.Ordered;
-import org.springframework.util.ClassUtils;
 
 /** One operation of a participant, with the fence placed in its chain of advice. Thread-safe. */
 final class AdvisedOperation {
 
-    private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
-            "org.springframework.transaction.interceptor.TransactionInterceptor",
-            AdvisedOperation.class.getClassLoader());
     private static final List<String> INVALID_INPUT = List.of("jakarta.validation.ConstraintViolationException",
             "org.springframework.validation.method.MethodValidationException");
 
@@ -62,7 +58,7 @@ final class AdvisedOperation {
             links.removeIf(link -> link.kind() == AdviceKind.SECURITY || link.kind() == AdviceKind.VALIDATION);
         }
         isTransactional = links.stream().anyMatch(AdvisedOperation::isTransaction);
-        transaction = HAS_TRANSACTIONS && definition.style() == FenceStyle.TRANSACTION
+        transaction = Library.TRANSACTIONS.isPresent() && definition.style() == FenceStyle.TRANSACTION
                 ? DeclaredTransaction.of(definition, chain, operation)
                 : null;
         List<Link> outside = outside(links, selectors);
@@ -84,7 +80,7 @@ final class AdvisedOperation {
             }
             return links.subList(0, end).stream().filter(link -> !isTransaction(link)).toList();
         }
-        int transactionOrder = HAS_TRANSACTIONS
+        int transactionOrder = Library.TRANSACTIONS.isPresent()
                 ? DeclaredTransaction.adviceOrder(definition.beans())
                 : Ordered.LOWEST_PRECEDENCE;
         List<Link> outside = new ArrayList<>();

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopContext;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Invokes the operations of a participant bean through its Spring advice. Thread-safe. */
@@ -47,23 +46,19 @@ final class AdvisedParticipant implements ParticipantAdvice {
     /** What the transaction of a fence would ensure. */
     private static List<OperationWatch<?>> watchesOf(ParticipantDefinition definition) {
         List<OperationWatch<?>> watches = new ArrayList<>();
-        if (isPresent("com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor")) {
+        if (Library.hasClass("com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor")) {
             watches.add(VersionConflicts.OF_OPERATION);
         }
-        if (isPresent("org.hibernate.Session") && isPresent("org.springframework.orm.jpa.EntityManagerHolder")) {
+        if (Library.HIBERNATE.isPresent()) {
             watches.add(EntitiesWithoutTransaction.OF_OPERATION);
         }
-        if (isPresent("org.springframework.jdbc.core.JdbcTemplate")) {
+        if (Library.JDBC.isPresent()) {
             watches.add(UncommittedWrites.OF_OPERATION);
         }
         if (DeclarationChecks.isOn(definition.beans(), SilentRollbacks.CODE)) {
             watches.add(SilentRollbacks.OF_OPERATION);
         }
         return watches;
-    }
-
-    private static boolean isPresent(String type) {
-        return ClassUtils.isPresent(type, AdvisedParticipant.class.getClassLoader());
     }
 
     /** @throws WrongSetupException if the participant cannot work as it is declared */

@@ -16,9 +16,6 @@ import org.springframework.util.ClassUtils;
 final class CollaboratorCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(CollaboratorCheck.class);
-    private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
-            "org.springframework.transaction.annotation.AnnotationTransactionAttributeSource",
-            CollaboratorCheck.class.getClassLoader());
 
     private CollaboratorCheck() {
     }
@@ -61,7 +58,7 @@ final class CollaboratorCheck {
             if (definition.requiresAtomicity()) {
                 NonTransactionalClientCheck.verifyCall(definition.branch(), definition.fenceKind(), call);
             }
-            if (hasOneTransaction && HAS_TRANSACTIONS && mayHave(AdviceKind.TRANSACTION, call)) {
+            if (hasOneTransaction && Library.TRANSACTIONS.isPresent() && mayHave(AdviceKind.TRANSACTION, call)) {
                 call.method().ifPresent(method -> requireSameTransaction(definition, call, method));
             }
             if (hasNoUser && mayHave(AdviceKind.SECURITY, call)

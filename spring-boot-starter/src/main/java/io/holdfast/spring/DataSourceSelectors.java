@@ -20,8 +20,6 @@ import org.springframework.util.ReflectionUtils;
  */
 final class DataSourceSelectors {
 
-    private static final boolean HAS_JDBC = ClassUtils.isPresent(
-            "org.springframework.jdbc.datasource.DelegatingDataSource", DataSourceSelectors.class.getClassLoader());
     /** The advice may set the variable through a service, which uses a holder class. */
     private static final int DEPTH = 2;
 
@@ -35,7 +33,7 @@ final class DataSourceSelectors {
     }
 
     boolean includes(AdviceChain.Link link) {
-        if (link.kind() != AdviceKind.OTHER || !HAS_JDBC) {
+        if (link.kind() != AdviceKind.OTHER || !Library.JDBC.isPresent()) {
             return link.kind() == AdviceKind.DATA_SOURCE;
         }
         return !keys().isEmpty()

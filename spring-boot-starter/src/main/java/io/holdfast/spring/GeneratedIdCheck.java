@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class GeneratedIdCheck {
 
     static final String CODE = "P14";
-    private static final ThreadLocal<@Nullable Runnable> OF_OPERATION = new ThreadLocal<>();
+    private static final OperationWatch<Map<Object, String>> OF_OPERATION = new OperationWatch<>(Map::of,
+            ids -> ids.forEach(GeneratedIdCheck::requireSame));
 
     private GeneratedIdCheck() {
     }
@@ -36,7 +37,6 @@ final class GeneratedIdCheck {
                 && !ReachableCode.isLibrary(type);
     }
 
-    @SuppressWarnings("NullAway") // it does not infer the type of the inner lambda
     static Gate within(Gate fence, @Nullable Object payload) {
         if (payload == null) {
             return fence;
@@ -44,23 +44,14 @@ final class GeneratedIdCheck {
         Map<Object, String> ids = new IdentityHashMap<>();
         HeldObjects.all(payload).stream().filter(part -> isMutable(part.getClass()))
                 .forEach(part -> ids.put(part, Fingerprint.idOf(part)));
-        Runnable check = () -> ids.forEach(GeneratedIdCheck::requireSame);
-        return remainder -> fence.pass(() -> {
-            Runnable outer = OF_OPERATION.get();
-            OF_OPERATION.set(check);
-            try {
-                return OperationWatch.checked(remainder, check);
-            } finally {
-                OF_OPERATION.set(outer);
-            }
-        });
+        return OF_OPERATION.within(fence, () -> ids);
     }
 
     /** Called before a commit, so that an operation whose fence opens no transaction is refused before that write. */
     static void beforeCommit() {
-        Runnable check = OF_OPERATION.get();
-        if (check != null) {
-            check.run();
+        Map<Object, String> ids = OF_OPERATION.current();
+        if (ids != null) {
+            ids.forEach(GeneratedIdCheck::requireSame);
         }
     }
 

@@ -11,6 +11,7 @@ import io.holdfast.client.ReturnedValues;
 import io.holdfast.client.Tcc;
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -22,6 +23,7 @@ import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvis
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.core.MethodClassKey;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
@@ -87,6 +89,7 @@ final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPostProce
         private static final String ATTEMPT = Undecided.class.getName();
 
         private final ObjectProvider<Holdfast> client;
+        private final Map<MethodClassKey, String> deadlines = new ConcurrentHashMap<>();
 
         Advice(ObjectProvider<Holdfast> client) {
             this.client = client;
@@ -165,11 +168,14 @@ final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPostProce
             }
         }
 
-        private static String deadline(MethodInvocation invocation) {
+        private String deadline(MethodInvocation invocation) {
             Object target = invocation.getThis();
-            GlobalTransaction mark = TransactionPointcut.annotationOf(invocation.getMethod(),
-                    target == null ? invocation.getMethod().getDeclaringClass() : AopUtils.getTargetClass(target));
-            return mark == null ? "" : mark.deadline();
+            Method method = invocation.getMethod();
+            Class<?> type = target == null ? method.getDeclaringClass() : AopUtils.getTargetClass(target);
+            return deadlines.computeIfAbsent(new MethodClassKey(method, type), key -> {
+                GlobalTransaction mark = TransactionPointcut.annotationOf(method, type);
+                return mark == null ? "" : mark.deadline();
+            });
         }
     }
 }

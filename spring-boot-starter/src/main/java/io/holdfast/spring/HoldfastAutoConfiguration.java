@@ -28,7 +28,6 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
-import org.springframework.util.ClassUtils;
 
 /** Connects the application with its coordinator, and its participants with both. */
 @AutoConfiguration(afterName = {
@@ -40,7 +39,7 @@ public class HoldfastAutoConfiguration {
 
     /** An application that only calls branches may have no database, and then no transactions of Spring. */
     private static Surroundings surroundings(ObjectProvider<TenantSource> tenants) {
-        return isPresent("org.springframework.transaction.support.TransactionSynchronizationManager")
+        return Library.TRANSACTIONS.isPresent()
                 ? new SpringSurroundings(tenants)
                 : new Surroundings() {
                     @Override
@@ -53,10 +52,6 @@ public class HoldfastAutoConfiguration {
     static @Nullable String tenantOf(ObjectProvider<TenantSource> tenants) {
         TenantSource source = tenants.getIfAvailable();
         return source == null ? null : source.tenant();
-    }
-
-    private static boolean isPresent(String type) {
-        return ClassUtils.isPresent(type, HoldfastAutoConfiguration.class.getClassLoader());
     }
 
     /** The client behind the bean of type {@link Holdfast}, which may be one of the application. */
@@ -73,7 +68,7 @@ public class HoldfastAutoConfiguration {
     @ConditionalOnMissingBean(Holdfast.class)
     Client holdfast(HoldfastSettings settings, ListableBeanFactory beans, ObjectProvider<TenantSource> tenants) {
         Map<String, String> known = settings.forClient();
-        if (isPresent("org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider")) {
+        if (Library.hasClass("org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider")) {
             ConnectionPools.slots(beans).ifPresent(slots -> known.putIfAbsent("holdfast.slots", String.valueOf(slots)));
         }
         return Client.connect(known, surroundings(tenants));

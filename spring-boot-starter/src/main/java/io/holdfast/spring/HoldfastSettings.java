@@ -1,10 +1,13 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.Client;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -17,6 +20,9 @@ final class HoldfastSettings {
 
     static final String HTTP_PATH = "holdfast.http.path";
     static final String HTTP_TOKEN = "holdfast.http.token";
+    static final String FENCE_KEEP = "holdfast.fence.keep";
+    private static final Duration COORDINATOR_RETENTION = Duration.ofDays(45);
+    private static final Logger LOG = LoggerFactory.getLogger(HoldfastSettings.class);
     private static final String BRANCHES = "holdfast.branches.";
     private static final String THREAD_LOCALS = ".thread-locals";
     private static final String IGNORE = "ignore";
@@ -51,7 +57,16 @@ final class HoldfastSettings {
                 throw new IllegalArgumentException(name + "=" + value + " is not allowed; allowed: verify, ignore");
             }
         });
+        warnOfLongRetention(known.get(FENCE_KEEP));
         return known;
+    }
+
+    private static void warnOfLongRetention(String keep) {
+        if (!keep.isEmpty() && Client.span(FENCE_KEEP, keep).compareTo(COORDINATOR_RETENTION) >= 0) {
+            LOG.warn("{}={} is not shorter than the default retention of the coordinator, {} days. Raise"
+                    + " retention.confirmedMillis and retention.cancelledMillis above it, or a gid that is repeated"
+                    + " after its retention skips its calls", FENCE_KEEP, keep, COORDINATOR_RETENTION.toDays());
+        }
     }
 
     static boolean isKnown(String name) {

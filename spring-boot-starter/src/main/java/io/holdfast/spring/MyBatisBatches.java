@@ -13,16 +13,12 @@ import org.jspecify.annotations.Nullable;
 import org.mybatis.spring.SqlSessionHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /**
  * Keeps the statements of MyBatis's batch executor with their branch or message. mybatis-spring flushes them once, before the commit: it drops
  * those of later callbacks, and ignores savepoints. Belongs to one transaction.
  */
 final class MyBatisBatches implements TransactionSynchronization {
-
-    private static final boolean HAS_MYBATIS = ClassUtils.isPresent("org.mybatis.spring.SqlSessionHolder",
-            MyBatisBatches.class.getClassLoader());
 
     private boolean hasIgnoredSavepoint;
 
@@ -31,7 +27,8 @@ final class MyBatisBatches implements TransactionSynchronization {
 
     /** Watches the transaction of this thread. */
     static void register() {
-        if (HAS_MYBATIS && TransactionSynchronizationManager.isSynchronizationActive() && !isRegistered()) {
+        if (Library.MYBATIS_SPRING.isPresent() && TransactionSynchronizationManager.isSynchronizationActive()
+                && !isRegistered()) {
             TransactionSynchronizationManager.registerSynchronization(new MyBatisBatches());
         }
     }
@@ -43,7 +40,7 @@ final class MyBatisBatches implements TransactionSynchronization {
 
     /** Runs the statements that the transaction of this thread has queued. */
     static void runQueued() {
-        if (HAS_MYBATIS) {
+        if (Library.MYBATIS_SPRING.isPresent()) {
             Sessions.flush();
         }
     }

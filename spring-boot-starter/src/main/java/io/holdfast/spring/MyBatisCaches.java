@@ -16,16 +16,12 @@ import org.jspecify.annotations.Nullable;
 import org.mybatis.spring.SqlSessionHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /**
  * Keeps uncommitted rows out of the second-level caches of MyBatis. It publishes what a transaction has read before the commit, which Holdfast
  * may still refuse, and MyBatis-Plus does so before each batch. Belongs to one transaction.
  */
 final class MyBatisCaches implements TransactionSynchronization {
-
-    private static final boolean HAS_MYBATIS = ClassUtils.isPresent("org.apache.ibatis.session.SqlSessionFactory",
-            MyBatisCaches.class.getClassLoader());
 
     private final Set<Cache> published = new HashSet<>();
     private final boolean isXa;
@@ -36,7 +32,7 @@ final class MyBatisCaches implements TransactionSynchronization {
 
     /** @param isXa whether the commit of the transaction only prepares it */
     static void register(boolean isXa) {
-        if (HAS_MYBATIS && TransactionSynchronizationManager.isSynchronizationActive()) {
+        if (Library.MYBATIS.isPresent() && TransactionSynchronizationManager.isSynchronizationActive()) {
             TransactionSynchronizationManager.registerSynchronization(new MyBatisCaches(isXa));
         }
     }

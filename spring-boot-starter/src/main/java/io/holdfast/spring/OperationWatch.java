@@ -29,10 +29,15 @@ final class OperationWatch<T> {
         return current.get();
     }
 
-    @SuppressWarnings("NullAway") // it does not infer the type of the inner lambdas
     Gate within(Gate fence) {
+        return within(fence, initial);
+    }
+
+    /** With what is known before the operation runs. */
+    @SuppressWarnings("NullAway") // it does not infer the type of the inner lambdas
+    Gate within(Gate fence, Supplier<T> known) {
         return remainder -> fence.pass(() -> {
-            T observed = initial.get();
+            T observed = known.get();
             return checked(() -> collecting(observed, remainder), () -> check.accept(observed));
         });
     }
@@ -48,7 +53,7 @@ final class OperationWatch<T> {
     }
 
     /** Runs the check unless the operation fails. */
-    static @Nullable Object checked(Callable<@Nullable Object> operation, Runnable check) throws Exception {
+    private static @Nullable Object checked(Callable<@Nullable Object> operation, Runnable check) throws Exception {
         Object result;
         try {
             result = operation.call();

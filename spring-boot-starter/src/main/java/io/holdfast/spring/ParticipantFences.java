@@ -273,7 +273,7 @@ final class ParticipantFences {
         return FenceSettings.defaults()
                 .withTable(settings.get("holdfast.fence.table", FenceSettings.defaults().table()))
                 .withCreate(create(settings.get("holdfast.fence.create", "embedded")))
-                .withKeep(Client.span("holdfast.fence.keep", settings.get("holdfast.fence.keep", "30d")));
+                .withKeep(Client.span(HoldfastSettings.FENCE_KEEP, settings.get(HoldfastSettings.FENCE_KEEP, "30d")));
     }
 
     private static FenceSettings.Create create(String text) {

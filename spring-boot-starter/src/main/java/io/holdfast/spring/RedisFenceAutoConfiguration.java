@@ -28,9 +28,9 @@ public class RedisFenceAutoConfiguration {
     RedisFence holdfastRedisFence(HoldfastSettings settings, ConfigurableListableBeanFactory beans) {
         AbstractRedisClient own = only(beans, AbstractRedisClient.class);
         String log = settings.get("holdfast.redis.log");
-        String keep = settings.get("holdfast.fence.keep");
+        String keep = settings.get(HoldfastSettings.FENCE_KEEP);
         return new RedisFence(own == null ? clientOfSpring(beans) : own, log.isEmpty() ? null : Path.of(log),
-                keep.isEmpty() ? RedisFence.KEEP : Client.span("holdfast.fence.keep", keep));
+                keep.isEmpty() ? RedisFence.KEEP : Client.span(HoldfastSettings.FENCE_KEEP, keep));
     }
 
     private static AbstractRedisClient clientOfSpring(ConfigurableListableBeanFactory beans) {

@@ -20,16 +20,11 @@ import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /** The transactions that Spring opens on one database. */
 final class SpringCommits implements Commits {
 
     private static final Logger LOG = LoggerFactory.getLogger(SpringCommits.class);
-
-    private static final boolean HAS_JPA = ClassUtils.isPresent("org.springframework.orm.jpa.EntityManagerHolder",
-            SpringCommits.class.getClassLoader())
-            && ClassUtils.isPresent("jakarta.persistence.EntityManager", SpringCommits.class.getClassLoader());
 
     private final DataSource database;
     private final JdbcTransactions jdbc;
@@ -188,7 +183,7 @@ final class SpringCommits implements Commits {
      * joined that transaction or begun a new one, the marker shares the fate of what it writes, when the innermost scope ends.
      */
     private String afterCompletion(Sender sender, Connection connection) throws SQLException {
-        boolean hasJpaEnded = HAS_JPA && isBoundByManager() && !jdbc.isActive()
+        boolean hasJpaEnded = Library.JPA.isPresent() && isBoundByManager() && !jdbc.isActive()
                 && EntityTransactions.hasEnded(database);
         if (hasJpaEnded && TransactionProgress.isInScopeOfCallback()) {
             throw new IllegalStateException("this method has joined a JPA transaction that has already ended, so the"

@@ -13,17 +13,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /**
  * What Spring binds to threads: the EntityManager of a web request, for example. A Try on the same thread must not see it, because it has a
  * database transaction of its own.
  */
 final class SpringSurroundings implements Surroundings {
-
-    private static final boolean HAS_MYBATIS = isPresent("org.mybatis.spring.SqlSessionHolder");
-    private static final boolean HAS_HIBERNATE = isPresent("org.springframework.orm.jpa.EntityManagerHolder")
-            && isPresent("org.hibernate.engine.spi.SharedSessionContractImplementor");
 
     private final ObjectProvider<TenantSource> tenants;
 
@@ -34,10 +29,6 @@ final class SpringSurroundings implements Surroundings {
     @Override
     public @Nullable String tenant() {
         return HoldfastAutoConfiguration.tenantOf(tenants);
-    }
-
-    private static boolean isPresent(String type) {
-        return ClassUtils.isPresent(type, SpringSurroundings.class.getClassLoader());
     }
 
     @Override
@@ -99,7 +90,7 @@ final class SpringSurroundings implements Surroundings {
     }
 
     private static void clearMapperCaches() {
-        if (HAS_MYBATIS && !TransactionSynchronizationManager.isActualTransactionActive()) {
+        if (Library.MYBATIS_SPRING.isPresent() && !TransactionSynchronizationManager.isActualTransactionActive()) {
             MyBatisCaches.clearSessions();
         }
     }
@@ -118,7 +109,7 @@ final class SpringSurroundings implements Surroundings {
 
     /** Also in a listener after a commit, because the session of a request outlives its transactions. */
     private static boolean mayHaveIdleSession() {
-        return HAS_HIBERNATE && (!TransactionSynchronizationManager.isActualTransactionActive()
+        return Library.HIBERNATE.isPresent() && (!TransactionSynchronizationManager.isActualTransactionActive()
                 || TransactionProgress.isBetweenTransactions());
     }
 
@@ -158,7 +149,7 @@ final class SpringSurroundings implements Surroundings {
     @Override
     public void beforeWaiting() {
         clearMapperCaches();
-        if (HAS_HIBERNATE && !TransactionSynchronizationManager.isActualTransactionActive()) {
+        if (Library.HIBERNATE.isPresent() && !TransactionSynchronizationManager.isActualTransactionActive()) {
             OpenSessions.giveBackConnections(TransactionSynchronizationManager.getResourceMap().values());
         }
     }

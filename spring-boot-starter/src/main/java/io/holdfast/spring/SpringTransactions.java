@@ -25,15 +25,11 @@ import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /** Opens the transactions of participants with the manager of the application, so that JdbcTemplate, JPA and MyBatis join them. */
 final class SpringTransactions implements Transactions {
 
     private static final Logger LOG = LoggerFactory.getLogger(SpringTransactions.class);
-    private static final boolean HAS_JPA = ClassUtils.isPresent("org.springframework.orm.jpa.EntityManagerHolder",
-            SpringTransactions.class.getClassLoader())
-            && ClassUtils.isPresent("jakarta.persistence.EntityManager", SpringTransactions.class.getClassLoader());
 
     private final PlatformTransactionManager manager;
     private final DataSource database;
@@ -59,7 +55,7 @@ final class SpringTransactions implements Transactions {
             Transactions prepared = new SpringTransactions(
                     new DataSourceTransactionManager(new JoinedByTarget(preparing)), preparing.target(), beans, true,
                     second);
-            return HAS_JPA ? new WithoutEntities(prepared, preparing.target(), beans) : prepared;
+            return Library.JPA.isPresent() ? new WithoutEntities(prepared, preparing.target(), beans) : prepared;
         }
         DataSourceTransactionManager own = new DataSourceTransactionManager(database);
         ObjectProvider<PlatformTransactionManager> managers = beans.getBeanProvider(PlatformTransactionManager.class);

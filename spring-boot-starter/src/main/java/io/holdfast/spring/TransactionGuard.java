@@ -21,13 +21,7 @@ import org.springframework.util.ClassUtils;
  */
 final class TransactionGuard implements BeanPostProcessor {
 
-    private static final boolean HAS_JDBC = ClassUtils.isPresent("org.springframework.jdbc.datasource.ConnectionHolder",
-            TransactionGuard.class.getClassLoader());
-    private static final boolean HAS_JPA = HAS_JDBC
-            && ClassUtils.isPresent("org.springframework.orm.jpa.EntityManagerHolder",
-                    TransactionGuard.class.getClassLoader())
-            && ClassUtils.isPresent("jakarta.persistence.EntityManager", TransactionGuard.class.getClassLoader());
-    private static final boolean HAS_SHARDS = HAS_JDBC
+    private static final boolean HAS_SHARDS = Library.JDBC.isPresent()
             && ClassUtils.isPresent(ShardingHints.MANAGER, TransactionGuard.class.getClassLoader());
 
     @Override
@@ -55,17 +49,18 @@ final class TransactionGuard implements BeanPostProcessor {
                         + " writes between the steps of a workflow: that would happen again in each run. Write it into"
                         + " a step, or make it @Transactional(readOnly = true)");
             }
-            if (HAS_JDBC) {
+            if (Library.JDBC.isPresent()) {
                 OtherDatabases.requireFenced(manager);
             }
         }
 
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-            if (HAS_JPA && failure == null && transaction.isNewTransaction()) {
+            if (Library.JPA.isPresent() && failure == null && transaction.isNewTransaction()) {
                 SuspendedSessions.begun(transaction);
             }
-            if (HAS_JDBC && failure == null && transaction.isNewTransaction() && !transaction.isReadOnly()) {
+            if (Library.JDBC.isPresent() && failure == null && transaction.isNewTransaction()
+                    && !transaction.isReadOnly()) {
                 SeparateTransactions.observe(manager);
             }
         }
@@ -75,7 +70,7 @@ final class TransactionGuard implements BeanPostProcessor {
             if (HAS_SHARDS && transaction.isNewTransaction() && transaction instanceof TransactionStatus status) {
                 SpringCommits.requireAtomic(status);
             }
-            if (HAS_JDBC && transaction.isNewTransaction() && !transaction.isReadOnly()) {
+            if (Library.JDBC.isPresent() && transaction.isNewTransaction() && !transaction.isReadOnly()) {
                 SeparateTransactions.requireCommittable(manager);
             }
             if (transaction.isNewTransaction()) {
@@ -89,7 +84,7 @@ final class TransactionGuard implements BeanPostProcessor {
 
         @Override
         public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
-            if (HAS_JPA) {
+            if (Library.JPA.isPresent()) {
                 SuspendedSessions.ended(transaction);
             }
         }

@@ -17,19 +17,12 @@ import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /**
  * Keeps application code from ending the Spring transaction of a branch, and lets the fence verify the transaction after the application's
  * callbacks have run. Thread-safe.
  */
 final class VerifiedTransactions implements Transactions {
-
-    private static final boolean HAS_JPA = isPresent("org.springframework.orm.jpa.EntityManagerHolder")
-            && isPresent("jakarta.persistence.EntityManager");
-
-    private static final boolean HAS_HIBERNATE = HAS_JPA
-            && isPresent("org.hibernate.engine.spi.SessionFactoryImplementor");
 
     /** Of the transaction that this thread runs: a failed verification that Spring would only log. */
     private static final ThreadLocal<@Nullable AtomicReference<@Nullable Exception>> LATE_FAILURE = new ThreadLocal<>();
@@ -49,10 +42,6 @@ final class VerifiedTransactions implements Transactions {
     /** Whether a fence has a transaction open on this thread. */
     static boolean isRunning() {
         return LATE_FAILURE.get() != null;
-    }
-
-    private static boolean isPresent(String type) {
-        return ClassUtils.isPresent(type, VerifiedTransactions.class.getClassLoader());
     }
 
     @Override
@@ -117,7 +106,7 @@ final class VerifiedTransactions implements Transactions {
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
             public void beforeCommit(boolean isReadOnly) {
-                if (HAS_JPA) {
+                if (Library.JPA.isPresent()) {
                     flushEntities();
                 }
                 AtomicReference<@Nullable Exception> lateFailure = LATE_FAILURE.get();
@@ -200,14 +189,14 @@ final class VerifiedTransactions implements Transactions {
     @Override
     public void flush() {
         MyBatisBatches.runQueued();
-        if (HAS_JPA) {
+        if (Library.JPA.isPresent()) {
             flushEntities();
         }
     }
 
     @Override
     public @Nullable Object stored(Object entity) {
-        return HAS_HIBERNATE ? EntityTransactions.stored(entity) : null;
+        return Library.HIBERNATE.isPresent() ? EntityTransactions.stored(entity) : null;
     }
 
     @Override
@@ -219,7 +208,7 @@ final class VerifiedTransactions implements Transactions {
         Optional<HibernateTenants> known = tenants;
         if (known == null) {
             DataSource target = database instanceof PreparingDataSource preparing ? preparing.target() : database;
-            known = Optional.ofNullable(HAS_HIBERNATE ? HibernateTenants.on(target, beans) : null);
+            known = Optional.ofNullable(Library.HIBERNATE.isPresent() ? HibernateTenants.on(target, beans) : null);
             tenants = known;
         }
         return known.orElse(null);
