@@ -87,6 +87,10 @@ final class BranchScope extends Scope {
         return offer != null && offer.isReadByUndo(field);
     }
 
+    Set<Field> fieldsUsedBetweenSteps() {
+        return offer == null ? Set.of() : offer.fieldsUsedBetweenSteps();
+    }
+
     /** Of the workflow that runs in this scope, on one thread. */
     StepInputs stepInputs() {
         if (stepInputs == null) {

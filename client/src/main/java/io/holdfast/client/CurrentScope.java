@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import java.lang.reflect.Field;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What this thread does for a transaction, for libraries that carry such values from thread to thread. For Holdfast's own modules. */
@@ -91,5 +93,10 @@ public final class CurrentScope {
         if (Scope.current() instanceof BranchScope branch) {
             branch.checkAtEnd(check);
         }
+    }
+
+    /** See {@link ParticipantAdvice#fieldsUsedBetweenSteps}. Empty outside a workflow. */
+    public static Set<Field> fieldsUsedBetweenSteps() {
+        return Scope.current() instanceof BranchScope branch ? branch.fieldsUsedBetweenSteps() : Set.of();
     }
 }

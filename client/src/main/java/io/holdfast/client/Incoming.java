@@ -7,12 +7,16 @@ import io.holdfast.client.link.RefusedException;
 import io.holdfast.client.link.Registration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A request of another service. The branches that it calls join the transaction that its header names, and can be confirmed only after the
  * request has succeeded. For the filters of servers. Thread-safe; the methods that report the response may block.
  */
 public final class Incoming {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Incoming.class);
 
     private final Client client;
     private final OpenTransaction transaction;
@@ -97,6 +101,7 @@ public final class Incoming {
             activity.awaitIdle();
             hasWaited = !activity.isIdle();
         }
+        verify();
         record(activity.ifIdle(() -> reservations.take(Client.ANSWER_LIMIT)));
     }
 
@@ -105,6 +110,7 @@ public final class Incoming {
         if (transaction.activity().hasEnded()) {
             return;
         }
+        verify();
         Throwable failure = transaction.finish();
         if (failure == null) {
             record(reservations.take(Client.ANSWER_LIMIT));
@@ -148,6 +154,19 @@ public final class Incoming {
             }
             send.run();
         });
+    }
+
+    /** A request without reservations is no part of the transaction. The response may be written already, so a failure is logged. */
+    private void verify() {
+        try {
+            if (reservations.hasPending()) {
+                transaction.checks().verify();
+            }
+        } catch (RuntimeException e) {
+            LOG.atError().addKeyValue("gid", transaction.gid()).setCause(e)
+                    .log("A joined request cancels its transaction");
+            transaction.abort(e);
+        }
     }
 
     private void record(@Nullable Registration record) {

@@ -99,6 +99,10 @@ final class Offer implements Participant {
         return advice.isReadByUndo(field);
     }
 
+    Set<Field> fieldsUsedBetweenSteps() {
+        return advice.fieldsUsedBetweenSteps();
+    }
+
     /** For messages. */
     String participantName() {
         return participant.getClass().getName();

@@ -49,6 +49,7 @@ final class OpenTransaction {
     private final Map<String, byte[]> tryResults = new ConcurrentHashMap<>();
     private final Activity activity = new Activity();
     private final OutcomeCallbacks callbacks = new OutcomeCallbacks();
+    private final BodyChecks checks = new BodyChecks();
     private final SentRequests requests;
     /** Of a guest; null in the other roles. */
     private final @Nullable Reservations reservations;
@@ -120,6 +121,10 @@ final class OpenTransaction {
         return callbacks;
     }
 
+    BodyChecks checks() {
+        return checks;
+    }
+
     /** Whether another service decides, so that this process does not learn the outcome. */
     boolean isGuest() {
         return role == Role.GUEST;
@@ -167,6 +172,7 @@ final class OpenTransaction {
         client.surroundings().beforeWaiting();
         String address = client.address(contract);
         byte[] payload = contract.input(input).json();
+        checks.passed(input);
         int number;
         synchronized (numbers) {
             number = numbers.merge(contract.name(), 1, Integer::sum);

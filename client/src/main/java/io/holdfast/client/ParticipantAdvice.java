@@ -3,6 +3,7 @@ package io.holdfast.client;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -51,5 +52,10 @@ public interface ParticipantAdvice {
     /** Whether an undo of the workflow is known to read this field of an object. */
     default boolean isReadByUndo(Field field) {
         return false;
+    }
+
+    /** The fields that the code between the steps of the workflow is known to use. */
+    default Set<Field> fieldsUsedBetweenSteps() {
+        return Set.of();
     }
 }

@@ -142,6 +142,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
             return Scope.call(new BodyScope(transaction), () -> {
                 T value = inOrder(transaction, body);
                 transaction.callbacks().beforeDecision();
+                transaction.checks().verify();
                 return value;
             });
         } finally {

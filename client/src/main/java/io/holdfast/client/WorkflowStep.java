@@ -79,6 +79,7 @@ final class WorkflowStep<T extends @Nullable Object> {
             if (e instanceof OngoingException) {
                 scope.runFinalChecks();
                 requireUnchanged(variables);
+                steps.runStepChecks(name);
             }
             throw e;
         }
@@ -87,6 +88,7 @@ final class WorkflowStep<T extends @Nullable Object> {
         scope.runFinalChecks();
         steps.flush();
         requireUnchanged(variables);
+        steps.runStepChecks(name);
         try {
             return new String(Payloads.snapshot(result, type).json(), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,8 @@ public final class RecordedSteps {
     public static final int MAX_NAME_CHARS = 128;
     /** Each of them keeps an entity or a result in memory until the run ends. */
     static final int MAX_FINAL_CHECKS = 200_000;
+    /** Each of them costs a query in each step. */
+    private static final int MAX_STEP_CHECKS = 20;
     /** The time of the replays grows with the square of the steps. */
     private static final int MAX_REPLAYED_FOR_UNDO = 500;
     private static final long LEAST_WAIT_MILLIS = 50;
@@ -107,6 +110,7 @@ public final class RecordedSteps {
     /** The step after the recorded ones, if it has no undo, and has written and waited. */
     private final @Nullable Row unfinished;
     private final List<Runnable> finalChecks = new ArrayList<>();
+    private final List<Consumer<String>> stepChecks = new ArrayList<>();
     private boolean hasSeenAll;
     /** The step whose undo this replay runs, at its place in the action; null in other runs. */
     private @Nullable Undoable undoes;
@@ -197,6 +201,18 @@ public final class RecordedSteps {
             return;
         }
         finalChecks.add(check);
+    }
+
+    /** Adds a check for the transaction of each later step of this run, which gets the name of the step. A compensation runs none. */
+    public void checkAfterSteps(Consumer<String> check) {
+        if (!takesBack && stepChecks.size() < MAX_STEP_CHECKS) {
+            stepChecks.add(check);
+        }
+    }
+
+    /** Called when the work of a step has returned or waits. */
+    public void runStepChecks(String step) {
+        stepChecks.forEach(check -> check.accept(step));
     }
 
     void runFinalChecks() {

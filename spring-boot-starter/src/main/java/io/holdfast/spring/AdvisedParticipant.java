@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopContext;
 import org.springframework.util.ReflectionUtils;
@@ -27,6 +28,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private volatile @Nullable Instance instance;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
     private volatile UndoReads undoReads = UndoReads.NONE;
+    private volatile DecidingReads decidingReads = DecidingReads.NONE;
 
     /**
      * @param bean  the participant with its advice
@@ -93,6 +95,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
             CollaboratorCheck.verify(definition, chain.target());
             threadLocals = WorkflowThreadLocals.of(definition, chain.target());
             undoReads = UndoReads.of(definition, chain.target());
+            decidingReads = DecidingReads.of(definition, chain.target());
         }
         Instance created = new Instance(chain, chain.hasFixedTarget(), chain.exposesProxy(), operations);
         instance = created;
@@ -136,6 +139,11 @@ final class AdvisedParticipant implements ParticipantAdvice {
     @Override
     public boolean isReadByUndo(Field field) {
         return undoReads.test(field);
+    }
+
+    @Override
+    public Set<Field> fieldsUsedBetweenSteps() {
+        return decidingReads.fields();
     }
 
     /** Sets {@link AopContext#currentProxy}, which has no public setter, and returns its previous value. */

@@ -3,8 +3,6 @@ package io.holdfast.spring;
 import io.holdfast.fence.RecordedSteps;
 import java.util.Map;
 import org.hibernate.cfg.AvailableSettings;
-import org.hibernate.engine.spi.SessionFactoryImplementor;
-import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.resource.jdbc.spi.StatementInspector;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
@@ -25,18 +23,6 @@ final class BodyWritesOfHibernate implements BeanPostProcessor {
                 check(sql);
                 return own == null ? sql : own.inspect(sql);
             });
-        }
-        return bean;
-    }
-
-    @Override
-    public Object postProcessAfterInitialization(Object bean, String name) {
-        // A factory that starts in the background would be waited for.
-        if (bean instanceof AbstractEntityManagerFactoryBean factory && factory.getBootstrapExecutor() == null
-                && factory.getNativeEntityManagerFactory() instanceof SessionFactoryImplementor sessions) {
-            EventListenerRegistry events = sessions.getServiceRegistry().requireService(EventListenerRegistry.class);
-            EntitiesBetweenSteps.watch(events);
-            EntitiesWithoutTransaction.watch(events);
         }
         return bean;
     }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
@@ -112,11 +113,18 @@ final class ClassCode {
     }
 
     private final @Nullable ClassLoader loader;
+    private final Predicate<Member> excludesLambdas;
     private final Map<Class<?>, Map<String, Body>> classes = new HashMap<>();
     private final Map<String, Optional<Class<?>>> loaded = new HashMap<>();
 
     ClassCode(@Nullable ClassLoader loader) {
+        this(loader, callee -> false);
+    }
+
+    /** @param excludesLambdas selects the methods whose lambdas are left out of the body that passes them */
+    ClassCode(@Nullable ClassLoader loader, Predicate<Member> excludesLambdas) {
         this.loader = loader;
+        this.excludesLambdas = excludesLambdas;
     }
 
     static String signature(Method method) {
@@ -147,7 +155,7 @@ final class ClassCode {
 
     /** The methods that a class declares, by signature. */
     Map<String, Body> methods(Class<?> type) {
-        return classes.computeIfAbsent(type, ClassCode::parse);
+        return classes.computeIfAbsent(type, this::parse);
     }
 
     /** Whether a call may have an instance of this class, or the class itself, as its receiver. */
@@ -225,7 +233,7 @@ final class ClassCode {
         return bodies;
     }
 
-    private static Map<String, Body> parse(Class<?> type) {
+    private Map<String, Body> parse(Class<?> type) {
         Map<String, Body> methods = new LinkedHashMap<>();
         read(type, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES, new ClassVisitor(SpringAsmInfo.ASM_VERSION) {
             @Override
@@ -243,6 +251,12 @@ final class ClassCode {
                 return new Instructions(body, new CriticalSection(access, body.locked()));
             }
         });
+        for (Body body : methods.values()) {
+            body.tasks().stream().filter(task -> excludesLambdas.test(task.callee())).forEach(task -> {
+                body.calls().removeAll(task.entry().calls());
+                body.created().removeAll(task.entry().created());
+            });
+        }
         return methods;
     }
 

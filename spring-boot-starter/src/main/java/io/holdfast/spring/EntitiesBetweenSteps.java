@@ -1,11 +1,18 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.CurrentScope;
 import io.holdfast.fence.RecordedSteps;
+import java.lang.reflect.Field;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.PostLoadEvent;
 
-/** Fails a workflow that has loaded an entity between its steps and changed it, unless a step has saved that change. */
+/**
+ * Checks the entities that a workflow loads between its steps. A change to one has to be saved by a step, and no step may change in the database
+ * what the workflow uses of it: a replay would load the new value.
+ */
 final class EntitiesBetweenSteps {
 
     private EntitiesBetweenSteps() {
@@ -22,6 +29,22 @@ final class EntitiesBetweenSteps {
             steps.checkAtEnd(() -> loaded.unwrittenAttribute(steps::stored).ifPresent(attribute -> {
                 throw new IllegalStateException(attribute + " was changed between the steps of a workflow and not"
                         + " saved. Load and change the entity in a step");
+            }));
+            watchDecisions(event.getEntity(), loaded, steps);
+        }
+    }
+
+    private static void watchDecisions(Object entity, LoadedEntity loaded, RecordedSteps steps) {
+        Set<String> used = CurrentScope.fieldsUsedBetweenSteps().stream()
+                .filter(field -> field.getDeclaringClass().isInstance(entity)).map(Field::getName)
+                .collect(Collectors.toUnmodifiableSet());
+        if (loaded.hasAny(used)) {
+            steps.checkAfterSteps(step -> loaded.overwrittenAttribute(used, steps::stored).ifPresent(attribute -> {
+                throw new IllegalStateException("[holdfast " + DecidingReads.CODE + "] " + attribute + " has changed by"
+                        + " the end of step \"" + step
+                        + "\", and the workflow uses it between its steps. A replay would"
+                        + " load the new value, and could take another path. Read it in a step that returns it. If"
+                        + " nothing depends on it, set " + DeclarationChecks.SETTING + "=" + DecidingReads.CODE);
             }));
         }
     }

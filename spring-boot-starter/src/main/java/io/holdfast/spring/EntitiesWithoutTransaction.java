@@ -6,16 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
-import org.hibernate.event.spi.DeleteContext;
-import org.hibernate.event.spi.DeleteEvent;
-import org.hibernate.event.spi.DeleteEventListener;
 import org.hibernate.event.spi.EventType;
-import org.hibernate.event.spi.MergeContext;
-import org.hibernate.event.spi.MergeEvent;
-import org.hibernate.event.spi.MergeEventListener;
-import org.hibernate.event.spi.PersistContext;
-import org.hibernate.event.spi.PersistEvent;
-import org.hibernate.event.spi.PersistEventListener;
 import org.hibernate.event.spi.PostInsertEvent;
 import org.hibernate.event.spi.PostInsertEventListener;
 import org.hibernate.event.spi.PostLoadEvent;
@@ -30,16 +21,8 @@ import org.springframework.util.ReflectionUtils;
  * Fails an operation whose fence opens no transaction if JPA drops its changes: those to a detached entity, and those in a read-only
  * transaction. Under a fence with a transaction the same code would have saved them.
  */
-final class EntitiesWithoutTransaction
-        implements
-            PostLoadEventListener,
-            PostInsertEventListener,
-            MergeEventListener,
-            PersistEventListener,
-            DeleteEventListener {
+final class EntitiesWithoutTransaction implements PostLoadEventListener, PostInsertEventListener {
 
-    /** Further entities of an operation are not watched. */
-    private static final int MAX_ENTITIES = 200_000;
     /** Its return type differs between Hibernate 6 and 7. */
     private static final Method SESSION_OF_INSERT = ClassUtils.getMethod(PostInsertEvent.class, "getSession");
     static final OperationWatch<Map<Object, LoadedEntity>> OF_OPERATION = new OperationWatch<>(IdentityHashMap::new,
@@ -49,9 +32,6 @@ final class EntitiesWithoutTransaction
         EntitiesWithoutTransaction listener = new EntitiesWithoutTransaction();
         events.appendListeners(EventType.POST_LOAD, listener);
         events.appendListeners(EventType.POST_INSERT, listener);
-        events.appendListeners(EventType.MERGE, listener);
-        events.appendListeners(EventType.PERSIST, listener);
-        events.appendListeners(EventType.DELETE, listener);
     }
 
     private static void requireSaved(Map<Object, LoadedEntity> loaded) {
@@ -91,7 +71,7 @@ final class EntitiesWithoutTransaction
     /** An entity of a writing transaction is watched from its commit. */
     private static void watch(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
         Map<Object, LoadedEntity> loaded = OF_OPERATION.current();
-        if (loaded == null || loaded.size() >= MAX_ENTITIES) {
+        if (loaded == null || loaded.size() >= LoadedEntity.MAX_WATCHED) {
             return;
         }
         Runnable note = () -> loaded.put(entity, new LoadedEntity(entity, persister, session));
@@ -107,45 +87,16 @@ final class EntitiesWithoutTransaction
         }
     }
 
-    /** Another writer may restore the original value later, so the row would not tell that it was saved. */
-    @Override
-    public void onMerge(MergeEvent event) {
+    static void onWrite(Object entity) {
         Map<Object, LoadedEntity> loaded = OF_OPERATION.current();
-        if (loaded != null) {
-            requireFlushed();
-            loaded.computeIfPresent(event.getOriginal(), (entity, before) -> before.saved());
+        if (loaded == null) {
+            return;
         }
-    }
-
-    @Override
-    public void onMerge(MergeEvent event, MergeContext copies) {
-        onMerge(event);
-    }
-
-    @Override
-    public void onPersist(PersistEvent event) {
-        requireFlushed();
-    }
-
-    @Override
-    public void onPersist(PersistEvent event, PersistContext created) {
-        // The entity from which it cascades was checked.
-    }
-
-    @Override
-    public void onDelete(DeleteEvent event) {
-        requireFlushed();
-    }
-
-    @Override
-    public void onDelete(DeleteEvent event, DeleteContext deleted) {
-        // As for a cascade of persist.
-    }
-
-    /** A session that the application manages itself has no transaction of Spring. */
-    private static void requireFlushed() {
-        if (OF_OPERATION.current() != null && TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+        // A session that the application manages itself has no transaction of Spring.
+        if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
             throw refusal("an entity is written in a read-only transaction, which is never flushed");
         }
+        // Another writer may restore the original value later, so the row would not tell that it was saved.
+        loaded.computeIfPresent(entity, (same, before) -> before.saved());
     }
 }

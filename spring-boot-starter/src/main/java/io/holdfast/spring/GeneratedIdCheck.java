@@ -42,7 +42,7 @@ final class GeneratedIdCheck {
             return fence;
         }
         Map<Object, String> ids = new IdentityHashMap<>();
-        HeldObjects.all(payload).stream().filter(part -> isMutable(part.getClass()))
+        HeldObjects.inPayload(payload).stream().filter(part -> isMutable(part.getClass()))
                 .forEach(part -> ids.put(part, Fingerprint.idOf(part)));
         return OF_OPERATION.within(fence, () -> ids);
     }

@@ -25,6 +25,7 @@ final class HeldObjects {
     /** Through objects of the application and their collections. */
     private static final int MAX_DEPTH = 5;
     private static final int MAX_ELEMENTS = 100;
+    private static final int PAYLOAD_DEPTH = 200;
     /** The code of such a proxy, and its adapters to the clients. */
     private static final List<String> PROXY_CODE = List.of("org.springframework.web.service.invoker.",
             "org.springframework.web.client.support.", "org.springframework.web.reactive.function.client.support.");
@@ -38,23 +39,34 @@ final class HeldObjects {
     private static final Pattern HOLDER = Pattern.compile("kotlin\\.(Pair|Triple|\\w*LazyImpl)");
 
     private final Predicate<Object> isWanted;
+    private final int maxElements;
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final List<Object> found = new ArrayList<>();
 
-    private HeldObjects(Predicate<Object> isWanted) {
+    private HeldObjects(Predicate<Object> isWanted, int maxElements) {
         this.isWanted = isWanted;
+        this.maxElements = maxElements;
     }
 
     static List<Object> of(Object bean, Predicate<Object> isWanted) {
-        HeldObjects search = new HeldObjects(isWanted);
+        HeldObjects search = new HeldObjects(isWanted, MAX_ELEMENTS);
         search.visit(AdviceChain.singletonTarget(bean), MAX_DEPTH);
         return search.found;
     }
 
     /** The object, and all that the search reaches from it. */
     static Set<Object> all(Object owner) {
-        HeldObjects search = new HeldObjects(value -> false);
-        search.visit(owner, MAX_DEPTH);
+        return reached(owner, MAX_ELEMENTS, MAX_DEPTH);
+    }
+
+    /** The same for a payload, whose size is limited already. */
+    static Set<Object> inPayload(Object payload) {
+        return reached(payload, Integer.MAX_VALUE, PAYLOAD_DEPTH);
+    }
+
+    private static Set<Object> reached(Object owner, int maxElements, int depth) {
+        HeldObjects search = new HeldObjects(value -> false, maxElements);
+        search.visit(owner, depth);
         return search.seen;
     }
 
@@ -80,7 +92,7 @@ final class HeldObjects {
         return PROXY_CODE.stream().anyMatch(type::startsWith);
     }
 
-    private static List<?> elements(Object container) {
+    private List<?> elements(Object container) {
         try {
             Object values = container instanceof Map<?, ?> map ? map.values() : container;
             if (container instanceof Object[] array) {
@@ -90,7 +102,7 @@ final class HeldObjects {
             } else if (container instanceof AtomicReference<?> reference) {
                 values = Collections.singletonList(reference.get());
             }
-            return values instanceof Collection<?> all ? all.stream().limit(MAX_ELEMENTS).toList() : List.of();
+            return values instanceof Collection<?> all ? all.stream().limit(maxElements).toList() : List.of();
         } catch (RuntimeException changedMeanwhile) {
             return List.of();
         }

@@ -8,6 +8,7 @@ import io.holdfast.client.Surroundings;
 import io.holdfast.client.TenantSource;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -141,6 +142,16 @@ public class HoldfastAutoConfiguration {
         @Bean
         static KeepsNotes holdfastKeepsNotes() {
             return new KeepsNotes();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = {"org.springframework.orm.jpa.EntityManagerHolder", "org.hibernate.Session"})
+    static class Entities {
+
+        @Bean
+        static EntityChecks holdfastEntityChecks(BeanFactory beans) {
+            return new EntityChecks(code -> DeclarationChecks.isOn(beans, code));
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.hibernate.CacheMode;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** An entity that no transaction will flush, with the content that it had at one time. For one thread. */
 final class LoadedEntity {
+
+    /** Further entities of an operation or body are not watched. */
+    static final int MAX_WATCHED = 200_000;
 
     private final Object entity;
     private final EntityPersister persister;
@@ -63,14 +67,36 @@ final class LoadedEntity {
         return attribute(i -> isLost(i, stored, false));
     }
 
-    /** The name of an attribute that has changed, while the database has another value. Connects only if something has changed. */
+    /** The same outside a transaction. */
+    Optional<String> unwrittenAttribute() {
+        return inOwnSession(false);
+    }
+
+    /** The name of an attribute that has changed, while the database has another value. */
     Optional<String> lostAttribute() {
+        return inOwnSession(true);
+    }
+
+    /** Connects only if something has changed. */
+    private Optional<String> inOwnSession(boolean needsSameValue) {
         try (Session other = session.getFactory().openSession()) {
             other.setCacheMode(CacheMode.IGNORE);
             Function<Object, @Nullable Object> stored = changed -> Hibernate
                     .unproxy(other.find(persister.getMappedClass(), persister.getIdentifier(changed, session)));
-            return attribute(i -> isLost(i, stored, !isTime(i)));
+            return attribute(i -> isLost(i, stored, needsSameValue && !isTime(i)));
         }
+    }
+
+    /** Whether it has one of these attributes. */
+    boolean hasAny(Set<String> attributes) {
+        return Stream.of(persister.getPropertyNames()).anyMatch(attributes::contains);
+    }
+
+    /** The name of one of these attributes that has its original value here, and another one in the database. Collections are not compared. */
+    Optional<String> overwrittenAttribute(Set<String> attributes, Function<Object, @Nullable Object> rows) {
+        Object stored = rows.apply(entity);
+        return attribute(i -> stored != null && attributes.contains(persister.getPropertyNames()[i])
+                && content(entity, i).equals(original.get(i)) && !content(stored, i).equals(original.get(i)));
     }
 
     private Optional<String> attribute(IntPredicate condition) {

@@ -73,9 +73,15 @@ final class ReachableCode {
     private final Object participant;
 
     ReachableCode(ConfigurableListableBeanFactory beans, Object participant) {
+        this(beans, participant, callee -> false);
+    }
+
+    /** @param excludesLambdas selects the methods whose lambdas are not followed */
+    ReachableCode(ConfigurableListableBeanFactory beans, Object participant,
+            Predicate<ClassCode.Member> excludesLambdas) {
         this.beans = beans;
         this.participant = participant;
-        this.code = new ClassCode(participant.getClass().getClassLoader());
+        this.code = new ClassCode(participant.getClass().getClassLoader(), excludesLambdas);
         this.rootPackage = participant.getClass().getPackageName().replaceFirst("^([^.]+\\.[^.]+)\\..*", "$1");
     }
 

@@ -190,6 +190,9 @@ final class SpringCommits implements Commits {
                     + " message would be delivered and its entities never saved. Use @Transactional(propagation ="
                     + " REQUIRES_NEW) on the method that the listener calls");
         }
+        if (hasJpaEnded && Library.HIBERNATE.isPresent()) {
+            EntitiesAfterCommit.sending();
+        }
         if (!connection.getAutoCommit() && !TransactionSynchronizationManager.isSynchronizationActive()
                 && TransactionProgress.isInScopeOfCallback()) {
             throw new IllegalStateException("this method is nested in a transaction that has already ended, so nothing"

@@ -12,6 +12,7 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,7 @@ class ChangedPayloadsTest {
     record Shop(DataSource db) implements Orders {
         @Override
         public void create(Cart cart) {
-            cart.orders().get(0).id = 7L;
+            cart.orders().get(cart.orders().size() - 1).id = 7L;
             Banks.move(db, "free", "held", 30);
         }
 
@@ -64,10 +65,15 @@ class ChangedPayloadsTest {
     private TransactionTemplate transaction = new TransactionTemplate();
 
     private static Outcome<Void> create(ApplicationContext context, @Nullable Long id) {
-        Order order = new Order();
-        order.id = id;
+        return create(context, id, 1);
+    }
+
+    /** Only the last of the orders has this id. */
+    private static Outcome<Void> create(ApplicationContext context, @Nullable Long id, int count) {
+        List<Order> orders = Stream.generate(Order::new).limit(count).toList();
+        orders.get(count - 1).id = id;
         return context.getBean(Holdfast.class).tcc()
-                .and(context.getBean(Orders.class)::create, new Cart(List.of(order))).run();
+                .and(context.getBean(Orders.class)::create, new Cart(orders)).run();
     }
 
     @Test
@@ -75,6 +81,7 @@ class ChangedPayloadsTest {
         Banks.with(Shop.class).withPropertyValues("holdfast.checks=D01").run(context -> {
             assertThatThrownBy(create(context, null)::get).hasStackTraceContaining("[holdfast P14]");
             assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
+            assertThatThrownBy(create(context, null, 500)::get).hasStackTraceContaining("[holdfast P14]");
             create(context, 7L).get();
             assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
         });

@@ -61,6 +61,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -185,7 +186,7 @@ class JpaBranchesTest {
         jpa.setManagedTypes(PersistenceManagedTypes.of(entity.getName()));
         jpa.setJpaPropertyMap(hibernate);
         jpa.afterPropertiesSet();
-        new BodyWritesOfHibernate().postProcessAfterInitialization(jpa, "entities");
+        new EntityChecks(check -> true).postProcessAfterInitialization(jpa, "entities");
         EntityManagerFactory entities = Objects.requireNonNull(jpa.getObject());
         return Applications.with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class)
                 .withPropertyValues("holdfast.server=embedded").withBean(DataSource.class, () -> pool)
@@ -496,5 +497,91 @@ class JpaBranchesTest {
             code = () -> assertThat(catchThrowable(service) != null).isEqualTo(way.equals("rolled back"));
             assertThat(deliver(context, Operation.ACTION)).asString().contains(response);
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"changed, T16", "changed and updated, Confirmed", "read, Confirmed"})
+    void aChangeInABodyHasToBeSavedToo(String way, String outcome) {
+        application(Voucher.class).withBean(Prepared.class, () -> number -> code.run()).run(context -> {
+            transaction(context).executeWithoutResult(status -> entities(context).persist(new Voucher()));
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            assertThat(holdfast.tcc().run(() -> {
+                Voucher voucher = entities(context).find(Voucher.class, 1L);
+                holdfast.branch(Prepared.class).prepare(1);
+                if (!way.equals("read")) {
+                    voucher.status = "paid";
+                }
+                if (way.endsWith("updated")) {
+                    TransactionContext
+                            .independently(() -> new JdbcTemplate(pool).update("update Voucher set status = 'paid'"));
+                }
+            })).asString().contains(outcome);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aListenerCannotBothSendAndSaveInTheEndedTransaction(boolean savesFirst) {
+        application(Voucher.class).run(context -> {
+            Runnable save = () -> entities(context).merge(new Voucher());
+            Runnable send = () -> context.getBean(Sender.class).send("billed");
+            CompletableFuture<Void> listener = new CompletableFuture<>();
+            transaction(context).executeWithoutResult(status -> TransactionSynchronizationManager
+                    .registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCompletion(int status) {
+                            (savesFirst ? save : send).run();
+                            listener.completeExceptionally(catchThrowable((savesFirst ? send : save)::run));
+                        }
+                    }));
+            assertThatThrownBy(() -> listener.getNow(null)).hasMessageContaining("never writes that entity");
+        });
+    }
+
+    @Branch("redemption")
+    interface Redemption {
+        @Action
+        void redeem(String change);
+
+        @Compensate
+        void restore(String change);
+    }
+
+    record Redeemer(EntityManager entities) implements Redemption {
+        @Override
+        public void redeem(String change) {
+            Voucher voucher = entities.find(Voucher.class, 1L);
+            step("take", () -> {
+                Voucher managed = entities.find(Voucher.class, 1L);
+                managed.amount.cents = 10;
+                managed.status = change;
+            });
+            if (voucher.status.equals("open")) {
+                step("credit", () -> entities.find(Voucher.class, 1L).history.add("credited"));
+            }
+        }
+
+        @Override
+        public void restore(String change) {
+            // The test looks at the action only.
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"taken, P13, P17] io.holdfast.spring.JpaBranchesTest$Voucher.status, 0", "open, P13, Done, 10",
+            "taken, P17, Done, 10"})
+    void aStepCannotChangeWhatTheWorkflowUsesBetweenSteps(String change, String off, String response, int cents) {
+        application(Voucher.class)
+                .withPropertyValues("holdfast.branches.redemption.fence=steps", "holdfast.checks=" + off)
+                .withInitializer(context -> ((GenericApplicationContext) context).registerBean(Redeemer.class,
+                        () -> new Redeemer(entities(context))))
+                .run(context -> {
+                    transaction(context).executeWithoutResult(status -> entities(context).persist(new Voucher()));
+                    assertThat(Objects.requireNonNull(context.getBean(Client.class).participant("redemption"))
+                            .call(new BranchRequest("order", "redemption.1", Operation.ACTION, "branch:redemption",
+                                    BranchMethod.payload(change), Duration.ofSeconds(20))))
+                            .asString().contains(response);
+                    assertThat(entities(context).find(Voucher.class, 1L).amount.cents).isEqualTo(cents);
+                });
     }
 }
