@@ -1,6 +1,5 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
 import io.holdfast.fence.RecordedSteps;
 import java.lang.reflect.Field;
 import java.util.Set;
@@ -35,17 +34,9 @@ final class EntitiesBetweenSteps {
     }
 
     private static void watchDecisions(Object entity, LoadedEntity loaded, RecordedSteps steps) {
-        Set<String> used = CurrentScope.fieldsUsedBetweenSteps().stream()
-                .filter(field -> field.getDeclaringClass().isInstance(entity)).map(Field::getName)
-                .collect(Collectors.toUnmodifiableSet());
+        Set<String> used = DecidingReads.of(entity).stream().map(Field::getName).collect(Collectors.toSet());
         if (loaded.hasAny(used)) {
-            steps.checkAfterSteps(step -> loaded.overwrittenAttribute(used, steps::stored).ifPresent(attribute -> {
-                throw new IllegalStateException("[holdfast " + DecidingReads.CODE + "] " + attribute + " has changed by"
-                        + " the end of step \"" + step
-                        + "\", and the workflow uses it between its steps. A replay would"
-                        + " load the new value, and could take another path. Read it in a step that returns it. If"
-                        + " nothing depends on it, set " + DeclarationChecks.SETTING + "=" + DecidingReads.CODE);
-            }));
+            DecidingReads.requireUnchanged(steps, () -> loaded.overwrittenAttribute(used, steps::stored));
         }
     }
 }

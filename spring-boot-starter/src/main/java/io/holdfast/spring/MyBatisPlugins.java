@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import org.apache.ibatis.mapping.Environment;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSessionFactory;
@@ -14,6 +15,11 @@ final class MyBatisPlugins implements BeanPostProcessor {
         // A mock has no configuration.
         if (bean instanceof SqlSessionFactory sessions && sessions.getConfiguration() != null) {
             install(sessions.getConfiguration());
+            Environment environment = sessions.getConfiguration().getEnvironment();
+            // A router may have sent the query to another database than that of the step.
+            if (environment != null && TargetRouter.of(environment.getDataSource()) == null) {
+                sessions.getConfiguration().addInterceptor(new QueriesBetweenSteps(sessions));
+            }
         } else if (bean instanceof SqlSessionTemplate template && template.getExecutorType() == ExecutorType.BATCH
                 && template.getConfiguration().getDefaultExecutorType() != ExecutorType.BATCH) {
             template.getConfiguration().addInterceptor(new MyBatisBatches.FlushInCallbacks());
