@@ -129,6 +129,7 @@ final class BranchSagas {
 
     private static IllegalStateException refusal(String gid, String problem) {
         return new IllegalStateException("this undo starts a Saga or message, but transaction " + gid + " of its step "
-                + problem + ". Wait for that outcome in the step, or let the undo ask for it");
+                + problem
+                + ". Wait for that outcome in the step, or let the undo ask for it and refund only if it is confirmed");
     }
 }

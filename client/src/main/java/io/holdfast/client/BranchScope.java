@@ -14,7 +14,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +29,7 @@ final class BranchScope extends Scope {
     private final @Nullable Offer offer;
     private final long beganNanos = System.nanoTime();
     private final Set<String> sent = ConcurrentHashMap.newKeySet(0);
-    private final AtomicInteger begun = new AtomicInteger();
+    private final Positions positions = new Positions();
     private final BranchSagas sagas = new BranchSagas();
     private final NestedAttempts attempts = new NestedAttempts();
     private final Queue<Runnable> finalChecks = new ConcurrentLinkedQueue<>();
@@ -87,10 +86,6 @@ final class BranchScope extends Scope {
         return offer != null && offer.isReadByUndo(field);
     }
 
-    Set<Field> fieldsUsedBetweenSteps() {
-        return offer == null ? Set.of() : offer.fieldsUsedBetweenSteps();
-    }
-
     /** Of the workflow that runs in this scope, on one thread. */
     StepInputs stepInputs() {
         if (stepInputs == null) {
@@ -128,11 +123,32 @@ final class BranchScope extends Scope {
 
     /** The gid of the next transaction that this branch begins, the same at every delivery, so that it is found again. */
     DerivedGid nextGid() {
+        return derived(positions.ofTransaction());
+    }
+
+    /** The same for a message with this content. */
+    DerivedGid nextMessageGid(String digest) {
+        return derived(positions.ofMessage(digest));
+    }
+
+    /** Called when an earlier version has sent that message. */
+    void foundLegacyMessage() {
+        positions.skip();
+    }
+
+    private DerivedGid derived(Positions.Position position) {
         String role = switch (part) {
             case UNDO, EMPTY_UNDO -> "undo";
             case METHOD, STEP -> operation().wireName();
         };
-        return new DerivedGid(gidPrefix(), role, isForward(), begun.incrementAndGet());
+        return new DerivedGid(gidPrefix(), role, isForward(), position);
+    }
+
+    /** Of a step whose work has ended: a Saga that only an earlier run has started, and that is not cancelled; null for none. */
+    @Nullable
+    String skippedSaga() {
+        String next = nextGid().unqualified();
+        return offer != null && offer.mayHaveEffect(next) ? next : null;
     }
 
     void requireAtomicity() {
@@ -162,7 +178,7 @@ final class BranchScope extends Scope {
 
     /** Called before each attempt of the method, so that a retry by advice derives the same gids. */
     void restart() {
-        begun.set(0);
+        positions.restart();
         stepInputs = null;
         sagas.forgetAsked();
     }

@@ -92,12 +92,11 @@ abstract class CallList<P> implements Calls<P> {
         }
         DerivedGid derived = branch.nextGid();
         LegacyTransactions.distinguish(labels, fingerprint());
-        if (derived.isForward()) {
-            return derived.unqualified();
-        }
-        return new LegacyTransactions(client).exists(derived.unqualified(), this instanceof Saga, stages)
-                ? derived.unqualified()
-                : derived.qualified();
+        String own = derived.isForward() ? derived.unqualified() : derived.qualified();
+        return !own.equals(derived.legacy())
+                && new LegacyTransactions(client).exists(derived.legacy(), this instanceof Saga, stages)
+                        ? derived.legacy()
+                        : own;
     }
 
     /** As {@link #gidFor}, for a caller that waits for the outcome. A Try is not retried, so its transactions have one attempt. */

@@ -1,7 +1,5 @@
 package io.holdfast.client;
 
-import java.lang.reflect.Field;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What this thread does for a transaction, for libraries that carry such values from thread to thread. For Holdfast's own modules. */
@@ -95,8 +93,4 @@ public final class CurrentScope {
         }
     }
 
-    /** See {@link ParticipantAdvice#fieldsUsedBetweenSteps}. Empty outside a workflow. */
-    public static Set<Field> fieldsUsedBetweenSteps() {
-        return Scope.current() instanceof BranchScope branch ? branch.fieldsUsedBetweenSteps() : Set.of();
-    }
 }

@@ -8,9 +8,8 @@ import java.util.regex.Pattern;
  * @param prefix    identifies the branch or the step
  * @param role      the operation, or {@code undo}
  * @param isForward whether a Try, an action or a step starts the transaction
- * @param position  counts the transactions of one delivery, from 1
  */
-record DerivedGid(String prefix, String role, boolean isForward, int position) {
+record DerivedGid(String prefix, String role, boolean isForward, Positions.Position position) {
 
     static final String ADVICE = "A transaction without a gid is identified by its position in the operation. Name each one with"
             + " gid(...), or begin the same ones in the same order in every attempt";
@@ -27,13 +26,18 @@ record DerivedGid(String prefix, String role, boolean isForward, int position) {
         return attempt == 1 ? first : first + ".retry-" + attempt;
     }
 
-    /** The form for forward operations. Earlier versions used it for all operations. */
+    /** The form for the transactions of forward operations. */
     String unqualified() {
-        return prefix + position;
+        return prefix + position.number();
     }
 
     String qualified() {
-        return prefix + role + "-" + position;
+        return prefix + role + "-" + position.number();
+    }
+
+    /** What earlier versions used for all operations. */
+    String legacy() {
+        return prefix + position.legacy();
     }
 
     /** Whether a Cancel, Compensate or undo has derived this gid. */

@@ -1,6 +1,7 @@
 package io.holdfast.client;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.client.link.Link;
 import io.holdfast.client.link.NewBranch;
 import io.holdfast.client.link.NewTransaction;
 import io.holdfast.client.link.NoAnswerException;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds transactions that an earlier version has started, so that an operation that is retried after an upgrade does not start them again.
@@ -35,9 +37,23 @@ final class LegacyTransactions {
 
     /** Whether an existing transaction with a derived gid is known to have had another input. */
     boolean hasOtherInput(String gid, String input) {
+        String recorded = input(client.link(), gid);
+        return recorded != null && !recorded.equals(input);
+    }
+
+    /** Whether this version has begun a transaction with this derived gid. */
+    static boolean isDistinguished(Link link, String gid) {
+        return input(link, gid) != null;
+    }
+
+    private static @Nullable String input(Link link, String gid) {
         try {
-            String recorded = client.link().label(gid, LABEL);
-            return recorded != null && !recorded.equals(input);
+            return link.label(gid, LABEL);
+        } catch (RefusedException e) {
+            if (e.code() == ErrorCode.NOT_FOUND) {
+                return null;
+            }
+            throw OpenTransaction.refusedBegin(e);
         } catch (NoAnswerException e) {
             throw e.asUnavailable();
         }

@@ -130,13 +130,16 @@ final class MessagePlan extends CallList<Message> implements Message {
         if (gid != null) {
             return withFirstUsableGid(gidFor(null), transaction);
         }
-        DerivedGid derived = branch.nextGid();
-        if (phase == Phase.BODY && new LegacyTransactions(client).messageExists(derived.unqualified(), stages)
-                && commits.markers().claim(derived.unqualified(), digest(), transaction) != Claim.ROLLED_BACK) {
-            return new OutgoingMessage(client, commits, derived.unqualified(), null);
+        String digest = digest();
+        DerivedGid derived = branch.nextMessageGid(digest);
+        if (phase == Phase.BODY && new LegacyTransactions(client).messageExists(derived.legacy(), stages)) {
+            branch.foundLegacyMessage();
+            if (commits.markers().claim(derived.legacy(), digest, transaction) != Claim.ROLLED_BACK) {
+                return new OutgoingMessage(client, commits, derived.legacy(), null);
+            }
         }
         if (!commits.markers().isTransactionOfBranch(transaction)) {
-            return withFirstUsableGid(derived.qualified() + "-" + digest(), transaction);
+            return withFirstUsableGid(derived.qualified() + "-" + digest, transaction);
         }
         String id = unique(derived);
         branch.sent(id);

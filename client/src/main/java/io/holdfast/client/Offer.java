@@ -40,6 +40,7 @@ final class Offer implements Participant {
     private final Fence fence;
     private final Deliveries deliveries;
     private final FenceAccess access;
+    private final Link link;
     private final ExpiredActions expiredActions;
     /** The mean time of the last Trys of callers in this process. */
     private volatile long usualNanos = Long.MAX_VALUE;
@@ -58,6 +59,7 @@ final class Offer implements Participant {
         this.fence = fence;
         this.access = access;
         this.deliveries = deliveries;
+        this.link = link;
         this.expiredActions = new ExpiredActions(link, fence);
     }
 
@@ -99,8 +101,10 @@ final class Offer implements Participant {
         return advice.isReadByUndo(field);
     }
 
-    Set<Field> fieldsUsedBetweenSteps() {
-        return advice.fieldsUsedBetweenSteps();
+    /** Whether an operation has begun a transaction with this derived gid, which is not cancelled. */
+    boolean mayHaveEffect(String gid) {
+        return LegacyTransactions.isDistinguished(link, gid)
+                && !(BranchSagas.find(link, gid) instanceof Outcome.Cancelled);
     }
 
     /** For messages. */

@@ -3,7 +3,6 @@ package io.holdfast.client;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -54,8 +53,4 @@ public interface ParticipantAdvice {
         return false;
     }
 
-    /** The fields that the code between the steps of the workflow is known to use. */
-    default Set<Field> fieldsUsedBetweenSteps() {
-        return Set.of();
-    }
 }

@@ -49,8 +49,10 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
     @Override
     public String start() {
         String id = gidFor(Scope.current());
+        // A refund has to succeed, however late.
+        Duration bound = deadline == null || DerivedGid.isFromCompensation(id) ? Duration.ZERO : deadline;
         return client.watchers().during(id, Mode.SAGA, () -> new Outcomes.Pending<>(
-                submit(id, deadline == null ? Duration.ZERO : deadline, false), "it has only begun")).gid();
+                submit(id, bound, false), "it has only begun")).gid();
     }
 
     /** Returns the gid once it is durable. */

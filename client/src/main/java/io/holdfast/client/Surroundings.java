@@ -21,6 +21,14 @@ public interface Surroundings {
         return transaction.get();
     }
 
+    /**
+     * Called in the scope of a body before it runs.
+     *
+     * @param input the body, or the arguments of its method
+     */
+    default void beforeBody(@Nullable Object input) {
+    }
+
     /** Whether the caller has loaded rows that {@link #afterBranches} and {@link #afterCancel} reload. */
     default boolean cachesRows() {
         return false;

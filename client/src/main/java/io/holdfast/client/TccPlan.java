@@ -140,6 +140,7 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         OpenTransaction outer = Strays.enter(transaction);
         try {
             return Scope.call(new BodyScope(transaction), () -> {
+                client.surroundings().beforeBody(input);
                 T value = inOrder(transaction, body);
                 transaction.callbacks().beforeDecision();
                 transaction.checks().verify();

@@ -73,13 +73,15 @@ final class WorkflowStep<T extends @Nullable Object> {
             requireUnchanged(variables);
             requireNoHiddenWait();
             requireNoSaga(recorded);
+            requireNoSkippedSaga();
             throw recorded;
         } catch (Exception e) {
             threadLocals.revert();
             if (e instanceof OngoingException) {
                 scope.runFinalChecks();
                 requireUnchanged(variables);
-                steps.runStepChecks(name);
+                requireNoSkippedSaga();
+                steps.runStepChecks();
             }
             throw e;
         }
@@ -88,7 +90,8 @@ final class WorkflowStep<T extends @Nullable Object> {
         scope.runFinalChecks();
         steps.flush();
         requireUnchanged(variables);
-        steps.runStepChecks(name);
+        requireNoSkippedSaga();
+        steps.runStepChecks();
         try {
             return new String(Payloads.snapshot(result, type).json(), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
@@ -146,6 +149,15 @@ final class WorkflowStep<T extends @Nullable Object> {
         if (!scope.sagas().areCancelled()) {
             throw new IllegalStateException("step \"" + name + "\" rejects after it has started a Saga, which its"
                     + " rollback does not revert. Start the Saga in a step of its own", rejection);
+        }
+    }
+
+    private void requireNoSkippedSaga() {
+        String skipped = steps.mayRepeatLostRun() ? scope.skippedSaga() : null;
+        if (skipped != null) {
+            throw new IllegalStateException("an earlier run of step \"" + name + "\" has started Saga " + skipped
+                    + ", and this run takes another path although that Saga is not cancelled. Decide in one step, and"
+                    + " start the Saga in the next one, without a condition. If it is meant so, name the Saga with gid(...)");
         }
     }
 

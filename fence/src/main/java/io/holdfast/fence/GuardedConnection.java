@@ -40,8 +40,10 @@ public final class GuardedConnection implements InvocationHandler {
 
     /** @param beforeStatement may refuse a statement by throwing */
     public static Connection of(Connection connection, Runnable beforeStatement) throws SQLException {
-        return TimedConnection.proxy(new GuardedConnection(connection,
-                Dialect.of(connection) == Dialect.POSTGRESQL ? COMMITS : COMMITS_IMPLICITLY, beforeStatement));
+        return TimedConnection.proxy(Dialect.of(connection) == Dialect.POSTGRESQL
+                ? new GuardedConnection(connection, COMMITS, beforeStatement)
+                : new GuardedConnection(RollbackObserver.acrossShards(connection), COMMITS_IMPLICITLY,
+                        beforeStatement));
     }
 
     @Override

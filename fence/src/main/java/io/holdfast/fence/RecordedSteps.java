@@ -110,7 +110,9 @@ public final class RecordedSteps {
     /** The step after the recorded ones, if it has no undo, and has written and waited. */
     private final @Nullable Row unfinished;
     private final List<Runnable> finalChecks = new ArrayList<>();
-    private final List<Consumer<String>> stepChecks = new ArrayList<>();
+    private final List<Consumer<List<String>>> stepChecks = new ArrayList<>();
+    private final List<String> names = new ArrayList<>();
+    private final boolean isFirstRun;
     private boolean hasSeenAll;
     /** The step whose undo this replay runs, at its place in the action; null in other runs. */
     private @Nullable Undoable undoes;
@@ -122,6 +124,7 @@ public final class RecordedSteps {
                 : rows.get(rows.size() - 1);
         this.recorded = rows.subList(Math.min(1, rows.size()), rows.size() - (unfinished == null ? 0 : 1));
         this.takesBack = takesBack;
+        isFirstRun = rows.isEmpty();
         // The rest is for the step that has begun by then, and for the answer.
         untilNanos = System.nanoTime() + timeout.toNanos() / 2;
         recorder = new StepRecorder(log, recorded, takesBack, this::askAgain);
@@ -203,16 +206,24 @@ public final class RecordedSteps {
         finalChecks.add(check);
     }
 
-    /** Adds a check for the transaction of each later step of this run, which gets the name of the step. A compensation runs none. */
-    public void checkAfterSteps(Consumer<String> check) {
+    /** Adds a check for the transaction of each later step of this run, which gets the names of the steps so far. A compensation runs none. */
+    public void checkAfterSteps(Consumer<List<String>> check) {
         if (!takesBack && stepChecks.size() < MAX_STEP_CHECKS) {
             stepChecks.add(check);
         }
     }
 
     /** Called when the work of a step has returned or waits. */
-    public void runStepChecks(String step) {
-        stepChecks.forEach(check -> check.accept(step));
+    public void runStepChecks() {
+        stepChecks.forEach(check -> check.accept(names));
+    }
+
+    /** Whether the current step may have run before, and has committed no write by which it could know what it did then. */
+    public boolean mayRepeatLostRun() {
+        if (isFirstRun || unfinished != null && unfinished.step() == next()) {
+            return false;
+        }
+        return next() > recorded.size() || StepProgress.ofColumn(recorded.get(last).result()).hasNoWrites();
     }
 
     void runFinalChecks() {
@@ -393,6 +404,7 @@ public final class RecordedSteps {
         raise(end);
         raise(refusedWrite);
         isInStep = true;
+        names.add(name);
         try {
             allowWrites();
             Row row = next(name, work, undo);

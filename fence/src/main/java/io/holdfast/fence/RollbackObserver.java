@@ -13,14 +13,23 @@ import org.jspecify.annotations.Nullable;
 final class RollbackObserver implements InvocationHandler {
 
     private final Connection connection;
+    private final boolean endsAllShards;
     private @Nullable SQLException rollback;
 
-    private RollbackObserver(Connection connection) {
+    private RollbackObserver(Connection connection, boolean endsAllShards) {
         this.connection = connection;
+        this.endsAllShards = endsAllShards;
     }
 
     static Connection around(Connection connection) {
-        return TimedConnection.proxy(new RollbackObserver(connection));
+        return TimedConnection.proxy(new RollbackObserver(connection, false));
+    }
+
+    /** For the transaction of a fence, whose row proves nothing about another shard unless that rollback removes it too. */
+    static Connection acrossShards(Connection connection) throws SQLException {
+        return ShardedConnections.isSharded(connection)
+                ? TimedConnection.proxy(new RollbackObserver(connection, true))
+                : connection;
     }
 
     /** Null if there was no such error, or the connection is not observed. */
@@ -51,6 +60,9 @@ final class RollbackObserver implements InvocationHandler {
         } catch (InvocationTargetException e) {
             if (e.getCause() instanceof SQLException error && SqlErrors.endsTransaction(error)) {
                 rollback = error;
+                if (endsAllShards && ShardedConnections.isLocal(connection)) {
+                    OwnTransactions.undo(error, connection::rollback);
+                }
             }
             throw e.getCause() == null ? e : e.getCause();
         }

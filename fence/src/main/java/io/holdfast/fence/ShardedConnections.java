@@ -88,6 +88,19 @@ final class ShardedConnections {
                 : List.of(transaction);
     }
 
+    /** Whether a sharded transaction is no distributed one, whose prepare would find a rollback. */
+    static boolean isLocal(Connection transaction) throws SQLException {
+        try {
+            return DRIVER != null && isLocalOf(call(transaction.unwrap(DRIVER), "getDatabaseConnectionManager"));
+        } catch (ReflectiveOperationException unknownVersion) {
+            return true;
+        }
+    }
+
+    private static boolean isLocalOf(Object connections) throws ReflectiveOperationException {
+        return (Boolean) call(call(connections, "getConnectionTransaction"), "isLocalTransaction");
+    }
+
     private static String subject(BranchCall call) {
         return call.branchId().equals(MessageMarkers.BRANCH_ID)
                 ? "the transaction that sends a message"
@@ -104,7 +117,7 @@ final class ShardedConnections {
                         + " ShardingSphere rolls back instead of committing, even after a savepoint. Let the exception"
                         + " propagate, or avoid it with \"on conflict\"");
             }
-            if (!(Boolean) call(call(connections, "getConnectionTransaction"), "isLocalTransaction")) {
+            if (!isLocalOf(connections)) {
                 return List.of();
             }
             Field cached = connections.getClass().getDeclaredField("cachedConnections");

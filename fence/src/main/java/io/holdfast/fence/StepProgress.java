@@ -30,6 +30,10 @@ enum StepProgress {
         return column;
     }
 
+    boolean hasNoWrites() {
+        return this == UNCHANGED || this == STARTED;
+    }
+
     boolean isCancelled() {
         return this == CANCELLED_UNCHANGED || this == CANCELLED_WRITTEN;
     }

@@ -37,7 +37,7 @@ record WaitingStep(StepLog log, int number, Undo undo) {
      */
     String run(Connection connection, Row begun, Callable<String> work, boolean cancels) throws Exception {
         StepProgress before = StepProgress.ofColumn(begun.result());
-        WriteCounter writes = before == StepProgress.UNCHANGED || before == StepProgress.STARTED
+        WriteCounter writes = before.hasNoWrites()
                 ? new WriteCounter(connection, log.table().dialect(), log.call())
                 : null;
         UpdateCounts counts = UpdateCounts.begin();

@@ -1,6 +1,7 @@
 package io.holdfast.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.OngoingException;
@@ -15,6 +16,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,6 +73,9 @@ class ShardingSphereIT {
                 assertThatThrownBy(() -> recoverWithASavepoint(fence, sharded))
                         .hasMessageContaining("rolls back instead");
             }
+            if (variant.dialect() == Dialect.MARIADB) {
+                aCaughtDeadlockOnAnotherShardFails(fence, sharded, far);
+            }
             aHintIsAnotherRoute(fence, far, variant);
             assertThatThrownBy(() -> write(Fence.xa(sharded), sharded, "xa", Operation.TRY, "near"))
                     .hasMessageContaining("ShardingSphere");
@@ -88,6 +94,27 @@ class ShardingSphereIT {
         DataSource pool = (DataSource) hikari.getConstructor().newInstance();
         hikari.getMethod("setJdbcUrl", String.class).invoke(pool, "jdbc:shardingsphere:classpath:sharding.yaml");
         assertThat(Routes.of(Fence.local(pool))).isNotNull();
+    }
+
+    private static void aCaughtDeadlockOnAnotherShardFails(Fence fence, DataSource sharded, String far)
+            throws Exception {
+        try (Connection other = DriverManager.getConnection(far)) {
+            other.setAutoCommit(false);
+            // The larger transaction survives.
+            Variant.execute(other, "insert into far_entries (amount) values (1), (2), (3), (4), (5)");
+            AtomicReference<CompletableFuture<?>> rival = new AtomicReference<>();
+            BranchCall call = new BranchCall(Participant.newGid(), "01", Operation.ACTION);
+            assertThatThrownBy(() -> fence.pass(new Delivery(call, Duration.ofSeconds(30)), () -> {
+                execute(sharded, "insert into far_entries (amount) values (6)");
+                rival.set(CompletableFuture.runAsync(() -> assertThatCode(
+                        () -> Variant.execute(other, "update far_entries set amount = 7")).doesNotThrowAnyException()));
+                assertThatThrownBy(() -> execute(sharded, "update far_entries set amount = 8"))
+                        .hasMessageContaining("Deadlock");
+                return null;
+            })).hasMessageContaining("ended the transaction");
+            Objects.requireNonNull(rival.get()).get();
+            other.rollback();
+        }
     }
 
     private static void aWaitingStepIsUndone(DataSource sharded) throws Exception {

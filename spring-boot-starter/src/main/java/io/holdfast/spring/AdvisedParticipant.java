@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopContext;
 import org.springframework.util.ReflectionUtils;
@@ -113,6 +112,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
             gate = GeneratedIdCheck.within(gate, arguments[0]);
         }
         Instance current = current();
+        gate = decidingReads.within(gate);
         AdvisedOperation operation = Objects.requireNonNull(current.operations().get(method));
         if (!current.exposesProxy()) {
             return operation.invoke(arguments, gate);
@@ -139,11 +139,6 @@ final class AdvisedParticipant implements ParticipantAdvice {
     @Override
     public boolean isReadByUndo(Field field) {
         return undoReads.test(field);
-    }
-
-    @Override
-    public Set<Field> fieldsUsedBetweenSteps() {
-        return decidingReads.fields();
     }
 
     /** Sets {@link AopContext#currentProxy}, which has no public setter, and returns its previous value. */

@@ -90,8 +90,9 @@ final class ClassCode {
      *
      * @param handoff null unless the called method is known to run them on another thread
      * @param entry   calls the lambdas or creates the anonymous classes, and does nothing else. Empty if they are parameters
+     * @param label   the text constant that is passed before them; null for none
      */
-    record Task(Member callee, @Nullable Handoff handoff, Body entry) {
+    record Task(Member callee, @Nullable Handoff handoff, Body entry, @Nullable String label) {
 
         /** Whether the lambdas are not written at the call. */
         boolean isUnknown() {
@@ -102,6 +103,13 @@ final class ClassCode {
         boolean runsParameter(List<Body> code) {
             return isUnknown() || code.stream().flatMap(body -> body.calls().stream())
                     .anyMatch(call -> Handoff.isFunction(call.owner()));
+        }
+
+        /** An entry that calls only the first of them. */
+        Body firstLambda() {
+            Body first = Body.empty("");
+            entry.calls().stream().findFirst().ifPresent(first.calls()::add);
+            return first;
         }
 
         /** An entry that calls only the last of them. */
@@ -267,6 +275,8 @@ final class ClassCode {
         private final Handoff.Tracker handoffs = new Handoff.Tracker();
         /** The lambdas and anonymous classes that no call has taken yet. */
         private Body pending = Body.empty("");
+        /** The text constant that no call has taken yet. */
+        private @Nullable String label;
 
         /** How many try blocks begin at a label, less those that end there. */
         private final Map<Label, Integer> handlers = new HashMap<>();
@@ -285,6 +295,13 @@ final class ClassCode {
         @Override
         public void visitInsn(int opcode) {
             section.onInstruction(opcode);
+        }
+
+        @Override
+        public void visitLdcInsn(Object constant) {
+            if (constant instanceof String text) {
+                label = text;
+            }
         }
 
         @Override
@@ -330,9 +347,11 @@ final class ClassCode {
                         Type.getReturnType(descriptor).getClassName());
                 // Other calls may compute the remaining arguments, such as the executor.
                 if (Handoff.takesFunction(descriptor) || handoff == Handoff.THREAD) {
-                    body.tasks().add(new Task(callee, handoff, pending));
+                    body.tasks().add(new Task(callee, handoff, pending, label));
                     pending = Body.empty("");
                 }
+                // A bound method reference checks its receiver.
+                label = name.equals("requireNonNull") ? label : null;
                 skipContinuationBefore(Type.getReturnType(descriptor));
             }
         }
@@ -346,6 +365,7 @@ final class ClassCode {
 
         @Override
         public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
+            label = name.startsWith("makeConcat") ? null : label;
             for (Object argument : arguments) {
                 if (argument instanceof Handle target && target.getTag() >= Opcodes.H_INVOKEVIRTUAL) {
                     Member lambda = new Member(className(target.getOwner()), target.getName() + target.getDesc(),

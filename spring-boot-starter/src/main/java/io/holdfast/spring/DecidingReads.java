@@ -1,54 +1,112 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
+import io.holdfast.client.ParticipantAdvice.Gate;
 import io.holdfast.client.Workflow;
 import io.holdfast.fence.RecordedSteps;
+import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.ResolvableType;
 
-/** The fields that a workflow uses between its steps, according to its class files. Check P17 keeps its steps from changing them. Immutable. */
-record DecidingReads(Set<Field> fields) {
+/**
+ * Check P17: a step must not change what its workflow has read between steps and still uses, because a replay reads the new value. The uses
+ * are those in the class files. Immutable.
+ *
+ * @param between the fields that the code between the steps uses
+ * @param byStep  by the name of a step, the fields that it uses of classes which it neither loads nor creates itself
+ */
+record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep) {
 
     static final String CODE = "P17";
-    static final DecidingReads NONE = new DecidingReads(Set.of());
+    static final DecidingReads NONE = new DecidingReads(Set.of(), Map.of());
 
     private static final Logger LOG = LoggerFactory.getLogger(DecidingReads.class);
+    private static final OperationWatch<DecidingReads> OF_OPERATION = new OperationWatch<>(() -> NONE, reads -> {
+    });
 
     static DecidingReads of(ParticipantDefinition definition, Object participant) {
         if (definition.style() != FenceStyle.STEPS || !DeclarationChecks.isOn(definition.beans(), CODE)) {
             return NONE;
         }
-        ReachableCode code = new ReachableCode(definition.beans(), participant,
-                callee -> callee.owner().equals(Workflow.class.getName()));
+        ReachableCode outside = new ReachableCode(definition.beans(), participant, DecidingReads::isStep);
+        ReachableCode code = new ReachableCode(definition.beans(), participant);
+        Set<Field> between = new HashSet<>();
+        Map<String, Set<Field>> byStep = new HashMap<>();
         try {
-            return new DecidingReads(definition.operations().stream().filter(ParticipantDefinition::isAction)
-                    .flatMap(action -> code.regionOf(action).fields()).flatMap(member -> code.field(member).stream())
-                    .collect(Collectors.toUnmodifiableSet()));
+            for (Method action : definition.operations().stream().filter(ParticipantDefinition::isAction).toList()) {
+                fields(outside, outside.regionOf(action)).forEach(between::add);
+                code.firstLambdasOf(action, DecidingReads::isStep).forEach((task, work) -> {
+                    if (task.label() != null) {
+                        fields(code, work).filter(field -> !obtains(work, field.getDeclaringClass()))
+                                .forEach(byStep.computeIfAbsent(task.label(), name -> new HashSet<>())::add);
+                    }
+                });
+            }
+            return new DecidingReads(between, byStep);
         } catch (LinkageError | TypeNotPresentException e) {
             LOG.debug("The reads of branch {} cannot be checked", definition.branch(), e);
             return NONE;
         }
     }
 
-    /** Those of an object, for the workflow of this thread. */
-    static List<Field> of(Object object) {
-        return CurrentScope.fieldsUsedBetweenSteps().stream()
-                .filter(field -> field.getDeclaringClass().isInstance(object)).toList();
+    private static boolean isStep(ClassCode.Member callee) {
+        return callee.owner().equals(Workflow.class.getName());
     }
 
-    /** @param change describes what differs in the transaction of a step from what the workflow has read */
-    static void requireUnchanged(RecordedSteps steps, Supplier<Optional<String>> change) {
-        steps.checkAfterSteps(step -> change.get().ifPresent(value -> {
+    private static Stream<Field> fields(ReachableCode code, CodeRegion region) {
+        return region.fields().flatMap(member -> code.field(member).stream());
+    }
+
+    /** Whether a step may use another instance than the one of its workflow. */
+    private static boolean obtains(CodeRegion work, Class<?> type) {
+        return work.created().anyMatch(type.getName()::equals)
+                || work.calls().stream().filter(WritingCalls::isQuery).anyMatch(query -> mayReturn(query, type));
+    }
+
+    /** A repository or mapper names its entity as a type argument. Other queries may return anything. */
+    private static boolean mayReturn(Call query, Class<?> type) {
+        Class<?> receiver = query.receiver() == null ? query.type() : query.receiver().getClass();
+        List<Class<?>> entities = NonTransactionalClientCheck.supertypes(receiver)
+                .flatMap(supertype -> Stream.of(ResolvableType.forClass(receiver).as(supertype).resolveGenerics()))
+                .filter(argument -> argument != null && !ReachableCode.isLibrary(argument)).toList();
+        return entities.isEmpty() || entities.stream().anyMatch(type::isAssignableFrom);
+    }
+
+    Gate within(Gate fence) {
+        return between.isEmpty() && byStep.isEmpty() ? fence : OF_OPERATION.within(fence, () -> this);
+    }
+
+    /** Those of the workflow on this thread. */
+    static DecidingReads current() {
+        DecidingReads reads = OF_OPERATION.current();
+        return reads == null ? NONE : reads;
+    }
+
+    /** The fields of an object that the workflow may still use after these steps. */
+    Set<Field> usedOf(Object object, List<String> passedSteps) {
+        return Stream.concat(between.stream(), byStep.entrySet().stream()
+                .filter(step -> !passedSteps.contains(step.getKey())).flatMap(step -> step.getValue().stream()))
+                .filter(field -> field.getDeclaringClass().isInstance(object)).collect(Collectors.toSet());
+    }
+
+    /** @param change describes what differs, in the transaction of a step, in these fields of what the workflow has read */
+    void requireUnchanged(RecordedSteps steps, Object read, Function<Set<Field>, Optional<String>> change) {
+        steps.checkAfterSteps(passed -> change.apply(usedOf(read, passed)).ifPresent(value -> {
             throw new IllegalStateException("[holdfast " + CODE + "] " + value + " has changed by the end of step \""
-                    + step + "\", and the workflow uses it between its steps. A replay would read the new value, and"
-                    + " could take another path. Read it in a step that returns it. If nothing depends on it, set "
-                    + DeclarationChecks.SETTING + "=" + CODE);
+                    + passed.get(passed.size() - 1) + "\". The workflow has read it between steps, and uses it there or"
+                    + " in a later step, where a replay would have the new value. Read it in a step that returns it. If"
+                    + " nothing depends on it, set " + DeclarationChecks.SETTING + "=" + CODE);
         }));
     }
 }

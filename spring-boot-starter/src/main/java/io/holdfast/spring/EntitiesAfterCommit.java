@@ -3,14 +3,16 @@ package io.holdfast.spring;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
-import org.hibernate.Session;
 import org.hibernate.SessionEventListener;
+import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
-import org.springframework.orm.jpa.EntityManagerHolder;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.Type;
+import org.springframework.beans.BeanUtils;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Refuses a listener that both sends a message and saves an entity in a JPA transaction that has ended. Spring accepts that save and never
+ * Refuses a listener that both sends a message and changes an entity in a JPA transaction that has ended. Spring accepts that save and never
  * flushes it, while the message would be delivered. Thread-safe.
  */
 final class EntitiesAfterCommit {
@@ -33,12 +35,30 @@ final class EntitiesAfterCommit {
 
     /** Called before a listener of an ended JPA transaction sends a message. */
     static void sending() {
-        for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
-            if (resource instanceof EntityManagerHolder holder
-                    && holder.getEntityManager().getDelegate() instanceof Session session) {
-                note(session.unwrap(SharedSessionContractImplementor.class), Effect.MESSAGE);
+        for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
+            if (StaleEntities.loadedBy(session).entrySet().stream()
+                    .anyMatch(one -> hasLostChange(one.getKey(), one.getValue(), session))) {
+                note(session, Effect.SAVE);
+            }
+            note(session, Effect.MESSAGE);
+        }
+    }
+
+    /** Only simple values count, because others may always look changed. A new transaction of the listener may have written it. */
+    private static boolean hasLostChange(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
+        EntityPersister persister = entry.getPersister();
+        Object[] flushed = entry.getLoadedState();
+        for (int i = 0; i < flushed.length; i++) {
+            Object value = persister.getValue(entity, i);
+            Type type = persister.getPropertyTypes()[i];
+            if (value != null && BeanUtils.isSimpleValueType(value.getClass()) && !type.isEqual(value, flushed[i])) {
+                Object[] row = persister.getDatabaseSnapshot(entry.getId(), session);
+                if (row != null && type.isEqual(row[i], flushed[i])) {
+                    return true;
+                }
             }
         }
+        return false;
     }
 
     private static void note(SharedSessionContractImplementor session, Effect effect) {
@@ -46,9 +66,10 @@ final class EntitiesAfterCommit {
         if (earlier == null) {
             session.getEventListenerManager().addListener(new Reset(session));
         } else if (earlier != effect) {
-            throw new IllegalStateException("a listener sends a message and saves an entity after the end of its JPA"
-                    + " transaction, which never writes that entity. Use @Transactional(propagation = REQUIRES_NEW) on"
-                    + " the listener, or the phase BEFORE_COMMIT");
+            throw new IllegalStateException(
+                    "a listener sends a message and saves or changes an entity after the end of its JPA"
+                            + " transaction, which never writes that entity. Use @Transactional(propagation = REQUIRES_NEW) on"
+                            + " the listener, or the phase BEFORE_COMMIT");
         }
     }
 

@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import io.holdfast.fence.RecordedSteps;
 import java.lang.reflect.Field;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.hibernate.event.service.spi.EventListenerRegistry;
@@ -34,9 +35,13 @@ final class EntitiesBetweenSteps {
     }
 
     private static void watchDecisions(Object entity, LoadedEntity loaded, RecordedSteps steps) {
-        Set<String> used = DecidingReads.of(entity).stream().map(Field::getName).collect(Collectors.toSet());
-        if (loaded.hasAny(used)) {
-            DecidingReads.requireUnchanged(steps, () -> loaded.overwrittenAttribute(used, steps::stored));
+        DecidingReads reads = DecidingReads.current();
+        if (loaded.hasAny(names(reads.usedOf(entity, List.of())))) {
+            reads.requireUnchanged(steps, entity, used -> loaded.overwrittenAttribute(names(used), steps::stored));
         }
+    }
+
+    private static Set<String> names(Set<Field> fields) {
+        return fields.stream().map(Field::getName).collect(Collectors.toSet());
     }
 }

@@ -1,32 +1,62 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.BodyChecks;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import org.hibernate.SessionFactory;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.PostLoadEvent;
+import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
 
 /** Check T16: a body changes an entity that it has loaded, as it would in a database transaction, and nothing saves it. Thread-safe. */
 final class EntitiesInBody implements BodyChecks.Check {
 
     static final String CODE = "T16";
 
+    private static final Set<SessionFactory> WATCHED = Collections
+            .synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     private final Map<Object, LoadedEntity> loaded = new IdentityHashMap<>();
 
-    static void watch(EventListenerRegistry events) {
-        events.appendListeners(EventType.POST_LOAD, (PostLoadEvent event) -> {
-            EntitiesInBody body = BodyChecks.current(EntitiesInBody.class, EntitiesInBody::new);
-            if (body != null) {
-                body.add(event);
-            }
-        });
+    static void watch(SessionFactory sessions, EventListenerRegistry events) {
+        WATCHED.add(sessions);
+        events.appendListeners(EventType.POST_LOAD,
+                (PostLoadEvent event) -> add(event.getEntity(), event.getPersister(), event.getSession()));
     }
 
-    private synchronized void add(PostLoadEvent event) {
-        if (loaded.size() < LoadedEntity.MAX_WATCHED) {
-            loaded.put(event.getEntity(), new LoadedEntity(event));
+    /**
+     * A body finds the entities of its web request without loading them.
+     *
+     * @param input the body or its arguments. A caller that passes an entity may save it afterwards
+     */
+    static void beforeBody(@Nullable Object input) {
+        for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
+            Map<Object, EntityEntry> entities = StaleEntities.loadedBy(session);
+            if (!entities.isEmpty() && WATCHED.contains(session.getFactory())) {
+                if (input != null) {
+                    HeldObjects.all(input).forEach(entities::remove);
+                }
+                entities.forEach((entity, entry) -> add(entity, entry.getPersister(), session));
+            }
+        }
+    }
+
+    private static void add(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
+        EntitiesInBody body = BodyChecks.current(EntitiesInBody.class, EntitiesInBody::new);
+        if (body != null) {
+            synchronized (body) {
+                if (body.loaded.size() < LoadedEntity.MAX_WATCHED) {
+                    body.loaded.put(entity, new LoadedEntity(entity, persister, session));
+                }
+            }
         }
     }
 
@@ -34,7 +64,7 @@ final class EntitiesInBody implements BodyChecks.Check {
     @Override
     public synchronized void verify(List<Object> payloads) {
         HeldObjects.inPayload(payloads).forEach(loaded::remove);
-        loaded.values().stream().flatMap(entity -> entity.unwrittenAttribute().stream()).findFirst()
+        loaded.values().stream().flatMap(entity -> entity.unsavedAttribute().stream()).findFirst()
                 .ifPresent(attribute -> {
                     throw new IllegalStateException("[holdfast " + CODE + "] " + attribute + " was changed in a global"
                             + " transaction, which is no database transaction and does not save it. Change it in a"

@@ -1,5 +1,7 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.StrayWrite;
+import io.holdfast.fence.RecordedSteps;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -8,6 +10,7 @@ import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Registers with Hibernate the checks for changes to entities that would be lost. */
 final class EntityChecks implements BeanPostProcessor, SmartInitializingSingleton {
@@ -44,12 +47,28 @@ final class EntityChecks implements BeanPostProcessor, SmartInitializingSingleto
             EntitiesBetweenSteps.watch(events);
             EntitiesWithoutTransaction.watch(events);
             new EntityWrites((entity, session) -> {
+                refuseReadOnly();
                 EntitiesWithoutTransaction.onWrite(entity);
                 EntitiesAfterCommit.onWrite(session);
             }).watch(events);
             if (isOn.test(EntitiesInBody.CODE)) {
-                EntitiesInBody.watch(events);
+                EntitiesInBody.watch(sessions, events);
             }
+        }
+    }
+
+    /** No statement follows that could be refused, because such a transaction is never flushed. */
+    private static void refuseReadOnly() {
+        if (!TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+            return;
+        }
+        String problem = "an entity is written in a read-only transaction, which is never flushed, and ";
+        StrayWrite stray = StrayWrite.ofCurrentThread();
+        if (stray != null) {
+            throw stray.refusal(problem + stray.explanation());
+        }
+        if (RecordedSteps.isBetweenSteps()) {
+            throw RecordedSteps.refusal(problem + "between the steps of a workflow. Move it into a step");
         }
     }
 }

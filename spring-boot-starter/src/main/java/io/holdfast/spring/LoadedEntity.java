@@ -67,23 +67,23 @@ final class LoadedEntity {
         return attribute(i -> isLost(i, stored, false));
     }
 
-    /** The same outside a transaction. */
-    Optional<String> unwrittenAttribute() {
-        return inOwnSession(false);
+    /** As {@link #lostAttribute}, but a number counts only if its row has the original: a branch may compute it anew. */
+    Optional<String> unsavedAttribute() {
+        return inOwnSession(i -> !isTime(i) && !(persister.getValue(entity, i) instanceof Number));
     }
 
     /** The name of an attribute that has changed, while the database has another value. */
     Optional<String> lostAttribute() {
-        return inOwnSession(true);
+        return inOwnSession(i -> !isTime(i));
     }
 
     /** Connects only if something has changed. */
-    private Optional<String> inOwnSession(boolean needsSameValue) {
+    private Optional<String> inOwnSession(IntPredicate needsSameValue) {
         try (Session other = session.getFactory().openSession()) {
             other.setCacheMode(CacheMode.IGNORE);
             Function<Object, @Nullable Object> stored = changed -> Hibernate
                     .unproxy(other.find(persister.getMappedClass(), persister.getIdentifier(changed, session)));
-            return attribute(i -> isLost(i, stored, needsSameValue && !isTime(i)));
+            return attribute(i -> isLost(i, stored, needsSameValue.test(i)));
         }
     }
 
@@ -94,7 +94,7 @@ final class LoadedEntity {
 
     /** The name of one of these attributes that has its original value here, and another one in the database. Collections are not compared. */
     Optional<String> overwrittenAttribute(Set<String> attributes, Function<Object, @Nullable Object> rows) {
-        Object stored = rows.apply(entity);
+        Object stored = hasAny(attributes) ? rows.apply(entity) : null;
         return attribute(i -> stored != null && attributes.contains(persister.getPropertyNames()[i])
                 && content(entity, i).equals(original.get(i)) && !content(stored, i).equals(original.get(i)));
     }

@@ -3,10 +3,12 @@ package io.holdfast.spring;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.PersistenceException;
 import java.util.Collection;
+import java.util.List;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
 import org.hibernate.resource.jdbc.spi.PhysicalConnectionHandlingMode;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * The sessions of Hibernate that web requests have open, as {@code spring.jpa.open-in-view} does. After its first query such a session keeps
@@ -40,5 +42,14 @@ final class OpenSessions {
                 && connection.isPhysicallyConnected() && !connection.getResourceRegistry().hasRegisteredResources()) {
             connection.manualDisconnect();
         }
+    }
+
+    /** The sessions of Hibernate that Spring has bound to this thread. */
+    static List<SharedSessionContractImplementor> ofThread() {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .filter(EntityManagerHolder.class::isInstance)
+                .map(holder -> ((EntityManagerHolder) holder).getEntityManager()).filter(EntityManager::isOpen)
+                .map(EntityManager::getDelegate).filter(SharedSessionContractImplementor.class::isInstance)
+                .map(SharedSessionContractImplementor.class::cast).toList();
     }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
 import io.holdfast.fence.RecordedSteps;
 import java.lang.reflect.Field;
 import java.util.HashMap;
@@ -8,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.ibatis.executor.Executor;
 import org.apache.ibatis.mapping.MappedStatement;
 import org.apache.ibatis.plugin.Interceptor;
@@ -30,7 +31,7 @@ record QueriesBetweenSteps(SqlSessionFactory sessions) implements Interceptor {
 
     @Override
     public Object plugin(Object target) {
-        return RecordedSteps.isBetweenSteps() && !CurrentScope.fieldsUsedBetweenSteps().isEmpty()
+        return RecordedSteps.isBetweenSteps() && !DecidingReads.current().equals(DecidingReads.NONE)
                 ? Interceptor.super.plugin(target)
                 : target;
     }
@@ -41,12 +42,13 @@ record QueriesBetweenSteps(SqlSessionFactory sessions) implements Interceptor {
         RecordedSteps steps = RecordedSteps.current();
         if (steps != null && result instanceof List<?> rows && rows.size() == 1 && rows.get(0) != null) {
             Object row = rows.get(0);
-            Map<String, @Nullable Object> original = usedValues(row);
+            DecidingReads reads = DecidingReads.current();
+            Map<String, @Nullable Object> original = values(row, reads.usedOf(row, List.of()));
             if (!original.isEmpty()) {
                 String statement = ((MappedStatement) invocation.getArgs()[0]).getId();
                 Object parameter = invocation.getArgs()[1];
-                DecidingReads.requireUnchanged(steps, () -> change(row, original, query(statement, parameter))
-                        .map(name -> name + " of " + statement));
+                reads.requireUnchanged(steps, row, used -> change(values(row, used), original, used,
+                        () -> query(statement, parameter)).map(name -> name + " of " + statement));
             }
         }
         return result;
@@ -61,24 +63,29 @@ record QueriesBetweenSteps(SqlSessionFactory sessions) implements Interceptor {
         }
     }
 
-    /** A value that the workflow has changed in its own copy does not count. */
-    private static Optional<String> change(Object row, Map<String, @Nullable Object> original, List<Object> rows) {
+    /** @param own the values in the copy of the workflow; those that it has changed itself do not count */
+    private static Optional<String> change(Map<String, @Nullable Object> own, Map<String, @Nullable Object> original,
+            Set<Field> used, Supplier<List<Object>> query) {
+        if (own.isEmpty()) {
+            return Optional.empty();
+        }
+        List<Object> rows = query.get();
         if (rows.size() != 1 || rows.get(0) == null) {
             return Optional.of("the number of rows");
         }
-        Map<String, @Nullable Object> own = usedValues(row);
-        Map<String, @Nullable Object> stored = usedValues(rows.get(0));
-        return original.keySet().stream().filter(name -> Objects.equals(own.get(name), original.get(name))
+        Map<String, @Nullable Object> stored = values(rows.get(0), used);
+        return own.keySet().stream().filter(name -> Objects.equals(own.get(name), original.get(name))
                 && !Objects.equals(stored.get(name), original.get(name))).findFirst();
     }
 
-    private static Map<String, @Nullable Object> usedValues(Object row) {
+    private static Map<String, @Nullable Object> values(Object row, Set<Field> fields) {
         Map<String, @Nullable Object> values = new HashMap<>();
         if (BeanUtils.isSimpleValueType(row.getClass())) {
             values.put("the result", row);
         }
-        for (Field field : DecidingReads.of(row)) {
-            if (BeanUtils.isSimpleValueType(field.getType()) && field.trySetAccessible()) {
+        for (Field field : fields) {
+            if (BeanUtils.isSimpleValueType(field.getType()) && field.getDeclaringClass().isInstance(row)
+                    && field.trySetAccessible()) {
                 values.put("the property " + field.getName(), ReflectionUtils.getField(field, row));
             }
         }

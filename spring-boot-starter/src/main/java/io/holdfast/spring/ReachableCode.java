@@ -186,6 +186,20 @@ final class ReachableCode {
         return found;
     }
 
+    /** The code that the first lambda of each call of certain methods reaches, in all code that an operation reaches. */
+    Map<ClassCode.Task, CodeRegion> firstLambdasOf(Method operation, Predicate<ClassCode.Member> callees) {
+        Map<ClassCode.Task, CodeRegion> found = new IdentityHashMap<>();
+        for (Call caller : applicationCodeOf(operation)) {
+            List<ClassCode.Body> bodies = code.closure(caller.type(), List.of(caller.signature()));
+            bodies.stream().flatMap(body -> body.tasks().stream()).filter(task -> callees.test(task.callee()))
+                    .forEach(task -> {
+                        List<ClassCode.Body> own = code.closure(caller.type(), task.firstLambda());
+                        found.put(task, region(own, follow(callsIn(own, bodies, caller))));
+                    });
+        }
+        return found;
+    }
+
     /** A field that reachable code uses, and the object that has it; null if it is static. */
     record UsedField(Field field, @Nullable Object owner) {
 

@@ -112,6 +112,8 @@ final class SpringCommits implements Commits {
         final void requireAtomic() {
             try {
                 MessageMarkers.requireAtomic(message.gid(), connection);
+                // The marker survives a deadlock on another shard.
+                AbortedTransactions.refuseMessage(connection);
             } catch (SQLException e) {
                 throw notTaken(e);
             }

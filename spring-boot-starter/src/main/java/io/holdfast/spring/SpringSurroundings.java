@@ -114,6 +114,13 @@ final class SpringSurroundings implements Surroundings {
     }
 
     @Override
+    public void beforeBody(@Nullable Object input) {
+        if (Library.HIBERNATE.isPresent()) {
+            EntitiesInBody.beforeBody(input);
+        }
+    }
+
+    @Override
     public boolean cachesRows() {
         return mayHaveIdleSession()
                 && (StaleEntities.arePossible(TransactionSynchronizationManager.getResourceMap().values())

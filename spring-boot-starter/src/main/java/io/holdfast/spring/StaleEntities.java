@@ -5,6 +5,7 @@ import jakarta.persistence.EntityNotFoundException;
 import jakarta.persistence.PersistenceException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -59,6 +60,14 @@ final class StaleEntities {
                         && Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries())
                                 .anyMatch(one -> isLoaded(one.getValue())
                                         && isChanged(one.getKey(), one.getValue(), session)));
+    }
+
+    /** The entities of a session that have a row. */
+    static Map<Object, EntityEntry> loadedBy(SharedSessionContractImplementor session) {
+        Map<Object, EntityEntry> entities = new IdentityHashMap<>();
+        Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries())
+                .filter(one -> isLoaded(one.getValue())).forEach(one -> entities.put(one.getKey(), one.getValue()));
+        return entities;
     }
 
     private static boolean isLoaded(EntityEntry entry) {

@@ -64,6 +64,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -175,6 +176,8 @@ class JpaBranchesTest {
     @AfterEach
     void close() {
         TENANT.remove();
+        List.copyOf(TransactionSynchronizationManager.getResourceMap().keySet())
+                .forEach(TransactionSynchronizationManager::unbindResource);
         pool.close();
     }
 
@@ -500,14 +503,30 @@ class JpaBranchesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"changed, T16", "changed and updated, Confirmed", "read, Confirmed"})
+    @CsvSource({"changed, T16", "changed and updated, Confirmed", "read, Confirmed",
+            "changed and overwritten, T16", "changed in the session of a request, T16", "persisted, never flushed"})
     void aChangeInABodyHasToBeSavedToo(String way, String outcome) {
-        application(Voucher.class).withBean(Prepared.class, () -> number -> code.run()).run(context -> {
+        application(Voucher.class).withBean(Tickets.class).run(context -> {
             transaction(context).executeWithoutResult(status -> entities(context).persist(new Voucher()));
             Holdfast holdfast = context.getBean(Holdfast.class);
+            if (way.endsWith("overwritten")) {
+                code = () -> TransactionContext
+                        .independently(() -> new JdbcTemplate(pool).update("update Voucher set status = 'reserved'"));
+            } else if (way.endsWith("request")) {
+                EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+                TransactionSynchronizationManager.bindResource(factory,
+                        new EntityManagerHolder(factory.createEntityManager()));
+                entities(context).find(Voucher.class, 1L);
+            }
+            TransactionTemplate reading = transaction(context);
+            reading.setReadOnly(true);
             assertThat(holdfast.tcc().run(() -> {
+                if (way.equals("persisted")) {
+                    reading.executeWithoutResult(status -> entities(context).merge(new Voucher()));
+                }
                 Voucher voucher = entities(context).find(Voucher.class, 1L);
-                holdfast.branch(Prepared.class).prepare(1);
+                holdfast.branch(Ticket.class).hold("A1");
+                code.run();
                 if (!way.equals("read")) {
                     voucher.status = "paid";
                 }
@@ -535,6 +554,24 @@ class JpaBranchesTest {
                         }
                     }));
             assertThatThrownBy(() -> listener.getNow(null)).hasMessageContaining("never writes that entity");
+        });
+    }
+
+    @Test
+    void norSendAndChangeAnEntityOfThatTransaction() {
+        application(Voucher.class).run(context -> {
+            List<Throwable> refusals = new ArrayList<>();
+            transaction(context).executeWithoutResult(status -> {
+                Voucher voucher = entities(context).merge(new Voucher());
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        voucher.status = "billed";
+                        refusals.add(catchThrowable(() -> context.getBean(Sender.class).send("billed")));
+                    }
+                });
+            });
+            assertThat(refusals.get(0)).hasMessageContaining("never writes that entity");
         });
     }
 

@@ -11,14 +11,18 @@ import io.holdfast.api.Cancel;
 import io.holdfast.api.Compensate;
 import io.holdfast.api.Confirm;
 import io.holdfast.api.OngoingException;
+import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.api.State;
 import io.holdfast.api.Try;
+import io.holdfast.client.BranchMethod;
 import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.link.Answer;
+import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Link;
 import io.holdfast.client.link.NewBranch;
 import io.holdfast.client.link.NewTransaction;
@@ -40,11 +44,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Messages and Sagas that branch operations, steps and undos start, in plain Java. */
@@ -297,13 +303,15 @@ class MessagesFromBranchesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"saga, 2", "message, 2", "named saga, 1"})
+    @CsvSource({"saga, 2", "message, 2", "saga with a deadline, 2", "named saga, 1"})
     void aRejectedRefundIsRetriedUnlessItIsNamed(String kind, int attempts) {
         Shipping refunds = rejectingOnce();
         Runnable refund = () -> {
             try (Connection connection = Fence.joining(database).getConnection()) {
                 started.add(switch (kind) {
                     case "saga" -> client.saga().then(refunds::ship, "refund").start();
+                    case "saga with a deadline" ->
+                        client.saga().deadline(AT_ONCE).then(refunds::ship, "refund").start();
                     case "message" -> messages.then(refunds::ship, "refund").send(connection);
                     default -> client.saga().gid("refund-1").then(refunds::ship, "refund").start();
                 });
@@ -334,6 +342,54 @@ class MessagesFromBranchesTest {
                 default -> send("done");
             }
         }), "instalment", "instalment", "done");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"intent", "steps"})
+    void aRetryThatSkipsAMessageFindsWhatFollowsIt(String fence) {
+        Runnable work = () -> {
+            int run = runs.incrementAndGet();
+            if (run == 1) {
+                send("once");
+            }
+            start("charge");
+            if (fence.equals("intent")) {
+                send("receipt");
+            }
+            if (run == 1) {
+                throw new OngoingException(AT_ONCE);
+            }
+        };
+        if (fence.equals("intent")) {
+            assertDelivered(book(Fence.intent(database), work), "once", "charge", "receipt");
+        } else {
+            assertDelivered(book(Fence.steps(database), () -> step("pay", work)), "once", "charge");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rejects, false", "pays otherwise, false", "rejects, true", "pays otherwise, true"})
+    void aStepCannotForgetTheSagaOfAnInterruptedRun(String rerun, boolean hasUndo) {
+        Runnable work = () -> {
+            if (runs.incrementAndGet() == 1) {
+                start("card");
+                throw new IllegalStateException("the database restarts");
+            }
+            if (rerun.equals("rejects")) {
+                throw new RejectedException("sold out");
+            }
+        };
+        offerTrip(Fence.steps(database), () -> {
+            if (hasUndo) {
+                step("pay", work, () -> start("refund"));
+            } else {
+                step("pay", work);
+            }
+        });
+        Supplier<Answer> delivery = () -> Objects.requireNonNull(client.participant("trip")).call(new BranchRequest(
+                "order", "trip.1", Operation.ACTION, "branch:trip", BranchMethod.payload("Rome"), TIMEOUT));
+        assertThat(delivery.get()).asString().contains("the database restarts");
+        assertThat(delivery.get()).asString().contains("takes another path");
     }
 
     @Test
@@ -414,6 +470,22 @@ class MessagesFromBranchesTest {
             start("saga");
             send("message");
         }), "saga", "message");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void norDoesAStepWhoseSagaFollowsAMessage(boolean hasStartedIt) {
+        assertDelivered(book(Fence.steps(database), () -> step("pay", () -> {
+            if (runs.incrementAndGet() == 1) {
+                sentByEarlierVersion(1, "message");
+                if (hasStartedIt) {
+                    startedByEarlierVersion(2, "saga");
+                }
+                throw new OngoingException(AT_ONCE);
+            }
+            send("message");
+            start("saga");
+        })), "saga", "message");
     }
 
     @Test

@@ -24,6 +24,7 @@ import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 class QueriesBetweenStepsTest {
 
     private static final int BY_NUMBER = 3;
+    private static final int IN_A_LATER_STEP = 4;
 
     static class Account {
         public int free;
@@ -31,7 +32,14 @@ class QueriesBetweenStepsTest {
         public int spent;
     }
 
+    static class Funds {
+        public int free;
+    }
+
     interface Accounts {
+        @Select("select free from account")
+        Funds funds();
+
         @Select("select * from account")
         Account find();
 
@@ -49,6 +57,12 @@ class QueriesBetweenStepsTest {
 
         @Override
         public void pay(int amount) {
+            if (amount == IN_A_LATER_STEP) {
+                Funds funds = accounts.funds();
+                step("empty", () -> Banks.move(db, "free", "held", funds.free));
+                step("credit", () -> Banks.move(db, "held", "spent", funds.free));
+                return;
+            }
             int held = amount == BY_NUMBER ? accounts.held() : accounts.find().held;
             step("first", () -> Banks.move(db, "free", amount == 1 ? "spent" : "held", amount));
             if (held == 0) {
@@ -58,7 +72,8 @@ class QueriesBetweenStepsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, Done, 89/0/11", "2, P17] the property held, 100/0/0", BY_NUMBER + ", P17] the result, 100/0/0"})
+    @CsvSource({"1, Done, 89/0/11", "2, P17] the property held, 100/0/0", BY_NUMBER + ", P17] the result, 100/0/0",
+            IN_A_LATER_STEP + ", P17] the property free, 100/0/0"})
     void onlyTheUsedValuesCount(int amount, String response, String account) {
         DataSource database = Banks.database();
         Configuration configuration = new Configuration(
