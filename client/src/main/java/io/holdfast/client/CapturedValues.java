@@ -3,9 +3,11 @@ package io.holdfast.client;
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.time.temporal.TemporalAccessor;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -52,7 +54,7 @@ final class CapturedValues {
         return values.isEmpty()
                 ? Stream.empty()
                 : Stream.of(values.stream()
-                        .map(value -> value != null && (isScalar(value) || value instanceof Boolean) ? text(value) : "")
+                        .map(value -> value != null && isComparedInField(value) ? text(value) : "")
                         .collect(Collectors.joining("\n")));
     }
 
@@ -101,12 +103,21 @@ final class CapturedValues {
                 .<Object>flatMap(Stream::ofNullable).flatMap(inner -> operands(inner, seen).stream()).toList();
     }
 
+    private static boolean isComparedInField(Object value) {
+        return isScalar(value) || value instanceof Boolean || value instanceof Character
+                || value instanceof TemporalAccessor || value instanceof Date;
+    }
+
     private static boolean isScalar(Object value) {
         return value instanceof String || value instanceof Enum || value instanceof UUID
                 || value instanceof Number && value instanceof Comparable;
     }
 
     static String text(Object scalar) {
+        if (scalar instanceof Date date) {
+            // Its own text depends on the time zone of the process.
+            return String.valueOf(date.getTime());
+        }
         return scalar instanceof BigDecimal number ? number.stripTrailingZeros().toPlainString() : scalar.toString();
     }
 

@@ -27,7 +27,7 @@ public final class RecordedSteps {
     /** Each of them keeps an entity or a result in memory until the run ends. */
     static final int MAX_FINAL_CHECKS = 200_000;
     /** Each of them costs a query in each step. */
-    private static final int MAX_STEP_CHECKS = 20;
+    private static final int MAX_STEP_CHECKS = 40;
     /** The time of the replays grows with the square of the steps. */
     private static final int MAX_REPLAYED_FOR_UNDO = 500;
     private static final long LEAST_WAIT_MILLIS = 50;

@@ -77,7 +77,8 @@ final class ShardedConnections {
                     + " it. On MariaDB and MySQL a read counts too, as does a statement that is sent to all shards."
                     + " Keep its data and the fence table in one database, use ShardingSphere's XA transactions,"
                     + " or give a branch that is no workflow the fence intent and idempotent methods. Read/write splitting needs"
-                    + " transactionalReadQueryStrategy: PRIMARY");
+                    + " transactionalReadQueryStrategy: PRIMARY. If a database is named twice, set"
+                    + " max-connections-size-per-query to 1");
         }
     }
 

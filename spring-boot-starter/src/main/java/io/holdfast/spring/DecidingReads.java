@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -83,8 +84,13 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep) {
         return entities.isEmpty() || entities.stream().anyMatch(type::isAssignableFrom);
     }
 
+    @SuppressWarnings("ReferenceEquality") // a workflow may use no field
+    boolean isOn() {
+        return this != NONE;
+    }
+
     Gate within(Gate fence) {
-        return between.isEmpty() && byStep.isEmpty() ? fence : OF_OPERATION.within(fence, () -> this);
+        return isOn() ? OF_OPERATION.within(fence, () -> this) : fence;
     }
 
     /** Those of the workflow on this thread. */
@@ -98,6 +104,17 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep) {
         return Stream.concat(between.stream(), byStep.entrySet().stream()
                 .filter(step -> !passedSteps.contains(step.getKey())).flatMap(step -> step.getValue().stream()))
                 .filter(field -> field.getDeclaringClass().isInstance(object)).collect(Collectors.toSet());
+    }
+
+    /** Repeats a query of the workflow at the end of each later step. */
+    void watch(RecordedSteps steps, String name, List<?> rows, Supplier<List<?>> query) {
+        if (rows.size() <= QueryResult.MAX_ROWS) {
+            Object sample = rows.isEmpty() ? null : rows.get(0);
+            // The fields of a lazy proxy are empty.
+            Object read = sample == null || sample.getClass().getName().contains("$HibernateProxy") ? "" : sample;
+            QueryResult result = new QueryResult(rows, usedOf(read, List.of()));
+            requireUnchanged(steps, read, used -> result.change(query, used).map(change -> change + " of " + name));
+        }
     }
 
     /** @param change describes what differs, in the transaction of a step, in these fields of what the workflow has read */

@@ -150,6 +150,11 @@ public class HoldfastAutoConfiguration {
     static class Entities {
 
         @Bean
+        static RepositoriesBetweenSteps holdfastRepositoriesBetweenSteps() {
+            return new RepositoriesBetweenSteps();
+        }
+
+        @Bean
         static EntityChecks holdfastEntityChecks(BeanFactory beans) {
             return new EntityChecks(code -> DeclarationChecks.isOn(beans, code));
         }

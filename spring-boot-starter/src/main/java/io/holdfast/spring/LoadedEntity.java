@@ -2,7 +2,9 @@ package io.holdfast.spring;
 
 import java.time.temporal.Temporal;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,7 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.PostLoadEvent;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.CollectionType;
+import org.hibernate.type.EntityType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,8 @@ final class LoadedEntity {
     private final EntityPersister persister;
     private final SharedSessionContractImplementor session;
     private final List<Object> original;
+    /** By their roles. The application may replace them. */
+    private final Map<String, PersistentCollection<?>> collections = new HashMap<>(0);
 
     LoadedEntity(PostLoadEvent event) {
         this(event.getEntity(), event.getPersister(), event.getSession());
@@ -43,6 +48,12 @@ final class LoadedEntity {
         this.persister = persister;
         this.session = session;
         original = IntStream.range(0, persister.getPropertyTypes().length).mapToObj(i -> content(entity, i)).toList();
+        for (int i = 0; i < original.size(); i++) {
+            if (persister.getPropertyTypes()[i] instanceof CollectionType type
+                    && persister.getValue(entity, i) instanceof PersistentCollection<?> collection) {
+                collections.put(type.getRole(), collection);
+            }
+        }
     }
 
     /** The same entity with its present content. */
@@ -113,6 +124,10 @@ final class LoadedEntity {
     private boolean isLost(int attribute, Function<Object, @Nullable Object> rows, boolean needsSameValue) {
         if (persister.getPropertyTypes()[attribute] instanceof CollectionType collection) {
             Object value = persister.getValue(entity, attribute);
+            if (value instanceof PersistentCollection<?> lazy && lazy.hasQueuedOperations()) {
+                // Hibernate notes an addition without loading the collection, until its session is flushed.
+                return true;
+            }
             Object stored = isChanged(collection, value) ? rows.apply(entity) : null;
             return stored != null && !hasSameElements(collection, value, persister.getValue(stored, attribute));
         }
@@ -143,15 +158,38 @@ final class LoadedEntity {
                 && !hasSameElements(type, collection, snapshot);
     }
 
-    /** A merge gives the id of a new entity only to its copy, so entities are only counted. The order of a bag is not stored. */
+    /** The order of a bag is not stored. */
     private boolean hasSameElements(CollectionType type, Object collection, @Nullable Object stored) {
         Hibernate.initialize(stored);
         if (!(AttributeContent.of(type, collection, session) instanceof Collection<?> items
                 && AttributeContent.of(type, stored, session) instanceof Collection<?> saved)) {
             return true;
         }
-        return items.size() == saved.size()
-                && (type.getElementType(session.getFactory()).isEntityType()
-                        || new HashSet<>(saved).containsAll(items));
+        // A merge gives the id of a new entity only to its copy. Until then the content of an entity is the entity itself.
+        Class<?> entities = type.getElementType(session.getFactory()) instanceof EntityType element
+                ? element.getReturnedClass()
+                : Void.class;
+        Set<Object> unmatched = new HashSet<>(saved);
+        if (items.size() != saved.size()
+                || !items.stream().allMatch(item -> isNew(item, entities) || unmatched.contains(item))) {
+            return false;
+        }
+        unmatched.removeAll(new HashSet<>(items));
+        return Collections.disjoint(unmatched, formerElements(type));
+    }
+
+    private static boolean isNew(Object item, Class<?> entities) {
+        return entities.isInstance(item) || item instanceof List<?> entry && !entry.isEmpty()
+                && entities.isInstance(entry.get(entry.size() - 1));
+    }
+
+    /** The ids of the entities that a collection had when it was loaded, if it was. */
+    private Collection<?> formerElements(CollectionType type) {
+        PersistentCollection<?> loaded = collections.get(type.getRole());
+        Object snapshot = loaded == null || !type.getElementType(session.getFactory()).isEntityType()
+                ? null
+                : loaded.getStoredSnapshot();
+        Object elements = snapshot instanceof Map<?, ?> copies && !(loaded instanceof Map) ? copies.keySet() : snapshot;
+        return AttributeContent.of(type, elements, session) instanceof Collection<?> ids ? ids : List.of();
     }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import java.lang.StackWalker.StackFrame;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.EnumSet;
 import java.util.List;
@@ -50,6 +51,9 @@ enum ResultUse {
         boolean isExamined = false;
         for (int i = entry + 1; i < stack.size(); i++) {
             Class<?> type = stack.get(i).getDeclaringClass();
+            if (isFilter(type) && !stack.get(i - 1).getClassName().startsWith("java.util.stream.")) {
+                return true;
+            }
             if (!ReachableCode.isLibrary(type) && !Proxy.isProxyClass(type) && !type.getName().contains("$$")) {
                 Set<ResultUse> uses = in(stack.get(i), stack.get(i - 1).getMethodName());
                 if (uses.isEmpty() || uses.contains(DISCARDED) || uses.equals(Set.of(STORED))) {
@@ -63,6 +67,13 @@ enum ResultUse {
             }
         }
         return isExamined;
+    }
+
+    /** The stage of a stream that calls the predicate of {@code filter}, and then the next stage. */
+    private static boolean isFilter(Class<?> type) {
+        Class<?> stage = type.getName().startsWith("java.util.stream.") ? type.getEnclosingClass() : null;
+        Method creator = stage == null ? null : stage.getEnclosingMethod();
+        return creator != null && creator.getName().equals("filter");
     }
 
     /** Of the calls with that name in the line of the frame. */

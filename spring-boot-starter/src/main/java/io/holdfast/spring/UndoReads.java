@@ -27,9 +27,10 @@ record UndoReads(Set<Property> properties, boolean savesObjects, Set<String> par
 
     private static final Logger LOG = LoggerFactory.getLogger(UndoReads.class);
     private static final Pattern WITH_UNDO = Pattern.compile("step\\(.*(Runnable;Ljava/lang/Runnable|Consumer);\\).*");
-    private static final Pattern SAVES = Pattern
-            .compile(
-                    "(save|saveAndFlush|saveOrUpdate|insert|updateById|merge|query|lambdaQuery|update|lambdaUpdate)\\(Ljava/lang/Object;\\).*");
+    /** They take an entity, several of them, or their receiver. */
+    private static final Pattern SAVES = Pattern.compile("((save|insert|update)\\w*|merge|query|lambda(Query|Update))"
+            + "\\(Ljava/(lang/Object|lang/Iterable|util/Collection|util/List);I?\\).*"
+            + "|(updateById|insert|insertOrUpdate)\\(\\)Z");
 
     /** @param name in lower case */
     record Property(Class<?> type, String name) {}

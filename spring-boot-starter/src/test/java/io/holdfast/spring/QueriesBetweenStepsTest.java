@@ -6,25 +6,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.Operation;
 import io.holdfast.client.BranchMethod;
 import io.holdfast.client.Client;
+import io.holdfast.client.link.Answer;
 import io.holdfast.client.link.BranchRequest;
 import java.time.Duration;
 import java.util.Objects;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.mapping.Environment;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.apache.ibatis.session.SqlSessionFactoryBuilder;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.data.repository.Repository;
 
 /** A step must not change what its workflow reads with MyBatis and uses between steps. */
 class QueriesBetweenStepsTest {
 
     private static final int BY_NUMBER = 3;
     private static final int IN_A_LATER_STEP = 4;
+    private static final int BY_ABSENCE = 5;
 
     static class Account {
         public int free;
@@ -39,6 +46,9 @@ class QueriesBetweenStepsTest {
     interface Accounts {
         @Select("select free from account")
         Funds funds();
+
+        @Select("select * from account where spent > 0")
+        Account paid();
 
         @Select("select * from account")
         Account find();
@@ -57,6 +67,14 @@ class QueriesBetweenStepsTest {
 
         @Override
         public void pay(int amount) {
+            if (amount == BY_ABSENCE) {
+                boolean isFirst = accounts.paid() == null;
+                step("pay", () -> Banks.move(db, "free", "spent", amount));
+                if (isFirst) {
+                    step("bonus", () -> Banks.move(db, "spent", "free", 1));
+                }
+                return;
+            }
             if (amount == IN_A_LATER_STEP) {
                 Funds funds = accounts.funds();
                 step("empty", () -> Banks.move(db, "free", "held", funds.free));
@@ -73,7 +91,7 @@ class QueriesBetweenStepsTest {
 
     @ParameterizedTest
     @CsvSource({"1, Done, 89/0/11", "2, P17] the property held, 100/0/0", BY_NUMBER + ", P17] the result, 100/0/0",
-            IN_A_LATER_STEP + ", P17] the property free, 100/0/0"})
+            IN_A_LATER_STEP + ", P17] the property free, 100/0/0", BY_ABSENCE + ", P17] the number of rows, 100/0/0"})
     void onlyTheUsedValuesCount(int amount, String response, String account) {
         DataSource database = Banks.database();
         Configuration configuration = new Configuration(
@@ -84,11 +102,38 @@ class QueriesBetweenStepsTest {
         Accounts accounts = new SqlSessionTemplate(sessions).getMapper(Accounts.class);
         Banks.on(database).withPropertyValues("holdfast.branches.payment.fence=steps")
                 .withBean(Checkout.class, () -> new Checkout(database, accounts)).run(context -> {
-                    assertThat(Objects.requireNonNull(context.getBean(Client.class).participant("payment"))
-                            .call(new BranchRequest("order", "payment.1", Operation.ACTION, "branch:payment",
-                                    BranchMethod.payload(amount), Duration.ofSeconds(20))))
-                            .asString().contains(response);
+                    assertThat(deliver(context, amount)).asString().contains(response);
                     assertThat(Banks.account(context)).isEqualTo(account);
                 });
+    }
+
+    interface Payments extends Repository<Account, Long> {
+        boolean existsBySpentGreaterThan(int amount);
+    }
+
+    @Test
+    void soDoesAQueryOfARepository() {
+        DataSource database = Banks.database();
+        Payments payments = (Payments) new RepositoriesBetweenSteps().postProcessAfterInitialization(
+                ProxyFactory.getProxy(Payments.class,
+                        (MethodInterceptor) call -> call.getMethod().getName().startsWith("exists")
+                                ? !Banks.account(database).endsWith("/0")
+                                : null),
+                "payments");
+        Banks.on(database).withPropertyValues("holdfast.branches.payment.fence=steps")
+                .withBean(Banks.Till.class, () -> new Banks.Till(database) {
+                    @Override
+                    public void pay(int amount) {
+                        int price = payments.existsBySpentGreaterThan(0) ? amount : amount / 2;
+                        step("pay", () -> Banks.move(db, "free", "spent", price));
+                    }
+                }).run(context -> assertThat(deliver(context, 30)).asString()
+                        .contains("P17] the result of payments.existsBySpentGreaterThan"));
+    }
+
+    private static Answer deliver(ApplicationContext context, int amount) {
+        return Objects.requireNonNull(context.getBean(Client.class).participant("payment")).call(new BranchRequest(
+                "order", "payment.1", Operation.ACTION, "branch:payment", BranchMethod.payload(amount),
+                Duration.ofSeconds(20)));
     }
 }

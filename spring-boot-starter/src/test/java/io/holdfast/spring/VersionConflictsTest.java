@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import com.baomidou.mybatisplus.annotation.TableId;
 import com.baomidou.mybatisplus.annotation.TableName;
@@ -15,6 +16,7 @@ import io.holdfast.api.OngoingException;
 import io.holdfast.client.Messages;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.ibatis.mapping.Environment;
 import org.apache.ibatis.session.ExecutorType;
@@ -158,6 +160,13 @@ class VersionConflictsTest {
                 messages.then(context.getBean(Banks.Payment.class)::pay, 30).send();
             })).hasStackTraceContaining("another @Version");
             sender.run();
+            if (executor == ExecutorType.SIMPLE) {
+                transaction.executeWithoutResult(status -> {
+                    messages.then(context.getBean(Banks.Payment.class)::pay, 1).send();
+                    Stream.of(new Purse(1)).filter(purse -> purses.updateById(purse) > 0)
+                            .forEach(purse -> fail("its version is stale"));
+                });
+            }
             Purse argument = new Purse(1);
             assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
                 Integer unused = purses.updateById(argument);

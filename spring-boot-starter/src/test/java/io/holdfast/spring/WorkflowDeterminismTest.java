@@ -14,6 +14,7 @@ import io.holdfast.client.link.Answer;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.spring.Banks.Till;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.AbstractCollection;
 import java.util.Collection;
 import java.util.Iterator;
@@ -75,6 +76,9 @@ class WorkflowDeterminismTest {
         default void updateById(Object order) {
         }
 
+        default void updateBatchById(Collection<?> rows) {
+        }
+
         @Update("update orders set status = #{order.status}")
         default void restore(long id, Order order) {
         }
@@ -109,6 +113,25 @@ class WorkflowDeterminismTest {
         public void pay(int amount) {
             Order order = load();
             step("pay", () -> effects.add("paid"), () -> orders.restore(7, order));
+            throw new RejectedException("no");
+        }
+    }
+
+    @TableName("members")
+    record Member(long id, LocalDate expires) {}
+
+    static class RestoresDatesInABatch extends Base {
+        final Orders orders = new Orders() {
+        };
+
+        RestoresDatesInABatch(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            List<Member> before = List.of(new Member(7, LocalDate.of(2027 + effects.size(), 1, 1)));
+            step("pay", () -> effects.add("paid"), () -> orders.updateBatchById(before));
             throw new RejectedException("no");
         }
     }
@@ -289,7 +312,8 @@ class WorkflowDeterminismTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {SavesBesideAnUndoThatLoads.class, PassesAnOrderToAMapper.class})
+    @ValueSource(classes = {SavesBesideAnUndoThatLoads.class, PassesAnOrderToAMapper.class,
+            RestoresDatesInABatch.class})
     void soDoesOneThatWritesAWholeObject(Class<? extends Base> workflow) {
         assertThat(deliver(workflow, 1, Operation.COMPENSATE, "paid")).asString().contains("has other values");
     }

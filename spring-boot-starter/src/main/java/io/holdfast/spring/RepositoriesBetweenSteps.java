@@ -1,0 +1,55 @@
+package io.holdfast.spring;
+
+import io.holdfast.fence.RecordedSteps;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.BaseStream;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.util.ReflectionUtils;
+
+/** Check P17 for Spring Data: repeats at the end of each step the queries of repositories that a workflow has run between its steps. */
+final class RepositoriesBetweenSteps implements BeanPostProcessor {
+
+    private static final String REPOSITORY = "org.springframework.data.repository.Repository";
+    private static final Pattern QUERY = Pattern
+            .compile("(find|read|get(?!Reference)|query|search|count|exists|sum).*");
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof Advised proxy && !proxy.isFrozen() && NonTransactionalClientCheck
+                .supertypes(bean.getClass()).anyMatch(type -> type.getName().equals(REPOSITORY))) {
+            proxy.addAdvice(0, (MethodInterceptor) call -> watched(bean, name, call));
+        }
+        return bean;
+    }
+
+    private static @Nullable Object watched(Object repository, String name, MethodInvocation call) throws Throwable {
+        Object result = call.proceed();
+        RecordedSteps steps = RecordedSteps.current();
+        Method method = call.getMethod();
+        if (steps != null && RecordedSteps.isBetweenSteps() && DecidingReads.current().isOn()
+                && QUERY.matcher(method.getName()).matches() && !(result instanceof BaseStream)
+                && method.trySetAccessible()) {
+            Supplier<List<?>> again = () -> rows(ReflectionUtils.invokeMethod(method, repository, call.getArguments()));
+            DecidingReads.current().watch(steps, name + "." + method.getName(), rows(result), again);
+        }
+        return result;
+    }
+
+    private static List<?> rows(@Nullable Object result) {
+        if (result instanceof Iterable<?> all) {
+            List<Object> rows = new ArrayList<>();
+            all.forEach(rows::add);
+            return rows;
+        }
+        return (result instanceof Optional<?> optional ? optional : Optional.ofNullable(result)).stream().toList();
+    }
+}
