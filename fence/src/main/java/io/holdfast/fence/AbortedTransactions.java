@@ -52,7 +52,8 @@ public final class AbortedTransactions {
         SQLException rollback = RollbackObserver.rollbackOf(transaction);
         if (rollback != null) {
             throw new IllegalStateException(refusal + ", because the database has"
-                    + " rolled back its earlier writes. Let the exception of a deadlock propagate", rollback);
+                    + " rolled back its earlier writes. Let the exception of a deadlock or a lost connection propagate",
+                    rollback);
         }
     }
 }

@@ -6,7 +6,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
@@ -95,8 +94,7 @@ final class PreparingConnection implements InvocationHandler {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {
-            if (e.getCause() instanceof SQLException failure && (failure instanceof SQLTransientConnectionException
-                    || String.valueOf(failure.getSQLState()).matches("08...|25S03"))) {
+            if (e.getCause() instanceof SQLException failure && SqlErrors.isSessionLost(failure)) {
                 lost = failure;
             }
             throw e.getCause() == null ? e : e.getCause();

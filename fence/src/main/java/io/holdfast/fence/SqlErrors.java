@@ -2,6 +2,7 @@ package io.holdfast.fence;
 
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.sql.SQLTransientConnectionException;
 import java.util.Set;
 
 /**
@@ -41,7 +42,13 @@ final class SqlErrors {
 
     /** Whether the database has rolled back the whole transaction, as it does for the victim of a deadlock. */
     static boolean endsTransaction(SQLException error) {
-        return isRetryable(error) && !isLockTimeout(error);
+        return isRetryable(error) && !isLockTimeout(error) || isSessionLost(error);
+    }
+
+    /** A driver for failover continues in a new session after this. */
+    static boolean isSessionLost(SQLException error) {
+        return error instanceof SQLTransientConnectionException
+                || String.valueOf(error.getSQLState()).matches("08...|25S03");
     }
 
     /** Whether a statement waited for another transaction until the lock timeout. */

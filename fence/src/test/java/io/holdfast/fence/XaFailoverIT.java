@@ -46,4 +46,19 @@ class XaFailoverIT {
             assertThat(number(operator, "select count(*) from after_failover")).isZero();
         }
     }
+
+    @Test
+    void norCanASenderContinueInIt() throws Exception {
+        Variant variant = Variant.MARIADB_READ_COMMITTED;
+        variant.require();
+        try (Connection operator = variant.open();
+                Connection sender = AbortedTransactions.observed(
+                        DriverManager.getConnection(
+                                variant.url().replace("jdbc:mariadb://", "jdbc:mariadb:sequential://")))) {
+            Variant.execute(sender, "start transaction");
+            Variant.execute(operator, "kill " + number(sender, "select connection_id()"));
+            assertThatThrownBy(() -> number(sender, "select sleep(5)")).isInstanceOf(SQLException.class);
+            assertThatThrownBy(() -> AbortedTransactions.refuseMessage(sender)).hasMessageContaining("lost connection");
+        }
+    }
 }
