@@ -52,7 +52,7 @@ public final class AbortedTransactions {
         SQLException rollback = RollbackObserver.rollbackOf(transaction);
         if (rollback != null) {
             throw new IllegalStateException(refusal + ", because the database has"
-                    + " rolled back its earlier writes. Let the exception of a deadlock or a lost connection propagate",
+                    + " rolled back its earlier writes. Let the exception of a deadlock, lock timeout or lost connection propagate",
                     rollback);
         }
     }

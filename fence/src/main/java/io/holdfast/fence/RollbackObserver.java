@@ -5,12 +5,16 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers an error after which MariaDB, MySQL and H2 continue in a new transaction. Belongs to one thread. */
 final class RollbackObserver implements InvocationHandler {
+
+    /** Of MariaDB and MySQL. A setting of the server decides whether it rolls back the statement or the transaction. */
+    private static final int LOCK_WAIT_TIMEOUT = 1205;
 
     private final Connection connection;
     private final boolean endsAllShards;
@@ -43,10 +47,29 @@ final class RollbackObserver implements InvocationHandler {
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
         Object result = call(connection, proxy, method, arguments);
-        return result instanceof Statement statement
-                ? Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{method.getReturnType()},
-                        (self, called, values) -> call(statement, self, called, values))
-                : result;
+        return result instanceof Statement statement ? observed(statement, method.getReturnType()) : result;
+    }
+
+    private Object observed(Object target, Class<?> type) {
+        return Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{type}, (self, method, arguments) -> {
+            Object result = call(target, self, method, arguments);
+            // With a fetch size the error may arrive among the rows.
+            return result instanceof ResultSet rows && target instanceof Statement statement
+                    && statement.getFetchSize() != 0 ? observed(rows, ResultSet.class) : result;
+        });
+    }
+
+    private boolean hasRolledBack(SQLException error) {
+        if (error.getErrorCode() != LOCK_WAIT_TIMEOUT) {
+            return SqlErrors.endsTransaction(error);
+        }
+        try (Statement statement = connection.createStatement();
+                ResultSet setting = statement.executeQuery("select @@innodb_rollback_on_timeout")) {
+            return !setting.next() || setting.getBoolean(1);
+        } catch (SQLException unknown) {
+            error.addSuppressed(unknown);
+            return true;
+        }
     }
 
     @SuppressWarnings("ReferenceEquality") // a proxy equals itself only
@@ -58,7 +81,7 @@ final class RollbackObserver implements InvocationHandler {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {
-            if (e.getCause() instanceof SQLException error && SqlErrors.endsTransaction(error)) {
+            if (e.getCause() instanceof SQLException error && hasRolledBack(error)) {
                 rollback = error;
                 if (endsAllShards && ShardedConnections.isLocal(connection)) {
                     OwnTransactions.undo(error, connection::rollback);

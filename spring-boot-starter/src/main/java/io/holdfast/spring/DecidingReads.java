@@ -6,6 +6,8 @@ import io.holdfast.fence.RecordedSteps;
 import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,11 +16,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.asm.Type;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Check P17: a step must not change what its workflow has read between steps and still uses, because a replay reads the new value. The uses
@@ -33,6 +38,8 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep) {
     static final DecidingReads NONE = new DecidingReads(Set.of(), Map.of());
 
     private static final Logger LOG = LoggerFactory.getLogger(DecidingReads.class);
+    private static final Pattern COPIES = Pattern
+            .compile("copyProperties|toBean|convertValue|writeValueAs.*|to(Json|JSON).*");
     private static final OperationWatch<DecidingReads> OF_OPERATION = new OperationWatch<>(() -> NONE, reads -> {
     });
 
@@ -49,7 +56,8 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep) {
                 fields(outside, outside.regionOf(action)).forEach(between::add);
                 code.firstLambdasOf(action, DecidingReads::isStep).forEach((task, work) -> {
                     if (task.label() != null) {
-                        fields(code, work).filter(field -> !obtains(work, field.getDeclaringClass()))
+                        Stream.concat(fields(code, work), passedAsAWhole(code, task, work))
+                                .filter(field -> !obtains(work, field.getDeclaringClass()))
                                 .forEach(byStep.computeIfAbsent(task.label(), name -> new HashSet<>())::add);
                     }
                 });
@@ -69,19 +77,41 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep) {
         return region.fields().flatMap(member -> code.field(member).stream());
     }
 
+    /** The fields of the captured objects that a step may hand to a mapper or to a library that copies them. */
+    private static Stream<Field> passedAsAWhole(ReachableCode code, ClassCode.Task task, CodeRegion work) {
+        List<Field> fields = new ArrayList<>();
+        code.capturedBy(task.firstLambda()).filter(type -> work.calls().stream().anyMatch(call -> takes(call, type)))
+                .forEach(type -> ReflectionUtils.doWithFields(type, fields::add,
+                        field -> !Modifier.isStatic(field.getModifiers())));
+        return fields.stream();
+    }
+
+    private static boolean takes(Call call, Class<?> type) {
+        if (WritingCalls.includes(call)) {
+            return call.signature().contains(Type.getDescriptor(type))
+                    || call.signature().contains("(Ljava/lang/Object;)")
+                            && entitiesOf(call).anyMatch(type::isAssignableFrom);
+        }
+        return call.signature().contains("(Ljava/lang/Object;") && COPIES.matcher(call.methodName()).matches();
+    }
+
     /** Whether a step may use another instance than the one of its workflow. */
     private static boolean obtains(CodeRegion work, Class<?> type) {
         return work.created().anyMatch(type.getName()::equals)
-                || work.calls().stream().filter(WritingCalls::isQuery).anyMatch(query -> mayReturn(query, type));
+                || work.calls().stream().anyMatch(call -> call.methodName().equals("findByIdOrNull")
+                        || WritingCalls.isQuery(call) && mayReturn(call, type));
     }
 
-    /** A repository or mapper names its entity as a type argument. Other queries may return anything. */
     private static boolean mayReturn(Call query, Class<?> type) {
-        Class<?> receiver = query.receiver() == null ? query.type() : query.receiver().getClass();
-        List<Class<?>> entities = NonTransactionalClientCheck.supertypes(receiver)
+        return entitiesOf(query).findAny().isEmpty() || entitiesOf(query).anyMatch(type::isAssignableFrom);
+    }
+
+    /** A repository or mapper names its entity as a type argument. */
+    private static Stream<Class<?>> entitiesOf(Call call) {
+        Class<?> receiver = call.receiver() == null ? call.type() : call.receiver().getClass();
+        return NonTransactionalClientCheck.supertypes(receiver)
                 .flatMap(supertype -> Stream.of(ResolvableType.forClass(receiver).as(supertype).resolveGenerics()))
-                .filter(argument -> argument != null && !ReachableCode.isLibrary(argument)).toList();
-        return entities.isEmpty() || entities.stream().anyMatch(type::isAssignableFrom);
+                .filter(argument -> argument != null && !ReachableCode.isLibrary(argument));
     }
 
     @SuppressWarnings("ReferenceEquality") // a workflow may use no field

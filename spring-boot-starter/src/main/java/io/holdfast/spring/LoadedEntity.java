@@ -103,11 +103,21 @@ final class LoadedEntity {
         return Stream.of(persister.getPropertyNames()).anyMatch(attributes::contains);
     }
 
-    /** The name of one of these attributes that has its original value here, and another one in the database. Collections are not compared. */
+    /** The name of one of these attributes that has its original value here, and another one in the database. */
     Optional<String> overwrittenAttribute(Set<String> attributes, Function<Object, @Nullable Object> rows) {
         Object stored = hasAny(attributes) ? rows.apply(entity) : null;
         return attribute(i -> stored != null && attributes.contains(persister.getPropertyNames()[i])
-                && content(entity, i).equals(original.get(i)) && !content(stored, i).equals(original.get(i)));
+                && isOverwritten(i, stored));
+    }
+
+    private boolean isOverwritten(int attribute, Object stored) {
+        if (persister.getPropertyTypes()[attribute] instanceof CollectionType type) {
+            Object own = persister.getValue(entity, attribute);
+            return own != null && Hibernate.isInitialized(own) && !isChanged(type, own)
+                    && !hasSameElements(type, own, persister.getValue(stored, attribute));
+        }
+        return content(entity, attribute).equals(original.get(attribute))
+                && !content(stored, attribute).equals(original.get(attribute));
     }
 
     private Optional<String> attribute(IntPredicate condition) {

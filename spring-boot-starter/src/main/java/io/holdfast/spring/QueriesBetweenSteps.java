@@ -2,7 +2,9 @@ package io.holdfast.spring;
 
 import io.holdfast.fence.RecordedSteps;
 import java.util.List;
+import org.apache.ibatis.cache.CacheKey;
 import org.apache.ibatis.executor.Executor;
+import org.apache.ibatis.mapping.BoundSql;
 import org.apache.ibatis.mapping.MappedStatement;
 import org.apache.ibatis.plugin.Interceptor;
 import org.apache.ibatis.plugin.Intercepts;
@@ -16,8 +18,10 @@ import org.jspecify.annotations.Nullable;
 import org.mybatis.spring.SqlSessionUtils;
 
 /** Check P17 for MyBatis: repeats at the end of each step the queries that a workflow has run between its steps. */
-@Intercepts(@Signature(type = Executor.class, method = "query", args = {MappedStatement.class, Object.class,
-        RowBounds.class, ResultHandler.class}))
+@Intercepts({@Signature(type = Executor.class, method = "query", args = {MappedStatement.class, Object.class,
+        RowBounds.class, ResultHandler.class}),
+        @Signature(type = Executor.class, method = "query", args = {MappedStatement.class, Object.class,
+                RowBounds.class, ResultHandler.class, CacheKey.class, BoundSql.class})})
 record QueriesBetweenSteps(SqlSessionFactory sessions) implements Interceptor {
 
     @Override
@@ -32,12 +36,20 @@ record QueriesBetweenSteps(SqlSessionFactory sessions) implements Interceptor {
         Object result = invocation.proceed();
         RecordedSteps steps = RecordedSteps.current();
         Object[] arguments = invocation.getArgs();
-        if (steps != null && result instanceof List<?> rows && arguments[3] == null) {
+        if (steps != null && result instanceof List<?> rows && arguments[3] == null && isRepeatable(arguments)) {
             String statement = ((MappedStatement) arguments[0]).getId();
             DecidingReads.current().watch(steps, statement, rows,
                     () -> query(statement, arguments[1], (RowBounds) arguments[2]));
         }
         return result;
+    }
+
+    /** An outer plugin, such as PageHelper, may have derived another statement. */
+    private boolean isRepeatable(Object[] arguments) {
+        MappedStatement statement = (MappedStatement) arguments[0];
+        return sessions.getConfiguration().hasStatement(statement.getId(), false)
+                && (!(arguments[arguments.length - 1] instanceof BoundSql sent)
+                        || sent.getSql().equals(statement.getBoundSql(arguments[1]).getSql()));
     }
 
     private List<Object> query(String statement, @Nullable Object parameter, RowBounds bounds) {

@@ -1,7 +1,14 @@
 package io.holdfast.spring;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,8 +17,11 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** The rows that a query has returned between the steps of a workflow, for check P17. For one thread. */
@@ -19,7 +29,8 @@ final class QueryResult {
 
     /** A larger result is not read again in each step. */
     static final int MAX_ROWS = 1_000;
-    private static final String SCALAR = "the result";
+    private static final int MAX_DEPTH = 4;
+    private static final String WHOLE = "the result";
 
     private final List<?> rows;
     private final List<Map<String, @Nullable Object>> original;
@@ -43,26 +54,77 @@ final class QueryResult {
                 .findFirst();
     }
 
-    private static Map<Optional<Object>, Long> column(List<Map<String, @Nullable Object>> rows, String name) {
-        return rows.stream().map(row -> Optional.ofNullable(row.get(name)))
-                .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
+    private static Object column(List<Map<String, @Nullable Object>> rows, String name) {
+        return counted(rows.stream().map(row -> Optional.ofNullable(row.get(name))));
     }
 
     private static List<Map<String, @Nullable Object>> values(List<?> rows, Set<Field> fields) {
         List<Map<String, @Nullable Object>> all = new ArrayList<>();
         for (Object row : rows) {
             Map<String, @Nullable Object> values = new HashMap<>();
-            if (row == null || BeanUtils.isSimpleValueType(row.getClass())) {
-                values.put(SCALAR, row);
-            }
-            for (Field field : fields) {
-                if (BeanUtils.isSimpleValueType(field.getType()) && field.getDeclaringClass().isInstance(row)
-                        && field.trySetAccessible()) {
-                    values.put("the property " + field.getName(), ReflectionUtils.getField(field, row));
-                }
+            if (row == null || !hasOwnFields(row)) {
+                values.put(WHOLE, content(row, 0));
+            } else {
+                fields.stream().filter(field -> field.getDeclaringClass().isInstance(row))
+                        .forEach(field -> values.put("the property " + field.getName(), content(field, row, 0)));
             }
             all.add(values);
         }
         return all;
+    }
+
+    /** Otherwise the class files do not show what the workflow uses of it. */
+    private static boolean hasOwnFields(Object value) {
+        return !BeanUtils.isSimpleValueType(value.getClass()) && !value.getClass().isArray()
+                && !Proxy.isProxyClass(value.getClass()) && !ReachableCode.isLibrary(value.getClass());
+    }
+
+    /** A copy that can be compared. It is null for what JPA manages, whose changes {@link EntitiesBetweenSteps} finds. */
+    private static @Nullable Object content(@Nullable Object value, int depth) {
+        if (value == null || BeanUtils.isSimpleValueType(value.getClass())) {
+            return value instanceof BigDecimal number ? number.stripTrailingZeros() : value;
+        }
+        Class<?> type = value.getClass();
+        if (depth == MAX_DEPTH || isOfJpa(type)) {
+            return null;
+        }
+        Stream<?> parts;
+        if (Proxy.isProxyClass(type)) {
+            // A projection of Spring Data.
+            parts = Stream.of(type.getInterfaces()).filter(declared -> !ReachableCode.isLibrary(declared))
+                    .flatMap(declared -> Stream.of(declared.getMethods()))
+                    .filter(getter -> getter.getParameterCount() == 0 && Modifier.isAbstract(getter.getModifiers())
+                            && getter.trySetAccessible())
+                    .sorted(Comparator.comparing(Method::getName))
+                    .<@Nullable Object>map(getter -> ReflectionUtils.invokeMethod(getter, value));
+        } else if (value instanceof Map<?, ?> map) {
+            return counted(map.entrySet().stream()
+                    .map(entry -> Arrays.asList(entry.getKey(), content(entry.getValue(), depth + 1))));
+        } else if (value instanceof Collection<?> items) {
+            return counted(items.stream().map(item -> content(item, depth + 1)));
+        } else if (type.isArray()) {
+            parts = Stream.of(ObjectUtils.toObjectArray(value));
+        } else {
+            List<@Nullable Object> values = new ArrayList<>();
+            ReflectionUtils.doWithFields(type, field -> values.add(content(field, value, depth + 1)),
+                    field -> !ReachableCode.isLibrary(field.getDeclaringClass()) && !field.isSynthetic()
+                            && !Modifier.isStatic(field.getModifiers()));
+            return values;
+        }
+        return parts.map(part -> Optional.ofNullable(content(part, depth + 1))).toList();
+    }
+
+    private static @Nullable Object content(Field field, Object owner, int depth) {
+        return field.trySetAccessible() ? content(ReflectionUtils.getField(field, owner), depth) : null;
+    }
+
+    private static boolean isOfJpa(Class<?> type) {
+        return type.getName().startsWith("org.hibernate.") || type.getName().contains("$HibernateProxy")
+                || MergedAnnotations.from(type).isPresent("jakarta.persistence.Entity");
+    }
+
+    private static Map<Optional<?>, Long> counted(Stream<?> values) {
+        return values.<Optional<?>>map(Optional::ofNullable)
+                .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
     }
 }

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
+import org.springframework.asm.Type;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -198,6 +199,15 @@ final class ReachableCode {
                     });
         }
         return found;
+    }
+
+    /** The classes of the application among what the lambdas of an entry capture. */
+    Stream<Class<?>> capturedBy(ClassCode.Body entry) {
+        return entry.calls().stream()
+                .flatMap(lambda -> Stream
+                        .of(Type.getArgumentTypes(lambda.signature().substring(lambda.name().length()))))
+                .map(Type::getClassName).filter(name -> !isLibrary(name))
+                .flatMap(name -> Stream.<Class<?>>ofNullable(code.load(name)));
     }
 
     /** A field that reachable code uses, and the object that has it; null if it is static. */

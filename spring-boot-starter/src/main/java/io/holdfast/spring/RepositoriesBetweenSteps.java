@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.BaseStream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -19,8 +18,6 @@ import org.springframework.util.ReflectionUtils;
 final class RepositoriesBetweenSteps implements BeanPostProcessor {
 
     private static final String REPOSITORY = "org.springframework.data.repository.Repository";
-    private static final Pattern QUERY = Pattern
-            .compile("(find|read|get(?!Reference)|query|search|count|exists|sum).*");
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
@@ -36,12 +33,18 @@ final class RepositoriesBetweenSteps implements BeanPostProcessor {
         RecordedSteps steps = RecordedSteps.current();
         Method method = call.getMethod();
         if (steps != null && RecordedSteps.isBetweenSteps() && DecidingReads.current().isOn()
-                && QUERY.matcher(method.getName()).matches() && !(result instanceof BaseStream)
+                && isQuery(method) && !(result instanceof BaseStream)
                 && method.trySetAccessible()) {
             Supplier<List<?>> again = () -> rows(ReflectionUtils.invokeMethod(method, repository, call.getArguments()));
             DecidingReads.current().watch(steps, name + "." + method.getName(), rows(result), again);
         }
         return result;
+    }
+
+    /** A write would have been refused. A default method calls others. */
+    private static boolean isQuery(Method method) {
+        return !method.isDefault() && method.getDeclaringClass() != Object.class && method.getReturnType() != void.class
+                && !method.getName().matches("getReferenceById|getById|getOne");
     }
 
     private static List<?> rows(@Nullable Object result) {

@@ -597,10 +597,14 @@ class JpaBranchesTest {
             step("take", () -> {
                 Voucher managed = entities.find(Voucher.class, 1L);
                 managed.amount.cents = 10;
-                managed.status = change;
+                if (change.equals("history")) {
+                    managed.history.add("taken");
+                } else {
+                    managed.status = change;
+                }
             });
-            if (voucher.status.equals("open")) {
-                step("credit", () -> entities.find(Voucher.class, 1L).history.add("credited"));
+            if (voucher.status.equals("open") && voucher.history.isEmpty()) {
+                step("credit", () -> entities.find(Voucher.class, 1L).pockets.clear());
             }
         }
 
@@ -612,6 +616,7 @@ class JpaBranchesTest {
 
     @ParameterizedTest
     @CsvSource({"taken, P13, P17] io.holdfast.spring.JpaBranchesTest$Voucher.status, 0", "open, P13, Done, 10",
+            "history, P13, Voucher.history, 0",
             "taken, P17, Done, 10"})
     void aStepCannotChangeWhatTheWorkflowUsesBetweenSteps(String change, String off, String response, int cents) {
         application(Voucher.class)

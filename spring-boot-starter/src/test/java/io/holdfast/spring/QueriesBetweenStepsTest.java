@@ -8,13 +8,25 @@ import io.holdfast.client.BranchMethod;
 import io.holdfast.client.Client;
 import io.holdfast.client.link.Answer;
 import io.holdfast.client.link.BranchRequest;
+import java.lang.reflect.Proxy;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.apache.ibatis.annotations.Select;
+import org.apache.ibatis.executor.Executor;
+import org.apache.ibatis.mapping.BoundSql;
 import org.apache.ibatis.mapping.Environment;
+import org.apache.ibatis.mapping.MappedStatement;
+import org.apache.ibatis.plugin.Interceptor;
+import org.apache.ibatis.plugin.Intercepts;
+import org.apache.ibatis.plugin.Invocation;
+import org.apache.ibatis.plugin.Signature;
 import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.ResultHandler;
+import org.apache.ibatis.session.RowBounds;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.apache.ibatis.session.SqlSessionFactoryBuilder;
 import org.junit.jupiter.api.Test;
@@ -23,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.BeanUtils;
 import org.springframework.context.ApplicationContext;
 import org.springframework.data.repository.Repository;
 
@@ -32,6 +45,8 @@ class QueriesBetweenStepsTest {
     private static final int BY_NUMBER = 3;
     private static final int IN_A_LATER_STEP = 4;
     private static final int BY_ABSENCE = 5;
+    private static final int AS_A_MAP = 6;
+    private static final int AS_A_WHOLE = 7;
 
     static class Account {
         public int free;
@@ -43,7 +58,32 @@ class QueriesBetweenStepsTest {
         public int free;
     }
 
+    static class Copy {
+        public int spent;
+    }
+
+    /** As PageHelper, it passes every query on with its SQL. */
+    @Intercepts(@Signature(type = Executor.class, method = "query", args = {MappedStatement.class, Object.class,
+            RowBounds.class, ResultHandler.class}))
+    static class Paging implements Interceptor {
+        @Override
+        public Object intercept(Invocation call) throws SQLException {
+            Executor executor = (Executor) call.getTarget();
+            MappedStatement statement = (MappedStatement) call.getArgs()[0];
+            Object parameter = call.getArgs()[1];
+            BoundSql sql = statement.getBoundSql(parameter);
+            return executor.query(statement, parameter, RowBounds.DEFAULT, null,
+                    executor.createCacheKey(statement, parameter, RowBounds.DEFAULT, sql), sql);
+        }
+    }
+
     interface Accounts {
+        @Select("select * from account")
+        Map<String, Object> columns();
+
+        @Select("select spent from account")
+        Copy copy();
+
         @Select("select free from account")
         Funds funds();
 
@@ -67,6 +107,13 @@ class QueriesBetweenStepsTest {
 
         @Override
         public void pay(int amount) {
+            if (amount == AS_A_MAP || amount == AS_A_WHOLE) {
+                Object map = amount == AS_A_MAP ? accounts.columns() : "";
+                Copy copy = amount == AS_A_WHOLE ? accounts.copy() : new Copy();
+                step("spend", () -> Banks.move(db, "free", "spent", map.toString().length() + 1));
+                step("archive", () -> BeanUtils.copyProperties(copy, this));
+                return;
+            }
             if (amount == BY_ABSENCE) {
                 boolean isFirst = accounts.paid() == null;
                 step("pay", () -> Banks.move(db, "free", "spent", amount));
@@ -91,7 +138,8 @@ class QueriesBetweenStepsTest {
 
     @ParameterizedTest
     @CsvSource({"1, Done, 89/0/11", "2, P17] the property held, 100/0/0", BY_NUMBER + ", P17] the result, 100/0/0",
-            IN_A_LATER_STEP + ", P17] the property free, 100/0/0", BY_ABSENCE + ", P17] the number of rows, 100/0/0"})
+            IN_A_LATER_STEP + ", P17] the property free, 100/0/0", BY_ABSENCE + ", P17] the number of rows, 100/0/0",
+            AS_A_MAP + ", P17] the result, 100/0/0", AS_A_WHOLE + ", P17] the property spent, 100/0/0"})
     void onlyTheUsedValuesCount(int amount, String response, String account) {
         DataSource database = Banks.database();
         Configuration configuration = new Configuration(
@@ -99,6 +147,9 @@ class QueriesBetweenStepsTest {
         configuration.addMapper(Accounts.class);
         SqlSessionFactory sessions = new SqlSessionFactoryBuilder().build(configuration);
         new MyBatisPlugins().postProcessAfterInitialization(sessions, "sessions");
+        if (amount == AS_A_MAP) {
+            configuration.addInterceptor(new Paging());
+        }
         Accounts accounts = new SqlSessionTemplate(sessions).getMapper(Accounts.class);
         Banks.on(database).withPropertyValues("holdfast.branches.payment.fence=steps")
                 .withBean(Checkout.class, () -> new Checkout(database, accounts)).run(context -> {
@@ -108,7 +159,11 @@ class QueriesBetweenStepsTest {
     }
 
     interface Payments extends Repository<Account, Long> {
-        boolean existsBySpentGreaterThan(int amount);
+        Balance balance();
+    }
+
+    interface Balance {
+        boolean isSpent();
     }
 
     @Test
@@ -116,19 +171,24 @@ class QueriesBetweenStepsTest {
         DataSource database = Banks.database();
         Payments payments = (Payments) new RepositoriesBetweenSteps().postProcessAfterInitialization(
                 ProxyFactory.getProxy(Payments.class,
-                        (MethodInterceptor) call -> call.getMethod().getName().startsWith("exists")
-                                ? !Banks.account(database).endsWith("/0")
+                        (MethodInterceptor) call -> call.getMethod().getName().equals("balance")
+                                ? projection(!Banks.account(database).endsWith("/0"))
                                 : null),
                 "payments");
         Banks.on(database).withPropertyValues("holdfast.branches.payment.fence=steps")
                 .withBean(Banks.Till.class, () -> new Banks.Till(database) {
                     @Override
                     public void pay(int amount) {
-                        int price = payments.existsBySpentGreaterThan(0) ? amount : amount / 2;
+                        int price = payments.balance().isSpent() ? amount : amount / 2;
                         step("pay", () -> Banks.move(db, "free", "spent", price));
                     }
                 }).run(context -> assertThat(deliver(context, 30)).asString()
-                        .contains("P17] the result of payments.existsBySpentGreaterThan"));
+                        .contains("P17] the result of payments.balance"));
+    }
+
+    private static Object projection(boolean isSpent) {
+        return Proxy.newProxyInstance(Balance.class.getClassLoader(), new Class<?>[]{Balance.class},
+                (self, method, arguments) -> isSpent);
     }
 
     private static Answer deliver(ApplicationContext context, int amount) {
