@@ -34,6 +34,7 @@ final class BranchScope extends Scope {
     private final NestedAttempts attempts = new NestedAttempts();
     private final Queue<Runnable> finalChecks = new ConcurrentLinkedQueue<>();
     private @Nullable StepInputs stepInputs;
+    private volatile boolean hasGivenKey;
     /** The only thread that may write; null if any may. */
     private volatile @Nullable Thread writer;
 
@@ -225,7 +226,7 @@ final class BranchScope extends Scope {
 
     private String gidPrefix() {
         String tenant = tenant();
-        return (tenant == null ? "" : tenant + ":") + "b-" + key() + "-";
+        return (tenant == null ? "" : tenant + ":") + "b-" + keyOf(gid(), branch()) + "-";
     }
 
     /** Whether a branch with this scope has begun a transaction. */
@@ -257,7 +258,13 @@ final class BranchScope extends Scope {
 
     @Override
     public String key() {
+        hasGivenKey = true;
         return keyOf(request.gid(), request.branchId());
+    }
+
+    /** Whether the application has read the key, as it does for a request to another system. */
+    boolean hasGivenKey() {
+        return hasGivenKey;
     }
 
     /** Stored by banks and others: it never changes. */

@@ -256,9 +256,12 @@ public final class Client implements Holdfast {
 
     @Override
     public Outcome<Void> ask(String id) {
-        String gid = existing(id);
+        return learned(query(existing(id)));
+    }
+
+    private Outcome<Void> query(String gid) {
         try {
-            return learned(Outcomes.of(link.find(gid)));
+            return Outcomes.of(link.find(gid));
         } catch (RefusedException e) {
             return untold(gid, e, false);
         } catch (NoAnswerException e) {
@@ -268,9 +271,12 @@ public final class Client implements Holdfast {
 
     @Override
     public Outcome<Void> cancel(String id) {
-        String gid = existing(id);
+        return learned(requestCancel(existing(id)));
+    }
+
+    private Outcome<Void> requestCancel(String gid) {
         try {
-            return learned(Outcomes.of(link.decide(gid, Choice.cancel("cancelled by its caller", ANSWER_LIMIT))));
+            return Outcomes.of(link.decide(gid, Choice.cancel("cancelled by its caller", ANSWER_LIMIT)));
         } catch (RefusedException e) {
             TransactionStatus now = e.transaction();
             return now == null ? untold(gid, e, true) : Outcomes.of(now);

@@ -47,12 +47,12 @@ final class WorkflowStep<T extends @Nullable Object> {
             }
             inputs.replayed(input, stored);
             if (number == 1) {
-                steps.checkAtEnd(inputs::requireLastStepDone);
+                steps.checks().atEnd(inputs::requireLastStepDone);
             }
             T result = read(stored);
             DetachedResult detached = new DetachedResult(name, result, () -> read(stored), false);
             if (detached.isPossible()) {
-                steps.checkAtEnd(() -> detached.requireSaved(steps));
+                steps.checks().atEnd(() -> detached.requireSaved(steps));
             }
             return result;
         } catch (IllegalStateException e) {
@@ -77,11 +77,14 @@ final class WorkflowStep<T extends @Nullable Object> {
             throw recorded;
         } catch (Exception e) {
             threadLocals.revert();
+            if (scope.hasGivenKey()) {
+                steps.keepPosition();
+            }
             if (e instanceof OngoingException) {
                 scope.runFinalChecks();
                 requireUnchanged(variables);
                 requireNoSkippedSaga();
-                steps.runStepChecks();
+                steps.checks().verifyStep();
             }
             throw e;
         }
@@ -91,7 +94,7 @@ final class WorkflowStep<T extends @Nullable Object> {
         steps.flush();
         requireUnchanged(variables);
         requireNoSkippedSaga();
-        steps.runStepChecks();
+        steps.checks().verifyStep();
         try {
             return new String(Payloads.snapshot(result, type).json(), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {

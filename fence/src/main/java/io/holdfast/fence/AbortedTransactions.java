@@ -1,5 +1,6 @@
 package io.holdfast.fence;
 
+import io.holdfast.api.Operation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -20,9 +21,19 @@ public final class AbortedTransactions {
 
     /** @throws IllegalStateException if it would */
     public static void refuse(Connection transaction, BranchCall call) {
+        refuse(transaction, call, "a transaction of " + call);
+    }
+
+    /** As {@link #refuse}, for a transaction of the application whose listeners would take it for committed. */
+    public static void refuseBefore(String listener, Connection transaction) {
+        refuse(transaction, new BranchCall("message", MessageMarkers.BRANCH_ID, Operation.TRY),
+                "the transaction before " + listener);
+    }
+
+    private static void refuse(Connection transaction, BranchCall call, String subject) {
         try {
             if (!transaction.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
-                requireNoRollback(transaction, "a transaction of " + call + " cannot commit");
+                requireNoRollback(transaction, subject + " cannot commit");
                 return;
             }
             for (Connection physical : ShardedConnections.physical(transaction, call)) {
@@ -36,7 +47,7 @@ public final class AbortedTransactions {
                 throw e;
             }
         } catch (SQLException e) {
-            throw new IllegalStateException("a transaction of " + call + " cannot commit. After an SQL error PostgreSQL"
+            throw new IllegalStateException(subject + " cannot commit. After an SQL error PostgreSQL"
                     + " rolls all of it back: let the exception propagate, or avoid it with \"on conflict\"", e);
         }
     }

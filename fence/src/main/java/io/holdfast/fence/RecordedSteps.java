@@ -5,11 +5,9 @@ import io.holdfast.api.RejectedException;
 import io.holdfast.fence.StepTable.Row;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +22,6 @@ public final class RecordedSteps {
     public static final int MAX_RESULT_CHARS = 1_048_576;
     /** The longest name of a step, in characters. */
     public static final int MAX_NAME_CHARS = 128;
-    /** Each of them keeps an entity or a result in memory until the run ends. */
-    static final int MAX_FINAL_CHECKS = 200_000;
-    /** Each of them costs a query in each step. */
-    private static final int MAX_STEP_CHECKS = 40;
     /** The time of the replays grows with the square of the steps. */
     private static final int MAX_REPLAYED_FOR_UNDO = 500;
     private static final long LEAST_WAIT_MILLIS = 50;
@@ -107,11 +101,9 @@ public final class RecordedSteps {
     /** Why no further step runs. A workflow that catches it must not go another way. */
     private @Nullable Throwable end;
     private @Nullable IllegalStateException refusedWrite;
-    /** The step after the recorded ones, if it has no undo, and has written and waited. */
+    /** The step after the recorded ones, if it has no undo, and must not be skipped. */
     private final @Nullable Row unfinished;
-    private final List<Runnable> finalChecks = new ArrayList<>();
-    private final List<Consumer<List<String>>> stepChecks = new ArrayList<>();
-    private final List<String> names = new ArrayList<>();
+    private final RunChecks checks;
     private final boolean isFirstRun;
     private boolean hasSeenAll;
     /** The step whose undo this replay runs, at its place in the action; null in other runs. */
@@ -125,6 +117,7 @@ public final class RecordedSteps {
         this.recorded = rows.subList(Math.min(1, rows.size()), rows.size() - (unfinished == null ? 0 : 1));
         this.takesBack = takesBack;
         isFirstRun = rows.isEmpty();
+        checks = new RunChecks(takesBack, this::endWith);
         // The rest is for the step that has begun by then, and for the answer.
         untilNanos = System.nanoTime() + timeout.toNanos() / 2;
         recorder = new StepRecorder(log, recorded, takesBack, this::askAgain);
@@ -195,39 +188,21 @@ public final class RecordedSteps {
         }
     }
 
-    /** Adds a check for the transaction that ends the workflow. */
-    public void checkAtEnd(Runnable check) {
-        if (finalChecks.size() == MAX_FINAL_CHECKS) {
-            end = new IllegalStateException(
-                    "a run of a workflow has loaded too many entities between its steps; allowed: "
-                            + MAX_FINAL_CHECKS + ", together with the steps that return objects. Load them in a step");
-            return;
-        }
-        finalChecks.add(check);
+    public RunChecks checks() {
+        return checks;
     }
 
-    /** Adds a check for the transaction of each later step of this run, which gets the names of the steps so far. A compensation runs none. */
-    public void checkAfterSteps(Consumer<List<String>> check) {
-        if (!takesBack && stepChecks.size() < MAX_STEP_CHECKS) {
-            stepChecks.add(check);
-        }
-    }
-
-    /** Called when the work of a step has returned or waits. */
-    public void runStepChecks() {
-        stepChecks.forEach(check -> check.accept(names));
+    /** The current step ends without a result after it has used its key, which depends on its position. No other step may take that. */
+    public void keepPosition() {
+        recorder.keepPosition();
     }
 
     /** Whether the current step may have run before, and has committed no write by which it could know what it did then. */
     public boolean mayRepeatLostRun() {
-        if (isFirstRun || unfinished != null && unfinished.step() == next()) {
+        if (isFirstRun || unfinished != null && unfinished.step() == next() && StepWithoutUndo.hasWritten(unfinished)) {
             return false;
         }
         return next() > recorded.size() || StepProgress.ofColumn(recorded.get(last).result()).hasNoWrites();
-    }
-
-    void runFinalChecks() {
-        finalChecks.forEach(Runnable::run);
     }
 
     /** See {@link Transactions#stored}. */
@@ -404,7 +379,7 @@ public final class RecordedSteps {
         raise(end);
         raise(refusedWrite);
         isInStep = true;
-        names.add(name);
+        checks.reached(name);
         try {
             allowWrites();
             Row row = next(name, work, undo);
@@ -444,7 +419,7 @@ public final class RecordedSteps {
         if (unfinished != null && unfinished.step() == number) {
             requireSame(number, name, unfinished);
             if (undo != null) {
-                throw changed("has an undo for step " + number + ", \"" + name + "\", which has written without one");
+                throw changed("has an undo for step " + number + ", \"" + name + "\", which has begun without one");
             }
         }
         if (found != null && found.state() == StepState.BEGUN && undo == null) {

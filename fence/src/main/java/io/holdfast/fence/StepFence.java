@@ -39,7 +39,7 @@ final class StepFence extends InDatabase<StepTable> implements Fence, Routed {
             steps.run(action);
             state = Objects.requireNonNull(log.change(BUSY, (connection, now) -> {
                 if (now == StepState.RUNNING) {
-                    steps.runFinalChecks();
+                    steps.checks().verifyEnd();
                     log.mark(connection, StepState.ENDED);
                 }
                 return now;

@@ -15,6 +15,8 @@ enum StepProgress {
     WRITTEN("written"),
     /** See {@link StepWithoutUndo}. */
     WRITTEN_WITHOUT_UNDO("written-without-undo"),
+    /** The same for one that has not written, but may have sent its key to another system. */
+    KEY_USED_WITHOUT_UNDO("key-used-without-undo"),
     /** Cancelled without having written. The step never runs again. */
     CANCELLED_UNCHANGED("cancelled-unchanged"),
     /** Cancelled after having written. The step never runs again. */

@@ -25,6 +25,7 @@ final class StepRecorder {
     private final boolean takesBack;
     private final Supplier<Duration> askAgain;
     private long chars;
+    private boolean hasUsedKey;
 
     StepRecorder(StepLog log, List<Row> recorded, boolean takesBack, Supplier<Duration> askAgain) {
         this.log = log;
@@ -40,6 +41,7 @@ final class StepRecorder {
 
     /** Runs a step, and records its result or its rejection. */
     Row run(int number, String name, Callable<String> work, @Nullable Undo undo) throws Exception {
+        hasUsedKey = false;
         try {
             return record(new Row(number, name, StepState.DONE, ""), work, undo);
         } catch (RepeatException rolledBack) {
@@ -52,6 +54,26 @@ final class StepRecorder {
             // Repairs a character that was cut in two.
             why = new String(why.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
             return record(new Row(number, name, StepState.REFUSED, no.code() + "\n" + why), null, undo);
+        } catch (OngoingException waits) {
+            throw waits;
+        } catch (Exception failure) {
+            if (hasUsedKey && undo == null) {
+                recordKey(number, name, failure);
+            }
+            throw failure;
+        }
+    }
+
+    /** See {@link RecordedSteps#keepPosition}. */
+    void keepPosition() {
+        hasUsedKey = true;
+    }
+
+    private void recordKey(int number, String name, Exception failure) {
+        try {
+            record(new Row(number, name, StepState.BEGUN, StepProgress.KEY_USED_WITHOUT_UNDO.column()), null, null);
+        } catch (Exception unrecorded) {
+            failure.addSuppressed(unrecorded);
         }
     }
 
@@ -87,11 +109,8 @@ final class StepRecorder {
     /** The work of a step, which records its progress if it waits. */
     private Callable<String> watched(Connection connection, Row row, @Nullable Row before, Callable<String> work,
             @Nullable Undo undo) {
-        if (before == null) {
-            return () -> StepWithoutUndo.run(log, connection, row, work);
-        }
-        return undo == null
-                ? work
+        return before == null || undo == null
+                ? () -> new StepWithoutUndo(log, row, () -> hasUsedKey).run(connection, before, work)
                 : () -> new WaitingStep(log, row.step(), undo).run(connection, before, work, takesBack);
     }
 

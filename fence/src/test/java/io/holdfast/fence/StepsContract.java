@@ -693,8 +693,8 @@ abstract class StepsContract {
         assertThatThrownBy(() -> act(gid, () -> steps().step("outer",
                 () -> steps().step("inner", () -> "", null), null))).hasMessageContaining("within a step");
         assertThatThrownBy(() -> act(gid, () -> {
-            for (int i = 0; i <= RecordedSteps.MAX_FINAL_CHECKS; i++) {
-                steps().checkAtEnd(Thread::onSpinWait);
+            for (int i = 0; i <= RunChecks.MAX_FINAL_CHECKS; i++) {
+                steps().checks().atEnd(Thread::onSpinWait);
             }
         })).hasMessageContaining("too many entities");
         assertThatThrownBy(() -> deliver(gid, Operation.TRY, null, () -> {

@@ -17,7 +17,8 @@ final class ApplicationCallbacks {
     private static final List<String> DATA_ACCESS = List.of("org.mybatis.", "com.baomidou.",
             "org.springframework.jdbc.",
             "org.springframework.orm.", "org.springframework.transaction.support.");
-    private static final Set<Class<?>> OWN = Set.of(SpringCommits.class, SpringTransactions.class, MyBatisCaches.class,
+    private static final Set<Class<?>> OWN = Set.of(SpringCommits.class, SpringTransactions.class,
+            EntitiesWithoutTransaction.class, MyBatisCaches.class,
             OtherDatabases.class, VerifiedTransactions.class, VersionConflicts.class);
 
     private ApplicationCallbacks() {

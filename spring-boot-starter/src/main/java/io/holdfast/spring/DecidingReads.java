@@ -149,7 +149,7 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep) {
 
     /** @param change describes what differs, in the transaction of a step, in these fields of what the workflow has read */
     void requireUnchanged(RecordedSteps steps, Object read, Function<Set<Field>, Optional<String>> change) {
-        steps.checkAfterSteps(passed -> change.apply(usedOf(read, passed)).ifPresent(value -> {
+        steps.checks().afterSteps(passed -> change.apply(usedOf(read, passed)).ifPresent(value -> {
             throw new IllegalStateException("[holdfast " + CODE + "] " + value + " has changed by the end of step \""
                     + passed.get(passed.size() - 1) + "\". The workflow has read it between steps, and uses it there or"
                     + " in a later step, where a replay would have the new value. Read it in a step that returns it. If"

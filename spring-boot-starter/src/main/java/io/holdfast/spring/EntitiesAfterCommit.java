@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
 import org.hibernate.SessionEventListener;
+import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.entity.EntityPersister;
@@ -12,13 +13,13 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Refuses a listener that both sends a message and changes an entity in a JPA transaction that has ended. Spring accepts that save and never
- * flushes it, while the message would be delivered. Thread-safe.
+ * Refuses a listener that both has an effect through the coordinator and changes an entity in a JPA transaction that has ended. Spring accepts that save and never
+ * flushes it, while the effect would remain. Thread-safe.
  */
 final class EntitiesAfterCommit {
 
     private enum Effect {
-        SAVE, MESSAGE
+        SAVE, REMOTE
     }
 
     /** The first effect since the last transaction of a session. */
@@ -33,24 +34,28 @@ final class EntitiesAfterCommit {
         }
     }
 
-    /** Called before a listener of an ended JPA transaction sends a message. */
-    static void sending() {
+    /** Called before a listener of an ended JPA transaction sends a message or begins a global transaction. */
+    static void beforeRemoteEffect() {
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             if (StaleEntities.loadedBy(session).entrySet().stream()
                     .anyMatch(one -> hasLostChange(one.getKey(), one.getValue(), session))) {
                 note(session, Effect.SAVE);
             }
-            note(session, Effect.MESSAGE);
+            note(session, Effect.REMOTE);
         }
     }
 
-    /** Only simple values count, because others may always look changed. A new transaction of the listener may have written it. */
+    /** Only simple values and collections count, because others may always look changed. A new transaction of the listener may have written it. */
     private static boolean hasLostChange(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
         EntityPersister persister = entry.getPersister();
         Object[] flushed = entry.getLoadedState();
         for (int i = 0; i < flushed.length; i++) {
             Object value = persister.getValue(entity, i);
             Type type = persister.getPropertyTypes()[i];
+            if (value instanceof PersistentCollection<?> collection && collection.isDirty()
+                    && new LoadedEntity(entity, persister, session).unsavedAttribute().isPresent()) {
+                return true;
+            }
             if (value != null && BeanUtils.isSimpleValueType(value.getClass()) && !type.isEqual(value, flushed[i])) {
                 Object[] row = persister.getDatabaseSnapshot(entry.getId(), session);
                 if (row != null && type.isEqual(row[i], flushed[i])) {
@@ -67,9 +72,9 @@ final class EntitiesAfterCommit {
             session.getEventListenerManager().addListener(new Reset(session));
         } else if (earlier != effect) {
             throw new IllegalStateException(
-                    "a listener sends a message and saves or changes an entity after the end of its JPA"
-                            + " transaction, which never writes that entity. Use @Transactional(propagation = REQUIRES_NEW) on"
-                            + " the listener, or the phase BEFORE_COMMIT");
+                    "a listener sends a message or begins a global transaction, and changes an entity"
+                            + " after the end of its JPA transaction, which never writes that entity. Use"
+                            + " @Transactional(propagation = REQUIRES_NEW) on the listener, or the phase BEFORE_COMMIT");
         }
     }
 

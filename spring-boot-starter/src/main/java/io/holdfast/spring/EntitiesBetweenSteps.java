@@ -26,7 +26,7 @@ final class EntitiesBetweenSteps {
         RecordedSteps steps = RecordedSteps.current();
         if (steps != null && RecordedSteps.isBetweenSteps()) {
             LoadedEntity loaded = new LoadedEntity(event);
-            steps.checkAtEnd(() -> loaded.unwrittenAttribute(steps::stored).ifPresent(attribute -> {
+            steps.checks().atEnd(() -> loaded.unwrittenAttribute(steps::stored).ifPresent(attribute -> {
                 throw new IllegalStateException(attribute + " was changed between the steps of a workflow and not"
                         + " saved. Load and change the entity in a step");
             }));

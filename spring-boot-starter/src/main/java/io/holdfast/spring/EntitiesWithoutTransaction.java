@@ -41,8 +41,9 @@ final class EntitiesWithoutTransaction implements PostLoadEventListener, PostIns
     }
 
     private static IllegalStateException refusal(String problem) {
-        return new IllegalStateException(problem + ". The fence of this branch opens no transaction: write"
-                + " @Transactional, without readOnly, on the operation or on a method that loads and changes the entity");
+        return new IllegalStateException(problem + ". Holdfast opens no database transaction for this branch or"
+                + " listener: write @Transactional, without readOnly, on the operation or on a method that loads and"
+                + " changes the entity");
     }
 
     private static boolean isFlushed() {

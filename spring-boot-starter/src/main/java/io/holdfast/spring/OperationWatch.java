@@ -42,6 +42,19 @@ final class OperationWatch<T> {
         });
     }
 
+    /** Watches code that is no operation. */
+    void run(Runnable code) {
+        T observed = initial.get();
+        T outer = current.get();
+        current.set(observed);
+        try {
+            code.run();
+        } finally {
+            current.set(outer);
+        }
+        check.accept(observed);
+    }
+
     private @Nullable Object collecting(T observed, Callable<@Nullable Object> operation) throws Exception {
         T outer = current.get();
         current.set(observed);

@@ -56,6 +56,19 @@ final class SeparateTransactions {
             TransactionContext branch = TransactionContext.current();
             AbortedTransactions.refuse(holder.getConnection(),
                     new BranchCall(branch.gid(), branch.branch(), Objects.requireNonNull(Client.operation())));
+        } else if (!VerifiedTransactions.isRunning()) {
+            requireCommitBeforeListeners(manager);
+        }
+    }
+
+    /** Spring would report a rollback by the database as a commit, and a listener may then send a message or start a Saga. */
+    private static void requireCommitBeforeListeners(TransactionManager manager) {
+        String listener = TransactionSynchronizationManager.isSynchronizationActive()
+                ? ApplicationCallbacks.firstAfterCommit()
+                : null;
+        ConnectionHolder holder = listener == null ? null : holderOn(TransactionGuard.databaseOf(manager));
+        if (listener != null && holder != null) {
+            AbortedTransactions.refuseBefore(listener, holder.getConnection());
         }
     }
 

@@ -72,7 +72,9 @@ final class SpringCommits implements Commits {
     }
 
     private static IllegalStateException notTaken(SQLException cause) {
-        return new IllegalStateException("the database does not take the message: " + cause.getMessage(), cause);
+        return new IllegalStateException("the database does not take the message: " + cause.getMessage()
+                + ("25P02".equals(cause.getSQLState()) ? ". Let the exception of the earlier statement propagate" : ""),
+                cause);
     }
 
     /** After the outcome of a global transaction, as after a commit, a message depends on nothing. */
@@ -193,7 +195,7 @@ final class SpringCommits implements Commits {
                     + " REQUIRES_NEW) on the method that the listener calls");
         }
         if (hasJpaEnded && Library.HIBERNATE.isPresent()) {
-            EntitiesAfterCommit.sending();
+            EntitiesAfterCommit.beforeRemoteEffect();
         }
         if (!connection.getAutoCommit() && !TransactionSynchronizationManager.isSynchronizationActive()
                 && TransactionProgress.isInScopeOfCallback()) {

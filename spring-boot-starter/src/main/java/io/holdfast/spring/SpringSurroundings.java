@@ -97,6 +97,7 @@ final class SpringSurroundings implements Surroundings {
 
     /** Spring keeps the connection of a transaction bound until its last callback has returned. */
     private static <T> T afterCompletion(Supplier<T> transaction) {
+        requireNoLostEntity();
         Runnable resume = suspend();
         TransactionSynchronizationManager.setActualTransactionActive(false);
         try {
@@ -104,6 +105,12 @@ final class SpringSurroundings implements Surroundings {
         } finally {
             TransactionSynchronizationManager.setActualTransactionActive(true);
             resume.run();
+        }
+    }
+
+    private static void requireNoLostEntity() {
+        if (Library.HIBERNATE.isPresent()) {
+            EntitiesAfterCommit.beforeRemoteEffect();
         }
     }
 
@@ -167,11 +174,14 @@ final class SpringSurroundings implements Surroundings {
             throw new IllegalStateException(what + " while a transaction of @DSTransactional is open: that one would be"
                     + " committed after the decision. Remove @DSTransactional there");
         }
-        if (TransactionSynchronizationManager.isActualTransactionActive()
-                && !TransactionProgress.isBetweenTransactions()) {
+        if (TransactionSynchronizationManager.isActualTransactionActive()) {
+            if (TransactionProgress.isBetweenTransactions()) {
+                requireNoLostEntity();
+                return;
+            }
             String name = TransactionSynchronizationManager.getCurrentTransactionName();
             throw new IllegalStateException(what + " while a database transaction is open"
-                    + (name == null ? "" : " (" + name + ")") + ": that one would be committed after the decision."
+                    + (name == null ? "" : " (" + name + ")") + ": that one could still roll back after the decision."
                     + (Client.operation() == null
                             ? " Remove @Transactional there, or give that method propagation = NOT_SUPPORTED"
                             : " Send a message, or give the branch the fence intent. In a workflow, start() a Saga and"

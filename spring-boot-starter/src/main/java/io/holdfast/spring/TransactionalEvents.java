@@ -92,7 +92,11 @@ final class TransactionalEvents {
                 boolean wasAfterOutcome = IS_AFTER_OUTCOME.get();
                 IS_AFTER_OUTCOME.set(true);
                 try {
-                    listener.processEvent(event);
+                    if (Library.HIBERNATE.isPresent()) {
+                        EntitiesWithoutTransaction.OF_OPERATION.run(() -> listener.processEvent(event));
+                    } else {
+                        listener.processEvent(event);
+                    }
                 } finally {
                     IS_AFTER_OUTCOME.set(wasAfterOutcome);
                 }

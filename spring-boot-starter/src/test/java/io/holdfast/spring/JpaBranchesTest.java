@@ -67,6 +67,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
@@ -563,8 +564,9 @@ class JpaBranchesTest {
         });
     }
 
-    @Test
-    void norSendAndChangeAnEntityOfThatTransaction() {
+    @ParameterizedTest
+    @ValueSource(strings = {"message", "message after an addition", "started Saga", "awaited Saga"})
+    void norChangeAnEntityOfThatTransactionAndHaveAnEffectElsewhere(String effect) {
         application(Voucher.class).run(context -> {
             List<Throwable> refusals = new ArrayList<>();
             transaction(context).executeWithoutResult(status -> {
@@ -572,12 +574,38 @@ class JpaBranchesTest {
                 TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                     @Override
                     public void afterCommit() {
-                        voucher.status = "billed";
-                        refusals.add(catchThrowable(() -> context.getBean(Sender.class).send("billed")));
+                        if (effect.endsWith("addition")) {
+                            voucher.history.add("billed");
+                        } else {
+                            voucher.status = "billed";
+                        }
+                        Holdfast holdfast = context.getBean(Holdfast.class);
+                        refusals.add(catchThrowable(switch (effect) {
+                            case "started Saga" -> holdfast.saga().then(holdfast.branch(Job.class)::start, 1)::start;
+                            case "awaited Saga" -> () -> runJob(context);
+                            default -> () -> context.getBean(Sender.class).send("billed");
+                        }));
                     }
                 });
             });
             assertThat(refusals.get(0)).hasMessageContaining("never writes that entity");
+        });
+    }
+
+    @Test
+    void aChangeOfAListenerAfterAGlobalTransactionIsFound() {
+        application(Voucher.class).run(context -> {
+            transaction(context).executeWithoutResult(status -> entities(context).persist(new Voucher()));
+            List<LoadedEntity> watched = new ArrayList<>();
+            TransactionalApplicationListener<PayloadApplicationEvent<String>> listener = TransactionalApplicationListener
+                    .forPayload(status -> {
+                        entities(context).find(Voucher.class, 1L).status = status;
+                        watched.addAll(
+                                Objects.requireNonNull(EntitiesWithoutTransaction.OF_OPERATION.current()).values());
+                    });
+            context.getBean(Holdfast.class).tcc()
+                    .run(() -> TransactionalEvents.defer(listener, new PayloadApplicationEvent<>(this, "paid"))).get();
+            assertThat(watched.get(0).lostAttribute()).asString().contains("Voucher.status");
         });
     }
 

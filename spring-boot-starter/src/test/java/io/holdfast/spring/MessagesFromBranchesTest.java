@@ -21,7 +21,6 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
-import io.holdfast.client.link.Answer;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Link;
 import io.holdfast.client.link.NewBranch;
@@ -30,6 +29,8 @@ import io.holdfast.fence.Fence;
 import io.holdfast.fence.MessageMarkers;
 import io.holdfast.spring.MessagesTest.Mail;
 import io.holdfast.spring.MessagesTest.Post;
+import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -44,7 +45,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -386,10 +386,51 @@ class MessagesFromBranchesTest {
                 step("pay", work);
             }
         });
-        Supplier<Answer> delivery = () -> Objects.requireNonNull(client.participant("trip")).call(new BranchRequest(
-                "order", "trip.1", Operation.ACTION, "branch:trip", BranchMethod.payload("Rome"), TIMEOUT));
-        assertThat(delivery.get()).asString().contains("the database restarts");
-        assertThat(delivery.get()).asString().contains("takes another path");
+        assertThat(deliver(Operation.ACTION)).contains("the database restarts");
+        assertThat(deliver(Operation.ACTION)).contains("takes another path");
+    }
+
+    private String deliver(Operation operation) {
+        return Objects.requireNonNull(client.participant("trip")).call(
+                new BranchRequest("order", "trip.1", operation, "branch:trip", BranchMethod.payload("Rome"), TIMEOUT))
+                .toString();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStepThatHasUsedItsKeyKeepsItsPosition(boolean waits) {
+        offerTrip(Fence.steps(database), () -> {
+            int run = runs.incrementAndGet();
+            if (run == 2) {
+                step("audit", () -> started.add("a step of the next release"));
+            }
+            step("pay", () -> {
+                started.add(TransactionContext.current().key());
+                if (run == 1) {
+                    throw waits ? new OngoingException() : new IllegalStateException("the bank does not respond");
+                }
+            });
+        });
+        assertThat(deliver(Operation.ACTION)).doesNotContain("Done");
+        assertThat(deliver(Operation.ACTION)).contains("where \"pay\" is recorded");
+        assertThat(deliver(Operation.ACTION)).contains("Done");
+        assertThat(Set.copyOf(started)).hasSize(1);
+    }
+
+    @Test
+    void anUndoThatGetsNoAnswerFromTheCoordinatorRunsAgain() throws IOException {
+        ServerSocket closed = new ServerSocket(0);
+        closed.close();
+        try (Client cutOff = (Client) Holdfast
+                .connect(Map.of("holdfast.server", "http://127.0.0.1:" + closed.getLocalPort()))) {
+            offerTrip(Fence.steps(database), () -> step("pay", runs::incrementAndGet, () -> {
+                if (cutOff.ask("payment") instanceof Outcome.Confirmed) {
+                    start("refund");
+                }
+            }));
+            assertThat(deliver(Operation.ACTION)).contains("Done");
+            assertThat(deliver(Operation.COMPENSATE)).contains("may still be confirmed");
+        }
     }
 
     @Test
