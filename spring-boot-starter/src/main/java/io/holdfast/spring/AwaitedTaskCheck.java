@@ -18,6 +18,7 @@ final class AwaitedTaskCheck {
     static final String CODE = "T12";
     private static final String WITHOUT_TRANSACTION = "outside the global transaction, so its effects would remain"
             + " after a cancel";
+    private static final String ENTITY_MANAGER = "jakarta.persistence.EntityManager";
     private static final Pattern REQUEST_WITH_EFFECT = Pattern.compile("post.*|put.*|patch.*|delete.*");
 
     private AwaitedTaskCheck() {
@@ -30,6 +31,7 @@ final class AwaitedTaskCheck {
     /** @throws WrongSetupException if a task of an operation or step writes */
     static void verifyOperation(ReachableCode code, Method operation) {
         for (AwaitedTask task : AwaitedTask.of(code, operation)) {
+            requireNoDetachedChange(task, code.regionOf(operation));
             for (Call call : effects(task)) {
                 if (writes(task, call)) {
                     throw refusal(task, call, "outside the database transaction of its branch, so the write would"
@@ -46,6 +48,9 @@ final class AwaitedTaskCheck {
                 .anyMatch(call -> call.type().getName().equals("io.holdfast.spring.TransactionElement"));
         boolean carriesThreads = calls.stream().anyMatch(call -> call.type() == TransactionContext.class);
         for (AwaitedTask task : AwaitedTask.ofBody(code, method, body)) {
+            if (refusesWrites) {
+                requireNoDetachedChange(task, body);
+            }
             for (Call call : effects(task)) {
                 if (refusesWrites && writes(task, call)) {
                     throw refusal(task, call, "outside a branch, so the write would remain after a cancel",
@@ -62,6 +67,35 @@ final class AwaitedTaskCheck {
                 }
             }
         }
+    }
+
+    /** No statement follows such a change, so nothing would refuse it at run time. */
+    private static void requireNoDetachedChange(AwaitedTask task, CodeRegion caller) {
+        for (Call change : caller.calls()) {
+            if (WritingCalls.changesEntity(change) && change.signature().endsWith(")V")
+                    && isLoadedOnlyBy(task, change.type(), caller)) {
+                throw new WrongSetupException("[holdfast " + CODE + "] " + task.path() + " waits for "
+                        + task.handoff().description() + " that loads " + change.type().getSimpleName()
+                        + ". That entity is detached, so JPA would not save " + WritingCalls.name(change) + ".",
+                        "Load and change it on the thread of a branch. If the change is not meant to be saved, switch"
+                                + " the check off:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
+            }
+        }
+    }
+
+    /** Whether a task queries an entity, and its caller neither creates, saves nor queries one in another way. */
+    private static boolean isLoadedOnlyBy(AwaitedTask task, Class<?> entity, CodeRegion caller) {
+        List<String> queries = effects(task).stream().filter(call -> accesses(call, entity)).map(Call::signature)
+                .toList();
+        return !queries.isEmpty() && caller.created().noneMatch(entity.getName()::equals)
+                && caller.calls().stream().filter(call -> accesses(call, entity))
+                        .allMatch(call -> !WritingCalls.includes(call) && queries.contains(call.signature()));
+    }
+
+    private static boolean accesses(Call call, Class<?> entity) {
+        return call.methodName().equals("findByIdOrNull") || call.type().getName().equals(ENTITY_MANAGER)
+                || (WritingCalls.isQuery(call) || WritingCalls.includes(call))
+                        && WritingCalls.entitiesOf(call).anyMatch(entity::isAssignableFrom);
     }
 
     private static boolean writes(AwaitedTask task, Call call) {

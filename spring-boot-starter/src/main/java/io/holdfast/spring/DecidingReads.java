@@ -22,7 +22,6 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.asm.Type;
-import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -90,7 +89,7 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep) {
         if (WritingCalls.includes(call)) {
             return call.signature().contains(Type.getDescriptor(type))
                     || call.signature().contains("(Ljava/lang/Object;)")
-                            && entitiesOf(call).anyMatch(type::isAssignableFrom);
+                            && WritingCalls.entitiesOf(call).anyMatch(type::isAssignableFrom);
         }
         return call.signature().contains("(Ljava/lang/Object;") && COPIES.matcher(call.methodName()).matches();
     }
@@ -103,15 +102,8 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep) {
     }
 
     private static boolean mayReturn(Call query, Class<?> type) {
-        return entitiesOf(query).findAny().isEmpty() || entitiesOf(query).anyMatch(type::isAssignableFrom);
-    }
-
-    /** A repository or mapper names its entity as a type argument. */
-    private static Stream<Class<?>> entitiesOf(Call call) {
-        Class<?> receiver = call.receiver() == null ? call.type() : call.receiver().getClass();
-        return NonTransactionalClientCheck.supertypes(receiver)
-                .flatMap(supertype -> Stream.of(ResolvableType.forClass(receiver).as(supertype).resolveGenerics()))
-                .filter(argument -> argument != null && !ReachableCode.isLibrary(argument));
+        return WritingCalls.entitiesOf(query).findAny().isEmpty()
+                || WritingCalls.entitiesOf(query).anyMatch(type::isAssignableFrom);
     }
 
     @SuppressWarnings("ReferenceEquality") // a workflow may use no field

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 
@@ -63,6 +64,14 @@ final class WritingCalls {
         return isMapper(call) || types.contains(REPOSITORY)
                 ? !includes(call) && !(call.type().isInterface() && call.method().filter(Method::isDefault).isPresent())
                 : QUERY.matcher(call.methodName()).matches() && types.stream().anyMatch(LIBRARIES::containsKey);
+    }
+
+    /** A repository or mapper names its entity as a type argument. */
+    static Stream<Class<?>> entitiesOf(Call call) {
+        Class<?> receiver = call.receiver() == null ? call.type() : call.receiver().getClass();
+        return NonTransactionalClientCheck.supertypes(receiver)
+                .flatMap(supertype -> Stream.of(ResolvableType.forClass(receiver).as(supertype).resolveGenerics()))
+                .filter(argument -> argument != null && !ReachableCode.isLibrary(argument));
     }
 
     /** JPA writes such a change without a further call, if the entity belongs to a transaction. */

@@ -23,10 +23,13 @@ import kotlin.jvm.functions.Function2;
 import kotlinx.coroutines.BuildersKt;
 import kotlinx.coroutines.CoroutineScope;
 import kotlinx.coroutines.Dispatchers;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.data.repository.Repository;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -87,6 +90,32 @@ class AwaitedTasksTest {
                     () -> TransactionOperations.withoutTransaction()
                             .executeWithoutResult(status -> new Shelf().refill()))
                     .join();
+        }
+    }
+
+    interface Shelves extends Repository<Shelf, Long> {
+        Shelf findByItem(String item);
+
+        void save(Shelf shelf);
+    }
+
+    static class ChangesWhatAFutureHasLoaded extends Base implements Refills {
+        final Shelves shelves = ProxyFactory.getProxy(Shelves.class, (MethodInterceptor) call -> null);
+
+        @Override
+        public void refill(String item) {
+            CompletableFuture.supplyAsync(() -> shelves.findByItem(item)).join().refill();
+        }
+    }
+
+    static class SavesWhatAFutureHasLoaded extends Base implements Refills {
+        final Shelves shelves = ProxyFactory.getProxy(Shelves.class, (MethodInterceptor) call -> null);
+
+        @Override
+        public void refill(String item) {
+            Shelf shelf = CompletableFuture.supplyAsync(() -> shelves.findByItem(item)).join();
+            shelf.refill();
+            shelves.save(shelf);
         }
     }
 
@@ -255,6 +284,7 @@ class AwaitedTasksTest {
 
     @ParameterizedTest
     @ValueSource(classes = {WritesInAStream.class, WritesInAFuture.class, ChangesAnEntityInAFuture.class,
+            ChangesWhatAFutureHasLoaded.class,
             WritesThroughAHelper.class,
             BodyWithAThread.class, BodyWithAnExecutor.class,
             BodyWithACoroutine.class})
@@ -265,7 +295,8 @@ class AwaitedTasksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {ComputesInParallel.class, DetachesAWrite.class, HarmlessBodies.class})
+    @ValueSource(classes = {ComputesInParallel.class, DetachesAWrite.class, SavesWhatAFutureHasLoaded.class,
+            HarmlessBodies.class})
     void otherUsesOfThreadsAreAccepted(Class<?> bean) {
         application(bean).run(context -> assertThat(context).hasNotFailed());
     }

@@ -28,6 +28,8 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.CustomScopeConfigurer;
@@ -62,6 +64,9 @@ class HoldfastAutoConfigurationTest {
             ".*spring-(tx|jdbc|orm|webflux|data|boot-actuator|boot-health).*", ".*hibernate-core.*", ".*lettuce-core.*",
             ".*micrometer-.*", ".*feign-core.*", ".*spring-grpc-core.*", ".*servlet-api.*", ".*tomcat-embed.*",
             ".*/(holdfast-)?processor[-/].*");
+
+    private static final String JPA = ".*(hibernate|spring-orm|jakarta.persistence|spring-data).*";
+    private static final String MYBATIS = ".*mybatis.*";
 
     private final ApplicationContextRunner application = Applications.with(HoldfastAutoConfiguration.class)
             .withPropertyValues("holdfast.server=embedded");
@@ -289,21 +294,31 @@ class HoldfastAutoConfigurationTest {
 
     @Test
     void anApplicationThatOnlyCallsNeedsNoOptionalClasses() throws Exception {
+        runWithout(OPTIONAL, Caller.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {JPA + "|" + MYBATIS, JPA, MYBATIS, ".*hibernate.*", ".*spring-(orm|data).*"})
+    void anApplicationWithJdbcNeedsNoMapper(String absent) throws Exception {
+        runWithout(absent, JdbcApplication.class);
+    }
+
+    private static void runWithout(String absent, Class<? extends Runnable> application) throws Exception {
         ClassLoader before = Thread.currentThread().getContextClassLoader();
-        try (URLClassLoader classes = new URLClassLoader(withoutOptionalClasses(),
+        try (URLClassLoader classes = new URLClassLoader(classPathWithout(absent),
                 ClassLoader.getPlatformClassLoader())) {
             Thread.currentThread().setContextClassLoader(classes);
-            ((Runnable) classes.loadClass(Caller.class.getName()).getConstructor().newInstance()).run();
+            ((Runnable) classes.loadClass(application.getName()).getConstructor().newInstance()).run();
         } finally {
             Thread.currentThread().setContextClassLoader(before);
         }
     }
 
-    private static URL[] withoutOptionalClasses() throws MalformedURLException {
+    private static URL[] classPathWithout(String absent) throws MalformedURLException {
         List<URL> urls = new ArrayList<>();
         String path = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         for (String entry : path.split(File.pathSeparator)) {
-            if (!entry.matches(OPTIONAL)) {
+            if (!entry.matches(absent)) {
                 urls.add(new File(entry).toURI().toURL());
             }
         }
