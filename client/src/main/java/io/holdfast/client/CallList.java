@@ -117,6 +117,7 @@ abstract class CallList<P> implements Calls<P> {
         if (hasRun) {
             throw new IllegalStateException("a plan runs once. Make a new one");
         }
+        Capture.refuse("a transaction begins");
         Workflow.requireStep("a transaction begins");
         hasRun = true;
     }

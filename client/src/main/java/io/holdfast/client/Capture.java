@@ -61,6 +61,7 @@ final class Capture {
     }
 
     private static Capture run(Runnable reference, boolean returnsSample) {
+        refuse("another plan is built");
         Capture capture = new Capture(returnsSample);
         CURRENT.set(capture);
         try {
@@ -107,6 +108,14 @@ final class Capture {
                 .anyMatch(type -> !Proxies.isProxy(type) && !type.getName().startsWith("org.springframework.")
                         && !type.getName().startsWith("java.")
                         && type.getNestHost() != CallList.class && type != BranchMethod.class));
+    }
+
+    /** @throws IllegalStateException if a plan is calling its function, whose effects would be no part of the transaction */
+    static void refuse(String what) {
+        if (isRunning()) {
+            throw new IllegalStateException(what + " in the function that a plan calls to learn its branch, outside the"
+                    + " transaction. Pass only the method of a branch, or use the body of run");
+        }
     }
 
     static boolean isRunning() {

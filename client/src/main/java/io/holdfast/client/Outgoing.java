@@ -13,6 +13,8 @@ public final class Outgoing {
     private static final Set<Integer> NO_ANSWERS = Set.of(502, 503, 504);
     private static final int FIRST_ERROR = 400;
 
+    private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
+
     private final OpenTransaction transaction;
     private final JoinHeader header;
     private final String text;
@@ -35,10 +37,16 @@ public final class Outgoing {
 
     /** Whether {@link #begin()} may return a request on this thread. */
     public static boolean isPossible() {
-        return Scope.bound() == null
+        return Capture.isRunning() || (Scope.bound() == null
                 ? Strays.origin() != null
-                : Scope.bound() instanceof BodyScope body
-                        && body.sendsHeader();
+                : Scope.bound() instanceof BodyScope body && body.sendsHeader());
+    }
+
+    /** @throws IllegalStateException if an HTTP request with this method would have an effect while a plan is being built */
+    public static void requireNoPlan(String method) {
+        if (!SAFE_METHODS.contains(method)) {
+            Capture.refuse("a " + method + " request is sent");
+        }
     }
 
     /** A new request of the body that this thread runs; null outside of a body. */

@@ -63,7 +63,7 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
             if (gid == null && !(Scope.current() instanceof BranchScope)) {
                 throw e;
             }
-            throw new UnknownOutcomeException(id, "no coordinator takes it, and an earlier attempt may have been made",
+            throw new UnknownOutcomeException(id, e.getMessage() + ", and an earlier attempt may have been made",
                     e);
         }
     }

@@ -122,6 +122,11 @@ final class StepInputs {
         return StepSagas.json(withoutInput(stored));
     }
 
+    /** Earlier releases stored a null result in the same way, and without a mark. */
+    static boolean hadNoResult(String stored) {
+        return Undoing.in(stored) != null && json(stored).isEmpty();
+    }
+
     /** The Sagas and messages of a step that no step of this run has seen confirmed. */
     StepSagas unconfirmedSagas(String stored) {
         return StepSagas.in(withoutInput(stored)).without(confirmedSagas);

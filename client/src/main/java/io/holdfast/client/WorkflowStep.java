@@ -96,7 +96,10 @@ final class WorkflowStep<T extends @Nullable Object> {
         requireNoSkippedSaga();
         steps.checks().verifyStep();
         try {
-            return new String(Payloads.snapshot(result, type).json(), StandardCharsets.UTF_8);
+            // No text at all means a step without a result.
+            return result == null && type != Void.class
+                    ? "null"
+                    : new String(Payloads.snapshot(result, type).json(), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
             throw unreadable(e);
         }
@@ -183,6 +186,11 @@ final class WorkflowStep<T extends @Nullable Object> {
 
     @SuppressWarnings({"unchecked", "NullAway"}) // a step that returns null has a type that allows it
     private T read(String result) {
+        if (type != Void.class && StepInputs.hadNoResult(result)) {
+            throw new IllegalStateException(
+                    "step \"" + name + "\" had no result when it ran, and has one in this code. It"
+                            + " waits for an instance with the former code. Give a changed workflow another branch");
+        }
         try {
             return (T) Payloads.read(StepInputs.json(result).getBytes(StandardCharsets.UTF_8), Payloads.type(type));
         } catch (IllegalArgumentException e) {

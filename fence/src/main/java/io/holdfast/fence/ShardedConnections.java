@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses a local transaction of ShardingSphere-JDBC that has written to several databases. It commits them one after the other, so a
- * failure in between would leave the fence row without the business data, or the data without the row.
+ * failure in between would leave the fence row without the business data, or the data without the row. For Holdfast's own modules.
  */
-final class ShardedConnections {
+public final class ShardedConnections {
 
     private static final String CONNECTION = "org.apache.shardingsphere.driver.jdbc.core.connection.ShardingSphereConnection";
     private static final String HINTS = "org.apache.shardingsphere.infra.hint.HintManager";
@@ -38,6 +38,11 @@ final class ShardedConnections {
 
     static boolean isSharded(Connection connection) throws SQLException {
         return DRIVER != null && connection.isWrapperFor(DRIVER);
+    }
+
+    /** Whether {@link #requireAtomic} would take a read on another shard for a write. */
+    public static boolean countsReads(Connection connection) throws SQLException {
+        return isSharded(connection) && Dialect.of(connection) == Dialect.MARIADB;
     }
 
     /** The data source to which a hint of the calling thread sends every statement; empty for none. */

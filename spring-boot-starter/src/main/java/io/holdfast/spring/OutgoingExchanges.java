@@ -73,6 +73,7 @@ final class OutgoingExchanges implements ExchangeFilterFunction {
 
     @Override
     public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
+        Outgoing.requireNoPlan(request.method().name());
         Outgoing outgoing = Outgoing.begin(CurrentScope.resume(request.attributes().get(SCOPE)));
         if (outgoing == null) {
             return next.exchange(request);

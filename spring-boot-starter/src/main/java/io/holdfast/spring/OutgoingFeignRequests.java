@@ -22,6 +22,7 @@ public final class OutgoingFeignRequests implements Capability {
     @Override
     public Client enrich(Client client) {
         return (request, options) -> {
+            Outgoing.requireNoPlan(request.httpMethod().name());
             Outgoing outgoing = Outgoing.begin();
             return outgoing == null
                     ? client.execute(request, options)

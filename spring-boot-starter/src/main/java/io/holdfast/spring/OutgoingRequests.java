@@ -24,6 +24,7 @@ final class OutgoingRequests implements ClientHttpRequestInterceptor {
     @Override
     public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
             throws IOException {
+        Outgoing.requireNoPlan(request.getMethod().name());
         Outgoing outgoing = Outgoing.begin();
         if (outgoing == null) {
             return execution.execute(request, body);

@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import io.holdfast.fence.RecordedSteps;
+import io.holdfast.fence.ShardedConnections;
 import java.util.List;
 import org.apache.ibatis.cache.CacheKey;
 import org.apache.ibatis.executor.Executor;
@@ -36,7 +37,9 @@ record QueriesBetweenSteps(SqlSessionFactory sessions) implements Interceptor {
         Object result = invocation.proceed();
         RecordedSteps steps = RecordedSteps.current();
         Object[] arguments = invocation.getArgs();
-        if (steps != null && result instanceof List<?> rows && arguments[3] == null && isRepeatable(arguments)) {
+        if (steps != null && result instanceof List<?> rows && arguments[3] == null && isRepeatable(arguments)
+                && !ShardedConnections
+                        .countsReads(((Executor) invocation.getTarget()).getTransaction().getConnection())) {
             String statement = ((MappedStatement) arguments[0]).getId();
             DecidingReads.current().watch(steps, statement, rows,
                     () -> query(statement, arguments[1], (RowBounds) arguments[2]));

@@ -58,6 +58,7 @@ final class SeparateTransactions {
                     new BranchCall(branch.gid(), branch.branch(), Objects.requireNonNull(Client.operation())));
         } else if (!VerifiedTransactions.isRunning()) {
             requireCommitBeforeListeners(manager);
+            SpringCommits.requireMarkers();
         }
     }
 

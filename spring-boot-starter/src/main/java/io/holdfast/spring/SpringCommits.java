@@ -94,6 +94,17 @@ final class SpringCommits implements Commits {
         }
     }
 
+    /** A listener that runs after the submission of a message may still abort the transaction. */
+    static void requireMarkers() {
+        if (TransactionSynchronizationManager.isSynchronizationActive() && !markers().isEmpty()
+                && TransactionSynchronizationManager.getSynchronizations().stream()
+                        .anyMatch(
+                                callback -> ApplicationCallbacks.overrides(callback, "beforeCommit", boolean.class))) {
+            markers().stream().filter(Submission.class::isInstance)
+                    .forEach(marker -> marker.message.requireMarker(marker.connection));
+        }
+    }
+
     private static List<Marker> markers() {
         return TransactionSynchronizationManager.getSynchronizations().stream().filter(Marker.class::isInstance)
                 .map(Marker.class::cast).filter(marker -> !(marker instanceof Submission sent && sent.isRolledBack))

@@ -1,10 +1,14 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.ReturnedValues;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
@@ -15,6 +19,7 @@ import org.springframework.core.NativeDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.transaction.annotation.RestrictedTransactionalEventListenerFactory;
 import org.springframework.transaction.config.TransactionManagementConfigUtils;
+import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.event.TransactionalApplicationListenerMethodAdapter;
 import org.springframework.transaction.event.TransactionalEventListener;
@@ -51,13 +56,32 @@ final class TransactionalListeners implements BeanDefinitionRegistryPostProcesso
         return NativeDetector.inNativeImage() ? bean : proxy.getProxy(bean.getClass().getClassLoader());
     }
 
-    static final class Factory extends RestrictedTransactionalEventListenerFactory {
+    static final class Factory extends RestrictedTransactionalEventListenerFactory implements BeanFactoryAware {
+
+        private static final String CODE = "T07";
+
+        private @Nullable BeanFactory beans;
+
+        @Override
+        public void setBeanFactory(BeanFactory factory) {
+            beans = factory;
+        }
 
         @Override
         public ApplicationListener<?> createApplicationListener(String beanName, Class<?> type, Method method) {
             // For its checks.
             super.createApplicationListener(beanName, type, method);
-            return new Adapter(beanName, type, method);
+            Adapter adapter = new Adapter(beanName, type, method);
+            if (adapter.getTransactionPhase() == TransactionPhase.BEFORE_COMMIT && ReturnedValues.isSuspending(method)
+                    && beans != null && DeclarationChecks.isOn(beans, CODE)) {
+                throw new WrongSetupException("[holdfast " + CODE + "] the listener " + type.getSimpleName() + "."
+                        + method.getName() + " is a suspending function. Spring neither waits for it before the commit,"
+                        + " nor lets its exception prevent that.",
+                        "Remove suspend, and call suspending functions in it with runBlocking. If it listens to"
+                                + " reactive transactions, switch the check off:\n\n" + DeclarationChecks.SETTING + "="
+                                + CODE);
+            }
+            return adapter;
         }
     }
 

@@ -52,6 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.web.client.RestTemplate;
 
 /** Messages and Sagas that branch operations, steps and undos start, in plain Java. */
 class MessagesFromBranchesTest {
@@ -415,6 +416,40 @@ class MessagesFromBranchesTest {
         assertThat(deliver(Operation.ACTION)).contains("where \"pay\" is recorded");
         assertThat(deliver(Operation.ACTION)).contains("Done");
         assertThat(Set.copyOf(started)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, had no result when it ran", "true, Done"})
+    @SuppressWarnings("NullAway") // a class literal cannot be nullable
+    void aResultCannotBeAddedToARecordedStep(boolean hadNullResult, String response) {
+        offerTrip(Fence.steps(database), () -> {
+            int run = runs.incrementAndGet();
+            if (run == 1 && !hadNullResult) {
+                step("reserve", () -> started.add("reserved"));
+            } else {
+                assertThat(step("reserve", Long.class, () -> null)).isNull();
+            }
+            if (run == 1) {
+                throw new OngoingException();
+            }
+        });
+        assertThat(deliver(Operation.ACTION)).contains("Ongoing");
+        assertThat(deliver(Operation.ACTION)).contains(response);
+    }
+
+    @Test
+    void theFunctionOfAPlanStartsAndPostsNothing() {
+        RestTemplate rest = new RestTemplate((uri, method) -> {
+            throw new AssertionError("the request is sent");
+        });
+        rest.getInterceptors().add(new OutgoingRequests());
+        for (Runnable effect : List.<Runnable>of(() -> start("early"),
+                () -> rest.postForLocation("http://wallet.invalid/charge", ""))) {
+            assertThatThrownBy(() -> client.saga().then((String text) -> {
+                mail.send(text);
+                effect.run();
+            }, "late")).hasMessageContaining("to learn its branch");
+        }
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
+import kotlin.coroutines.Continuation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -227,5 +228,24 @@ class TransactionalEventsTest {
                     .isEqualTo("3 0");
             assertThat(TransactionSynchronizationManager.isActualTransactionActive()).isFalse();
         });
+    }
+
+    static class Suspends {
+        @TransactionalEventListener(phase = TransactionPhase.BEFORE_COMMIT, classes = Ordered.class)
+        public Object before(Continuation<Object> continuation) {
+            return continuation;
+        }
+    }
+
+    @Test
+    void aListenerBeforeTheCommitMustNotSuspend() {
+        application().withBean(Suspends.class).run(context -> assertThat(context).getFailure()
+                .hasStackTraceContaining("[holdfast T07] the listener Suspends.before"));
+    }
+
+    @Test
+    void unlessThatCheckIsOff() {
+        application().withBean(Suspends.class).withPropertyValues("holdfast.checks=T07")
+                .run(context -> assertThat(context).hasNotFailed());
     }
 }
