@@ -45,6 +45,13 @@ final class EntitiesAfterCommit {
         }
     }
 
+    /** Called when a listener has returned. Its effect cannot be refused any more, but Spring logs the exception. */
+    static void afterListener() {
+        if (OpenSessions.ofThread().stream().anyMatch(session -> EFFECTS.get(session) == Effect.REMOTE)) {
+            beforeRemoteEffect();
+        }
+    }
+
     /** Only simple values and collections count, because others may always look changed. A new transaction of the listener may have written it. */
     private static boolean hasLostChange(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
         EntityPersister persister = entry.getPersister();

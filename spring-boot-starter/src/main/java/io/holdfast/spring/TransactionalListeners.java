@@ -23,6 +23,7 @@ import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.event.TransactionalApplicationListenerMethodAdapter;
 import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Passes the events of every transactional listener, annotated method or bean, through {@link TransactionalEvents}. */
 final class TransactionalListeners implements BeanDefinitionRegistryPostProcessor, BeanPostProcessor {
@@ -94,6 +95,15 @@ final class TransactionalListeners implements BeanDefinitionRegistryPostProcesso
             TransactionalEventListener declared = AnnotatedElementUtils.findMergedAnnotation(method,
                     TransactionalEventListener.class);
             hasFallback = declared != null && declared.fallbackExecution();
+        }
+
+        @Override
+        public void processEvent(ApplicationEvent event) {
+            super.processEvent(event);
+            if (Library.HIBERNATE.isPresent() && getTransactionPhase() != TransactionPhase.BEFORE_COMMIT
+                    && TransactionSynchronizationManager.isActualTransactionActive()) {
+                EntitiesAfterCommit.afterListener();
+            }
         }
 
         @Override

@@ -105,8 +105,9 @@ final class VersionConflicts implements TransactionSynchronization {
     private void requireComplete() {
         requireNoneLost();
         if (hasUnflushed) {
-            throw new IllegalStateException("the operation has queued a write in a batch executor of MyBatis that"
-                    + " nothing has flushed. Write in a @Transactional method, or use the simple executor");
+            throw new IllegalStateException("the method has queued a write in a batch executor of MyBatis that"
+                    + " nothing has flushed. Flush the session that it has opened, write in a @Transactional method, or use the"
+                    + " simple executor");
         }
     }
 
@@ -120,9 +121,9 @@ final class VersionConflicts implements TransactionSynchronization {
     public void beforeCommit(boolean isReadOnly) {
         if (owner != Owner.APPLICATION) {
             MyBatisBatches.runQueued();
+            requireComplete();
         }
         isCommitting = true;
-        requireNoneLost();
     }
 
     /** A retry of the whole method may pass the same entities again. */

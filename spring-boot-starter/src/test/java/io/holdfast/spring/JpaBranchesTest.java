@@ -65,8 +65,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -79,6 +81,7 @@ import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.event.TransactionalApplicationListener;
+import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -589,6 +592,39 @@ class JpaBranchesTest {
                 });
             });
             assertThat(refusals.get(0)).hasMessageContaining("never writes that entity");
+        });
+    }
+
+    static class Billing {
+        Runnable send = Thread::onSpinWait;
+
+        @TransactionalEventListener
+        public void bill(Voucher voucher) {
+            send.run();
+            voucher.status = "billed";
+        }
+    }
+
+    @Test
+    void aChangeAfterTheMessageFailsTheListener() {
+        application(Voucher.class).run(context -> {
+            context.getBeanFactory().registerSingleton("billing", new Billing());
+            context.getBean(Billing.class).send = () -> context.getBean(Sender.class).send("billed");
+            var listener = (TransactionalApplicationListener<?>) new TransactionalListeners.Factory()
+                    .createApplicationListener("billing", Billing.class,
+                            Billing.class.getMethod("bill", Voucher.class));
+            new DirectFieldAccessor(listener).setPropertyValue("applicationContext", context);
+            List<Throwable> failures = new ArrayList<>();
+            listener.addCallback(new TransactionalApplicationListener.SynchronizationCallback() {
+                @Override
+                public void postProcessEvent(ApplicationEvent event, @Nullable Throwable failure) {
+                    failures.add(Objects.requireNonNull(failure));
+                }
+            });
+            context.getSourceApplicationContext().addApplicationListener(listener);
+            transaction(context)
+                    .executeWithoutResult(status -> context.publishEvent(entities(context).merge(new Voucher())));
+            assertThat(failures.get(0)).hasMessageContaining("never writes that entity");
         });
     }
 

@@ -145,6 +145,7 @@ class VersionConflictsTest {
                     RETRIES_WITHOUT_LOADING)) {
                 assertThatThrownBy(Banks.hold(context, way)::get).hasStackTraceContaining("another @Version");
             }
+            assertThatThrownBy(Banks.hold(context, NEVER_FLUSHES)::get).hasStackTraceContaining("nothing has flushed");
             if (executor == ExecutorType.SIMPLE) {
                 Banks.hold(context, RETRIES).get();
                 assertThat(db.queryForObject("select held from purse", Integer.class)).isEqualTo(30);
