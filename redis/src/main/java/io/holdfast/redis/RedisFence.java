@@ -167,7 +167,9 @@ public final class RedisFence implements Fence, AutoCloseable {
      * @param amount for messages: what the branch holds counts, because a Try may have held less than it was asked for
      */
     public void release(String account, long amount) {
-        Accounts.Move move = move(Accounts.Kind.RELEASE, account, amount, Client.operation() == Operation.COMPENSATE);
+        // The Cancel of a Try that was refused for its amount has to succeed.
+        Accounts.Move move = move(Accounts.Kind.RELEASE, account, Math.max(1, Math.min(MAX_AMOUNT, amount)),
+                Client.operation() == Operation.COMPENSATE);
         // Without an account nothing is held, and Cancel has to succeed.
         once(move, reply -> reply.result() == Accounts.Result.UNKNOWN ? 0 : done(move, reply));
     }

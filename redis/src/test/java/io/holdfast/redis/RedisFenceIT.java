@@ -310,6 +310,7 @@ class RedisFenceIT {
         shelf.deliver(other, TRY, new Wish("tea", 2));
         assertThat(shelf.deliver(other, CONFIRM, ONE)).asString().contains("holds 2 of tea, and not 1");
         assertThat(shelf.deliver(other + "c", TRY, new Wish("tea", 0))).asString().contains("allowed: 1 to");
+        assertThat(shelf.deliver(other + "c", CANCEL, new Wish("tea", 0))).isInstanceOf(Answer.Done.class);
         assertThat(shelf.deliver(other + "d", TRY, new Wish("}tea", 1))).asString().contains("slots");
         assertThatThrownBy(() -> fence.hold("tea", 1)).isInstanceOf(NoTransactionException.class);
         assertThatThrownBy(() -> fence.load("tea", -1, 3)).hasMessageContaining("allowed: 0 to");

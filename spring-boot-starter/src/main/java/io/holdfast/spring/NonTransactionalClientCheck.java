@@ -108,11 +108,13 @@ final class NonTransactionalClientCheck {
 
     private static WrongSetupException refusal(String branch, String fence, String finding) {
         String setting = ParticipantFences.key(branch);
+        // Only its own fence binds a branch to one Redis, and knows when that has forgotten an action.
+        String separate = finding.endsWith("RedisFence") ? "redis" : "intent";
         return new WrongSetupException("Branch " + branch + ": " + finding + ". The fence " + fence + " rolls back only"
                 + " its database, so effects in another system would remain after a failure.",
                 (fence.equals("xa") ? "Give the branch a Confirm and a Cancel, and choose" : "Choose")
                         + " the fence that records each call before it runs, and write @Transactional on the operations,"
-                        + " because it opens no transaction:\n\n" + setting + "=intent\n\nIf the client"
+                        + " because it opens no transaction:\n\n" + setting + "=" + separate + "\n\nIf the client"
                         + " only reads, or its effects may remain:\n\n" + setting + "=" + fence);
     }
 

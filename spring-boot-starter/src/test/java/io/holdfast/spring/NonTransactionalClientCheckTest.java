@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import feign.RequestLine;
+import io.holdfast.redis.RedisFence;
 import io.holdfast.spring.Banks.Bank;
 import java.net.http.HttpClient;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -106,5 +108,20 @@ class NonTransactionalClientCheckTest {
         charges.withPropertyValues("holdfast.branches.money.fence=intent")
                 .run(context -> assertThat(context).hasNotFailed());
         Banks.with(Gateway.class, OnlyCalculates.class).run(context -> assertThat(context).hasNotFailed());
+    }
+
+    static class HoldsInRedis extends Bank {
+        @Nullable
+        RedisFence amounts;
+
+        HoldsInRedis(DataSource db) {
+            super(db);
+        }
+    }
+
+    @Test
+    void amountsInRedisAreAdvisedToUseTheirOwnFence() {
+        Banks.with(HoldsInRedis.class).run(context -> assertThat(context).getFailure()
+                .hasStackTraceContaining("holdfast.branches.money.fence=redis"));
     }
 }
