@@ -148,7 +148,7 @@ final class BranchScope extends Scope {
     /** Of a step whose work has ended: a Saga that only an earlier run has started, and that is not cancelled; null for none. */
     @Nullable
     String skippedSaga() {
-        String next = nextGid().unqualified();
+        String next = derived(positions.peek()).unqualified();
         return offer != null && offer.mayHaveEffect(next) ? next : null;
     }
 

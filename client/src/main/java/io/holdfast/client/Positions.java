@@ -20,6 +20,11 @@ final class Positions {
         return new Position(++transactions, ++all);
     }
 
+    /** What {@link #ofTransaction} would return. */
+    synchronized Position peek() {
+        return new Position(transactions + 1, all + 1);
+    }
+
     /** @param digest identifies its content */
     synchronized Position ofMessage(String digest) {
         return new Position(messages.merge(digest, 1, Integer::sum), ++all);

@@ -9,6 +9,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
+import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.api.Try;
@@ -315,6 +316,22 @@ class JpaBranchesTest {
             assertThat(keys.get(0)).isNotEqualTo(keys.get(1));
             assertThat(keys).containsExactly(keys.get(0), keys.get(1), keys.get(1), keys.get(0));
             assertThat(db.queryForList("select id from Invoice")).isEmpty();
+        });
+    }
+
+    @Test
+    void theSagaOfAListenerHasTheSamePositionInALaterRun() {
+        application(Invoice.class).withPropertyValues("holdfast.branches.job.fence=steps").run(context -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            code = () -> {
+                throw new OngoingException();
+            };
+            assertThat(deliver(context, Operation.ACTION)).isInstanceOf(Answer.Ongoing.class);
+            CompletableFuture<String> gid = new CompletableFuture<>();
+            code = () -> step("bill", () -> beforeCommit(() -> gid
+                    .complete(holdfast.saga().then(holdfast.branch(MessagesTest.Mail.class)::send, "bill").start())));
+            assertThat(deliver(context, Operation.ACTION)).isInstanceOf(Answer.Done.class);
+            assertThat(gid.getNow("")).endsWith("-1");
         });
     }
 
