@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
@@ -54,8 +56,15 @@ final class TableFiles {
         }
     }
 
+    /**
+     * {@code verifyChecksum} skips the partitions of a filter. RocksDB reads and verifies them when it opens a table, but only if the
+     * options name a filter. Any built-in one reads both Bloom and Ribbon filters.
+     */
     private static void checkOne(Path file) throws RocksDBException {
-        try (Options options = new Options(); SstFileReader reader = new SstFileReader(options)) {
+        try (BloomFilter filter = new BloomFilter();
+                Options options = new Options()
+                        .setTableFormatConfig(new BlockBasedTableConfig().setFilterPolicy(filter));
+                SstFileReader reader = new SstFileReader(options)) {
             reader.open(file.toString());
             reader.verifyChecksum();
         }

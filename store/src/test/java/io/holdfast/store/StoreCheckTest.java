@@ -99,6 +99,32 @@ class StoreCheckTest {
     }
 
     @Test
+    void damageAnywhereInATableWithAPartitionedFilterIsFoundWithoutTheDatabase() throws Exception {
+        Path store = life(SMALL);
+        String name;
+        try (Database db = read(store)) {
+            name = db.db().getLiveFilesMetaData().stream()
+                    .filter(table -> Arrays.equals(table.columnFamilyName(), Family.GIDS.storedNameBytes()))
+                    .findFirst().orElseThrow().fileName().substring(1);
+        }
+        Path alone = scratch.resolve("alone");
+        Path table = Files.createDirectories(alone.resolve(RocksStore.DATABASE)).resolve(name);
+        byte[] good = Files.readAllBytes(store.resolve(RocksStore.DATABASE).resolve(name));
+        List<Integer> missed = new ArrayList<>();
+        for (int at = 0; at < good.length; at++) {
+            byte[] bad = good.clone();
+            bad[at] ^= (byte) (1 << at % 8);
+            Files.write(table, bad);
+            Recorded found = new Recorded();
+            StoreCheck.checkTables(alone, found);
+            if (found.damages.isEmpty()) {
+                missed.add(at);
+            }
+        }
+        assertThat(missed).as("unnoticed among %s bytes", good.length).isEmpty();
+    }
+
+    @Test
     void lostAndShortenedFilesAreNamed() throws Exception {
         Path store = life(SMALL);
         // A copy of a store at work may have tables that were replaced at that moment: those are nothing to lose.
