@@ -152,6 +152,13 @@ final class BranchScope extends Scope {
         return offer != null && offer.mayHaveEffect(next) ? next : null;
     }
 
+    /** See {@link CurrentScope#requireActionWithin}. */
+    void requireActionWithin(Duration retention, String store) {
+        if (offer != null) {
+            offer.expiredActions().refuseIn(request, retention, store);
+        }
+    }
+
     void requireAtomicity() {
         writer = Thread.currentThread();
     }

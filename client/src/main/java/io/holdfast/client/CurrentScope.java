@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** What this thread does for a transaction, for libraries that carry such values from thread to thread. For Holdfast's own modules. */
@@ -40,6 +41,18 @@ public final class CurrentScope {
     public static void requireAtomicity() {
         if (Scope.current() instanceof BranchScope branch) {
             branch.requireAtomicity();
+        }
+    }
+
+    /**
+     * Fails a Compensate whose action a store may have forgotten. Does nothing elsewhere.
+     *
+     * @param retention how long the store keeps its record of an action
+     * @param store     its name in the error message
+     */
+    public static void requireActionWithin(Duration retention, String store) {
+        if (Scope.current() instanceof BranchScope branch) {
+            branch.requireActionWithin(retention, store);
         }
     }
 
@@ -92,5 +105,4 @@ public final class CurrentScope {
             branch.checkAtEnd(check);
         }
     }
-
 }

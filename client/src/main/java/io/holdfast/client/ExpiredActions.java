@@ -13,11 +13,22 @@ import java.time.Duration;
 record ExpiredActions(Link link, Fence fence) {
 
     void refuse(BranchRequest request) {
-        Duration retention = request.operation() == Operation.COMPENSATE ? fence.actionRetention().orElse(null) : null;
-        if (retention != null && isFromOwnCoordinator(request) && age(request.gid()).compareTo(retention) >= 0) {
-            throw new IllegalStateException("the Saga is older than the " + retention.toDays() + " days for which the"
-                    + " fence " + fence.kind() + " remembers an action, so it needs manual review. Revert the action of"
-                    + " branch " + request.branchId() + " yourself, and settle the transaction");
+        fence.actionRetention().ifPresent(retention -> refuse(request, retention, "the fence " + fence.kind()));
+    }
+
+    /** The same for a store that keeps its own record of an action. */
+    void refuseIn(BranchRequest request, Duration retention, String store) {
+        if (fence.actionRetention().filter(checked -> checked.compareTo(retention) <= 0).isEmpty()) {
+            refuse(request, retention, store);
+        }
+    }
+
+    private void refuse(BranchRequest request, Duration retention, String store) {
+        if (request.operation() == Operation.COMPENSATE && isFromOwnCoordinator(request)
+                && age(request.gid()).compareTo(retention) >= 0) {
+            throw new IllegalStateException("the Saga is older than the " + retention.toDays() + " days for which "
+                    + store + " remembers an action, so it needs manual review. Revert the action of branch "
+                    + request.branchId() + " yourself, and settle the transaction");
         }
     }
 

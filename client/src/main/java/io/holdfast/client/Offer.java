@@ -107,6 +107,10 @@ final class Offer implements Participant {
                 && !(BranchSagas.find(link, gid) instanceof Outcome.Cancelled);
     }
 
+    ExpiredActions expiredActions() {
+        return expiredActions;
+    }
+
     /** For messages. */
     String participantName() {
         return participant.getClass().getName();

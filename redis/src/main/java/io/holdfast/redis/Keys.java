@@ -29,6 +29,11 @@ record Keys(Duration keep) {
     private static final Map<String, Integer> ORDER = Map.of("", 0, "never_tried", 1, "never_acted", 1, "trying", 2,
             "tried", 3, "acted", 3, "cancelling", 4, "confirmed", 5, "cancelled", 5, "compensated", 5);
 
+    /** Whether {@link #account} accepts the name. */
+    static boolean isAccount(String name) {
+        return Ids.problem(name).isEmpty() && name.charAt(0) != '}';
+    }
+
     /** @throws IllegalArgumentException if it cannot be the name of an account */
     static String account(String name) {
         String problem = Ids.problem(name);

@@ -167,11 +167,22 @@ public final class RedisFence implements Fence, AutoCloseable {
      * @param amount for messages: what the branch holds counts, because a Try may have held less than it was asked for
      */
     public void release(String account, long amount) {
-        // The Cancel of a Try that was refused for its amount has to succeed.
+        // The Cancel of a Try that was refused for its account or amount has to succeed.
+        if (!Keys.isAccount(account)) {
+            return;
+        }
         Accounts.Move move = move(Accounts.Kind.RELEASE, account, Math.max(1, Math.min(MAX_AMOUNT, amount)),
                 Client.operation() == Operation.COMPENSATE);
         // Without an account nothing is held, and Cancel has to succeed.
-        once(move, reply -> reply.result() == Accounts.Result.UNKNOWN ? 0 : done(move, reply));
+        ToLongFunction<Accounts.Reply> result = reply -> reply.result() == Accounts.Result.UNKNOWN
+                ? 0
+                : done(move, reply);
+        if (Client.operation() == Operation.CANCEL || Client.operation() == Operation.COMPENSATE) {
+            // The first call returns everything, so a loop over the lines of an order may name an account again.
+            var unused = result.applyAsLong(apply(move));
+        } else {
+            once(move, result);
+        }
     }
 
     private static Accounts.Move move(Accounts.Kind kind, String account, long amount, boolean isForSaga) {
@@ -190,14 +201,14 @@ public final class RedisFence implements Fence, AutoCloseable {
     private long once(Accounts.Move move, ToLongFunction<Accounts.Reply> result) {
         Set<String> before = named.computeIfAbsent(TransactionContext.current(),
                 context -> ConcurrentHashMap.newKeySet());
-        String name = move.kind().word() + "(\"" + move.account() + "\")";
+        String name = nameOf(move);
         if (!before.add(name)) {
             throw new IllegalStateException(name + " is called twice in one method of a branch, where only one call"
                     + " counts. Add the amounts, and call it once");
         }
         boolean isDone = false;
         try {
-            long left = result.applyAsLong(apply(name, move));
+            long left = result.applyAsLong(apply(move));
             isDone = true;
             return left;
         } finally {
@@ -207,9 +218,16 @@ public final class RedisFence implements Fence, AutoCloseable {
         }
     }
 
-    private Accounts.Reply apply(String name, Accounts.Move move) {
+    private static String nameOf(Accounts.Move move) {
+        return move.kind().word() + "(\"" + move.account() + "\")";
+    }
+
+    private Accounts.Reply apply(Accounts.Move move) {
         TransactionContext context = TransactionContext.current();
+        String name = nameOf(move);
         try {
+            // The branch may have another fence, which keeps its actions for longer.
+            CurrentScope.requireActionWithin(actionRetention, "Redis");
             Accounts.Reply reply = answer(() -> accounts.apply(move));
             Map<String, RuntimeException> failures = unresolved.get(context);
             if (failures != null) {

@@ -4,9 +4,11 @@ import io.holdfast.client.link.Answer;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Link;
 import io.holdfast.client.link.Participant;
+import io.holdfast.client.link.Timeline;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 /** Brings calls to participants in whatever order a test wants. There is no coordinator behind it. */
 final class Network implements InvocationHandler {
     private final Map<String, Participant> participants = new ConcurrentHashMap<>();
+    private volatile Duration age = Duration.ZERO;
+
+    /** Of every transaction. */
+    void age(Duration value) {
+        age = value;
+    }
 
     Link link() {
         return (Link) Proxy.newProxyInstance(Network.class.getClassLoader(), new Class<?>[]{Link.class}, this);
@@ -25,6 +33,8 @@ final class Network implements InvocationHandler {
         if (method.getName().equals("offer")) {
             Participant participant = (Participant) arguments[0];
             participants.put(participant.branch(), participant);
+        } else if (method.getName().equals("timeline")) {
+            return new Timeline(System.currentTimeMillis() - age.toMillis(), 0);
         } else if (method.isDefault()) {
             return InvocationHandler.invokeDefault(proxy, method, arguments);
         } else if (method.getReturnType() != void.class) {

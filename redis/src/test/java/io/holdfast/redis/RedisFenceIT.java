@@ -204,9 +204,33 @@ class RedisFenceIT {
                 fence.hold("tea", 1);
                 fence.hold("tea", 1);
             }
+
+            @Override
+            public void release(Wish wish) {
+                fence.release("tea", 1);
+                fence.release("tea", 1);
+            }
         })) {
             assertThat(twice.deliver(gid, TRY, ONE)).asString().contains("called twice");
             assertThat(twice.deliver(gid, CANCEL, ONE)).isInstanceOf(Answer.Done.class);
+            assertThat(amounts()).containsExactly("5", "0");
+        }
+    }
+
+    @Test
+    void theCancelOfATryThatWasRefusedForItsAccountSucceeds() {
+        Wish nameless = new Wish("", 1);
+        assertThat(shelf.deliver(gid, TRY, nameless)).asString().contains("the name of the account");
+        assertThat(shelf.deliver(gid, CANCEL, nameless)).isInstanceOf(Answer.Done.class);
+    }
+
+    @Test
+    void underAnotherFenceAnActionThatRedisMayHaveForgottenIsNotCompensatedSilently() {
+        try (Shelf other = Shelf.of(fence, Fence.none())) {
+            assertThat(other.deliver(gid, ACTION, ONE)).isInstanceOf(Answer.Done.class);
+            assertThat(other.compensate(gid, ONE, Duration.ofDays(31))).asString().contains("needs manual review");
+            assertThat(amounts()).containsExactly("4", "0");
+            assertThat(other.compensate(gid, ONE, Duration.ofDays(29))).isInstanceOf(Answer.Done.class);
             assertThat(amounts()).containsExactly("5", "0");
         }
     }

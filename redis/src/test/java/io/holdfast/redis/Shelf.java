@@ -101,6 +101,14 @@ final class Shelf implements AutoCloseable {
         return deliver(gid, "01", operation, wish, TIMEOUT);
     }
 
+    /** As the coordinator calls it for a Saga of that age. */
+    Answer compensate(String gid, Wish wish, Duration age) {
+        network.age(age);
+        return network.deliver("sale",
+                new BranchRequest(gid, "01", Operation.COMPENSATE, "branch:sale@0123456789abcdef",
+                        BranchMethod.payload(wish), TIMEOUT));
+    }
+
     /** Again while the participant says that it is not done yet. */
     Answer deliverUntilDone(String gid, String branchId, Operation operation, Wish wish) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);

@@ -15,6 +15,7 @@ import org.springframework.util.ClassUtils;
 /** Refuses participants that use a client of another system, whose effects a database rollback cannot undo. */
 final class NonTransactionalClientCheck {
 
+    private static final String REDIS_FENCE = "io.holdfast.redis.RedisFence";
     /** A type is a client if it or one of its supertypes is listed. */
     private static final Set<String> CLIENTS = Set.of(
             // HTTP and RPC
@@ -42,7 +43,7 @@ final class NonTransactionalClientCheck {
             "org.apache.rocketmq.client.producer.MQProducer", "org.springframework.mail.MailSender",
             "jakarta.mail.Transport",
             // Other data stores
-            "io.holdfast.redis.RedisFence", "org.springframework.data.redis.core.RedisOperations",
+            REDIS_FENCE, "org.springframework.data.redis.core.RedisOperations",
             "org.springframework.data.redis.core.ReactiveRedisOperations",
             "org.springframework.data.redis.core.ValueOperations", "org.springframework.data.redis.core.HashOperations",
             "org.springframework.data.redis.core.ListOperations", "org.springframework.data.redis.core.SetOperations",
@@ -80,7 +81,8 @@ final class NonTransactionalClientCheck {
                         ? "remote client"
                         : clientIn(ResolvableType.forField(field, participant), MAX_NESTING);
                 if (client != null) {
-                    throw refusal(branch, fence, type.getSimpleName() + "." + field.getName() + " is a " + client);
+                    throw refusal(branch, fence, field.getType(),
+                            type.getSimpleName() + "." + field.getName() + " is a " + client);
                 }
             }
         }
@@ -90,7 +92,7 @@ final class NonTransactionalClientCheck {
     static void verifyCall(String branch, String fence, ReachableCode.Call call) {
         String client = clientOf(call);
         if (client != null) {
-            throw refusal(branch, fence, call.path() + " uses a " + client);
+            throw refusal(branch, fence, call.type(), call.path() + " uses a " + client);
         }
     }
 
@@ -106,10 +108,10 @@ final class NonTransactionalClientCheck {
         return client;
     }
 
-    private static WrongSetupException refusal(String branch, String fence, String finding) {
+    private static WrongSetupException refusal(String branch, String fence, Class<?> client, String finding) {
         String setting = ParticipantFences.key(branch);
-        // Only its own fence binds a branch to one Redis, and knows when that has forgotten an action.
-        String separate = finding.endsWith("RedisFence") ? "redis" : "intent";
+        // Only its own fence binds a branch to one Redis.
+        String separate = client.getName().equals(REDIS_FENCE) ? "redis" : "intent";
         return new WrongSetupException("Branch " + branch + ": " + finding + ". The fence " + fence + " rolls back only"
                 + " its database, so effects in another system would remain after a failure.",
                 (fence.equals("xa") ? "Give the branch a Confirm and a Cancel, and choose" : "Choose")
