@@ -137,6 +137,11 @@ final class BranchScope extends Scope {
         positions.skip();
     }
 
+    /** Called when this attempt has omitted transactions or messages that an earlier version has started. */
+    void skippedLegacy(int count) {
+        positions.skipLegacy(count);
+    }
+
     private DerivedGid derived(Positions.Position position) {
         String role = switch (part) {
             case UNDO, EMPTY_UNDO -> "undo";

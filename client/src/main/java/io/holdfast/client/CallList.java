@@ -93,10 +93,10 @@ abstract class CallList<P> implements Calls<P> {
         DerivedGid derived = branch.nextGid();
         LegacyTransactions.distinguish(labels, fingerprint());
         String own = derived.isForward() ? derived.unqualified() : derived.qualified();
-        return !own.equals(derived.legacy())
-                && new LegacyTransactions(client).exists(derived.legacy(), this instanceof Saga, stages)
-                        ? derived.legacy()
-                        : own;
+        String legacy = own.equals(derived.legacy(0))
+                ? null
+                : new LegacyTransactions(client).find(branch, derived, this instanceof Saga, stages);
+        return legacy == null ? own : legacy;
     }
 
     /** As {@link #gidFor}, for a caller that waits for the outcome. A Try is not retried, so its transactions have one attempt. */

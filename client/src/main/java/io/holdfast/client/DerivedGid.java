@@ -35,9 +35,13 @@ record DerivedGid(String prefix, String role, boolean isForward, Positions.Posit
         return prefix + role + "-" + position.number();
     }
 
-    /** What earlier versions used for all operations. */
-    String legacy() {
-        return prefix + position.legacy();
+    /**
+     * What earlier versions used for all operations.
+     *
+     * @param skipped how many of their transactions and messages this attempt has omitted before it
+     */
+    String legacy(int skipped) {
+        return prefix + (position.legacy() + skipped);
     }
 
     /** Whether a Cancel, Compensate or undo has derived this gid. */

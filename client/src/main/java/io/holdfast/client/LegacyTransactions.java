@@ -22,6 +22,11 @@ final class LegacyTransactions {
     /** The coordinator accepts 16 labels, and a TCC adds one more. */
     private static final int MAX_OTHER_LABELS = 14;
 
+    /** What an earlier version has started under a gid, in the current phase. */
+    private enum Match {
+        NO_TRANSACTION, OTHER_CALLS, SAME_CALLS
+    }
+
     private final Client client;
 
     LegacyTransactions(Client client) {
@@ -59,20 +64,43 @@ final class LegacyTransactions {
         }
     }
 
-    /** Whether an earlier version has started a Saga or a TCC with this gid and these calls. */
-    boolean exists(String gid, boolean isSaga, List<List<Capture.Call>> stages) {
-        return exists(gid, isSaga, List.of(), stages);
+    /** The gid under which an earlier version has started a Saga or a TCC with these calls; null if it has not. */
+    @Nullable
+    String find(BranchScope branch, DerivedGid derived, boolean isSaga, List<List<Capture.Call>> stages) {
+        return find(branch, derived, isSaga, List.of(), stages);
+    }
+
+    /** The same for a message. */
+    @Nullable
+    String findMessage(BranchScope branch, DerivedGid derived, List<List<Capture.Call>> stages) {
+        return find(branch, derived, true, List.of(CommitCheck.legacyStep()), stages);
     }
 
     /** Whether an earlier version has submitted a message with this gid and these calls. */
     boolean messageExists(String gid, List<List<Capture.Call>> stages) {
-        return exists(gid, true, List.of(CommitCheck.legacyStep()), stages);
+        return compare(gid, true, List.of(CommitCheck.legacyStep()), stages) == Match.SAME_CALLS;
     }
 
-    private boolean exists(String gid, boolean isSaga, List<NewBranch> first, List<List<Capture.Call>> stages) {
+    /** A retry may skip what the data shows as done, so the search continues past transactions with other calls. */
+    private @Nullable String find(BranchScope branch, DerivedGid derived, boolean isSaga, List<NewBranch> first,
+            List<List<Capture.Call>> stages) {
+        for (int skipped = 0;; skipped++) {
+            String gid = derived.legacy(skipped);
+            Match match = compare(gid, isSaga, first, stages);
+            if (match == Match.NO_TRANSACTION) {
+                return null;
+            }
+            if (match == Match.SAME_CALLS) {
+                branch.skippedLegacy(skipped);
+                return gid;
+            }
+        }
+    }
+
+    private Match compare(String gid, boolean isSaga, List<NewBranch> first, List<List<Capture.Call>> stages) {
         try {
             if (client.link().label(gid, LABEL) != null || isFromFirstPhase(gid)) {
-                return false;
+                return Match.NO_TRANSACTION;
             }
             List<NewBranch> branches = new ArrayList<>(first);
             if (!stages.isEmpty()) {
@@ -82,11 +110,13 @@ final class LegacyTransactions {
             // For an existing gid, this only compares the branches.
             client.link().begin(new NewTransaction(gid, isSaga, isSaga ? Duration.ZERO : client.settings().deadline(),
                     Map.of(), isSaga ? branches : unordered(branches), Client.ANSWER_LIMIT));
-            return true;
+            return Match.SAME_CALLS;
         } catch (RefusedException e) {
-            if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.BRANCH_CONFLICT
-                    || e.code() == ErrorCode.MODE_CONFLICT) {
-                return false;
+            if (e.code() == ErrorCode.NOT_FOUND) {
+                return Match.NO_TRANSACTION;
+            }
+            if (e.code() == ErrorCode.BRANCH_CONFLICT || e.code() == ErrorCode.MODE_CONFLICT) {
+                return Match.OTHER_CALLS;
             }
             throw OpenTransaction.refusedBegin(e);
         } catch (NoAnswerException e) {

@@ -132,10 +132,13 @@ final class MessagePlan extends CallList<Message> implements Message {
         }
         String digest = digest();
         DerivedGid derived = branch.nextMessageGid(digest);
-        if (phase == Phase.BODY && new LegacyTransactions(client).messageExists(derived.legacy(), stages)) {
+        String legacy = phase == Phase.BODY
+                ? new LegacyTransactions(client).findMessage(branch, derived, stages)
+                : null;
+        if (legacy != null) {
             branch.foundLegacyMessage();
-            if (commits.markers().claim(derived.legacy(), digest, transaction) != Claim.ROLLED_BACK) {
-                return new OutgoingMessage(client, commits, derived.legacy(), null);
+            if (commits.markers().claim(legacy, digest, transaction) != Claim.ROLLED_BACK) {
+                return new OutgoingMessage(client, commits, legacy, null);
             }
         }
         if (!commits.markers().isTransactionOfBranch(transaction)) {

@@ -35,6 +35,12 @@ final class Positions {
         transactions++;
     }
 
+    /** An earlier version has used the next positions. */
+    synchronized void skipLegacy(int count) {
+        transactions += count;
+        all += count;
+    }
+
     synchronized void restart() {
         messages.clear();
         transactions = 0;

@@ -548,6 +548,22 @@ class MessagesFromBranchesTest {
         }), "saga", "message");
     }
 
+    @Test
+    void norDoesOneThatSkipsAMessageWhichItHasSent() {
+        assertDelivered(order(() -> {
+        }, () -> {
+            if (runs.incrementAndGet() == 1) {
+                sentByEarlierVersion(1, "message");
+                startedByEarlierVersion(2, "saga");
+                startedByEarlierVersion(3, "saga");
+                throw new OngoingException(AT_ONCE);
+            }
+            start("saga");
+            start("saga");
+            start("new saga");
+        }), "message", "saga", "saga", "new saga");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void norDoesAStepWhoseSagaFollowsAMessage(boolean hasStartedIt) {
