@@ -1,6 +1,5 @@
 package io.holdfast.fence;
 
-import io.holdfast.api.Operation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -21,22 +20,21 @@ public final class AbortedTransactions {
 
     /** @throws IllegalStateException if it would */
     public static void refuse(Connection transaction, BranchCall call) {
-        refuse(transaction, call, "a transaction of " + call);
+        refuse(transaction, "a transaction of branch " + call.branchId() + " of " + call.gid());
     }
 
     /** As {@link #refuse}, for a transaction of the application whose listeners would take it for committed. */
     public static void refuseBefore(String listener, Connection transaction) {
-        refuse(transaction, new BranchCall("message", MessageMarkers.BRANCH_ID, Operation.TRY),
-                "the transaction before " + listener);
+        refuse(transaction, "the transaction before " + listener);
     }
 
-    private static void refuse(Connection transaction, BranchCall call, String subject) {
+    private static void refuse(Connection transaction, String subject) {
         try {
             if (!transaction.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
                 requireNoRollback(transaction, subject + " cannot commit");
                 return;
             }
-            for (Connection physical : ShardedConnections.physical(transaction, call)) {
+            for (Connection physical : ShardedConnections.physical(transaction, subject)) {
                 try (Statement statement = physical.createStatement()) {
                     statement.execute("select 1");
                 }

@@ -38,7 +38,7 @@ final class CommitVerification {
             if (!completion.complete(connection)) {
                 throw ended(call, null);
             }
-            ShardedConnections.requireAtomic(connection, call);
+            ShardedConnections.requireAtomic(connection, ShardedConnections.subject(call));
         } catch (SQLException e) {
             if (ABORTED_TRANSACTION.equals(e.getSQLState())) {
                 throw new SQLException("the method of " + call + " caught an SQL error and continued, but PostgreSQL"

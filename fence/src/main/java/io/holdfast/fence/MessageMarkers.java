@@ -139,7 +139,7 @@ public final class MessageMarkers {
 
     /** @throws IllegalStateException if the marker and the data of the sender would be committed one after the other */
     public static void requireAtomic(String gid, Connection transaction) throws SQLException {
-        ShardedConnections.requireAtomic(transaction, new BranchCall(gid, BRANCH_ID, Operation.TRY));
+        ShardedConnections.requireAtomic(transaction, "the transaction that sends a message (" + gid + ")");
     }
 
     /** Whether a commit check has failed only because the transaction of the sender is still open, or prepared. */

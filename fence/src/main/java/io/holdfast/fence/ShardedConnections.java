@@ -61,14 +61,17 @@ public final class ShardedConnections {
         }
     }
 
-    /** @throws IllegalStateException if the commit of this transaction would not be atomic */
-    static void requireAtomic(Connection transaction, BranchCall call) throws SQLException {
+    /**
+     * @param subject names the transaction in an error message
+     * @throws IllegalStateException if the commit of this transaction would not be atomic
+     */
+    static void requireAtomic(Connection transaction, String subject) throws SQLException {
         if (DRIVER == null || !isSharded(transaction)) {
             return;
         }
         Object driver = transaction.unwrap(DRIVER);
         List<String> written = new ArrayList<>();
-        Collection<Map.Entry<String, Connection>> physical = localConnections(driver, call);
+        Collection<Map.Entry<String, Connection>> physical = localConnections(driver, subject);
         if (physical.size() > 1) {
             for (Map.Entry<String, Connection> entry : physical) {
                 if (mayHaveWritten(entry.getValue())) {
@@ -77,7 +80,7 @@ public final class ShardedConnections {
             }
         }
         if (written.size() > 1) {
-            throw new IllegalStateException(subject(call) + " uses the databases " + written
+            throw new IllegalStateException(subject + " uses the databases " + written
                     + ", which ShardingSphere commits one after the other: a failure in between would lose or repeat"
                     + " it. On MariaDB and MySQL a read counts too, as does a statement that is sent to all shards."
                     + " Keep its data and the fence table in one database, use ShardingSphere's XA transactions,"
@@ -88,9 +91,9 @@ public final class ShardedConnections {
     }
 
     /** The connections that a transaction has used so far: itself, unless it is sharded. None in a distributed transaction. */
-    static List<Connection> physical(Connection transaction, BranchCall call) throws SQLException {
+    static List<Connection> physical(Connection transaction, String subject) throws SQLException {
         return DRIVER != null && isSharded(transaction)
-                ? localConnections(transaction.unwrap(DRIVER), call).stream().map(Map.Entry::getValue).toList()
+                ? localConnections(transaction.unwrap(DRIVER), subject).stream().map(Map.Entry::getValue).toList()
                 : List.of(transaction);
     }
 
@@ -107,19 +110,18 @@ public final class ShardedConnections {
         return (Boolean) call(call(connections, "getConnectionTransaction"), "isLocalTransaction");
     }
 
-    private static String subject(BranchCall call) {
-        return call.branchId().equals(MessageMarkers.BRANCH_ID)
-                ? "the transaction that sends a message"
-                : "the transaction of branch " + call.branchId();
+    /** Names the transaction of a call in an error message. */
+    static String subject(BranchCall call) {
+        return "the transaction of branch " + call.branchId();
     }
 
     /** By the names of their data sources; none in a distributed transaction. ShardingSphere has no public accessor for them. */
     @SuppressWarnings("unchecked")
-    private static Collection<Map.Entry<String, Connection>> localConnections(Object driver, BranchCall branch) {
+    private static Collection<Map.Entry<String, Connection>> localConnections(Object driver, String subject) {
         try {
             Object connections = call(driver, "getDatabaseConnectionManager");
             if (isRollbackOnly(connections)) {
-                throw new IllegalStateException("a statement in " + subject(branch) + " failed, after which"
+                throw new IllegalStateException("a statement in " + subject + " failed, after which"
                         + " ShardingSphere rolls back instead of committing, even after a savepoint. Let the exception"
                         + " propagate, or avoid it with \"on conflict\"");
             }

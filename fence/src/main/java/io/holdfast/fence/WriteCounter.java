@@ -31,7 +31,7 @@ final class WriteCounter {
     /** Begins to count. A shard that the transaction has not used yet is left out, because a write there is refused at the commit. */
     WriteCounter(Connection transaction, Dialect dialect, BranchCall call) throws SQLException {
         this.dialect = dialect;
-        for (Connection physical : ShardedConnections.physical(transaction, call)) {
+        for (Connection physical : ShardedConnections.physical(transaction, ShardedConnections.subject(call))) {
             before.put(physical, read(physical));
         }
     }

@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class OperationWatch<T> {
 
+    private interface Code<X extends Exception> {
+        @Nullable
+        Object call() throws X;
+    }
+
     private final ThreadLocal<@Nullable T> current = new ThreadLocal<>();
     private final Supplier<T> initial;
     private final Consumer<T> check;
@@ -38,24 +43,21 @@ final class OperationWatch<T> {
     Gate within(Gate fence, Supplier<T> known) {
         return remainder -> fence.pass(() -> {
             T observed = known.get();
-            return checked(() -> collecting(observed, remainder), () -> check.accept(observed));
+            return checked(() -> collecting(observed, remainder::call), () -> check.accept(observed));
         });
     }
 
     /** Watches code that is no operation. */
     void run(Runnable code) {
         T observed = initial.get();
-        T outer = current.get();
-        current.set(observed);
-        try {
+        collecting(observed, () -> {
             code.run();
-        } finally {
-            current.set(outer);
-        }
+            return null;
+        });
         check.accept(observed);
     }
 
-    private @Nullable Object collecting(T observed, Callable<@Nullable Object> operation) throws Exception {
+    private <X extends Exception> @Nullable Object collecting(T observed, Code<X> operation) throws X {
         T outer = current.get();
         current.set(observed);
         try {

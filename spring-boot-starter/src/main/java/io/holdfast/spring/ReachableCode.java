@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -177,25 +178,29 @@ final class ReachableCode {
 
     /** The calls that leave the last lambda of each call of certain methods, in all code that an operation reaches. */
     List<List<Call>> fromLastLambdas(Method operation, Predicate<ClassCode.Member> callees) {
-        List<List<Call>> found = new ArrayList<>();
-        for (Call caller : applicationCodeOf(operation)) {
-            List<ClassCode.Body> bodies = code.closure(caller.type(), List.of(caller.signature()));
-            bodies.stream().flatMap(body -> body.tasks().stream()).filter(task -> callees.test(task.callee()))
-                    .forEach(task -> found
-                            .add(follow(callsIn(code.closure(caller.type(), task.lastLambda()), bodies, caller))));
-        }
+        return lambdas(operation, callees, ClassCode.Task::lastLambda).stream().map(Lambda::calls).toList();
+    }
+
+    /** The code that the first lambda of each such call reaches. */
+    Map<ClassCode.Task, CodeRegion> firstLambdasOf(Method operation, Predicate<ClassCode.Member> callees) {
+        Map<ClassCode.Task, CodeRegion> found = new IdentityHashMap<>();
+        lambdas(operation, callees, ClassCode.Task::firstLambda)
+                .forEach(lambda -> found.put(lambda.task(), region(lambda.bodies(), lambda.calls())));
         return found;
     }
 
-    /** The code that the first lambda of each call of certain methods reaches, in all code that an operation reaches. */
-    Map<ClassCode.Task, CodeRegion> firstLambdasOf(Method operation, Predicate<ClassCode.Member> callees) {
-        Map<ClassCode.Task, CodeRegion> found = new IdentityHashMap<>();
+    /** An argument of a task, with its code and the calls that leave it. */
+    private record Lambda(ClassCode.Task task, List<ClassCode.Body> bodies, List<Call> calls) {}
+
+    private List<Lambda> lambdas(Method operation, Predicate<ClassCode.Member> callees,
+            Function<ClassCode.Task, ClassCode.Body> argument) {
+        List<Lambda> found = new ArrayList<>();
         for (Call caller : applicationCodeOf(operation)) {
             List<ClassCode.Body> bodies = code.closure(caller.type(), List.of(caller.signature()));
             bodies.stream().flatMap(body -> body.tasks().stream()).filter(task -> callees.test(task.callee()))
                     .forEach(task -> {
-                        List<ClassCode.Body> own = code.closure(caller.type(), task.firstLambda());
-                        found.put(task, region(own, follow(callsIn(own, bodies, caller))));
+                        List<ClassCode.Body> own = code.closure(caller.type(), argument.apply(task));
+                        found.add(new Lambda(task, own, follow(callsIn(own, bodies, caller))));
                     });
         }
         return found;
