@@ -16,12 +16,14 @@ import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.Passage;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,8 @@ import org.slf4j.LoggerFactory;
 /** A participant of this process, behind its fence. Thread-safe. */
 final class Offer implements Participant {
 
+    private static final String STEPS = "steps";
+    private static final int IMPLEMENTATION_CHARS = 16;
     private static final Logger LOG = LoggerFactory.getLogger(Offer.class);
     private static final String XA = "xa";
     private static final long QUICK_NANOS = 100_000;
@@ -107,8 +111,21 @@ final class Offer implements Participant {
                 && !(BranchSagas.find(link, gid) instanceof Outcome.Cancelled);
     }
 
+    boolean isWorkflow() {
+        return fence.kind().equals(STEPS);
+    }
+
     ExpiredActions expiredActions() {
         return expiredActions;
+    }
+
+    @Override
+    public String implementation() {
+        Class<?> type = target().getClass();
+        // The names of generated classes differ between processes.
+        return Proxy.isProxyClass(type) || type.isHidden()
+                ? ""
+                : CapturedValues.hash(Stream.of(type.getName().replaceFirst("\\$\\$.*", "")), IMPLEMENTATION_CHARS);
     }
 
     /** For messages. */

@@ -16,6 +16,11 @@ public interface Participant {
         return "";
     }
 
+    /** Identifies its code in every instance; empty if any service with its fence may take its calls. */
+    default String implementation() {
+        return "";
+    }
+
     /** What it can do. */
     default Set<Operation> operations() {
         return EnumSet.allOf(Operation.class);

@@ -123,7 +123,7 @@ final class ParticipantStream {
         try {
             for (Participant participant : participants.values()) {
                 hello.addBranches(OfferedBranch.newBuilder().setName(participant.branch())
-                        .setFence(participant.fence()));
+                        .setFence(participant.fence()).setImplementation(participant.implementation()));
             }
         } catch (RuntimeException e) {
             retry(String.valueOf(e.getMessage()), false);

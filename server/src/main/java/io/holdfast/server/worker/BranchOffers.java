@@ -39,6 +39,14 @@ record BranchOffers(String name, List<ServiceInstance> instances) {
         return fences().size() > 1 && instances.stream().map(ServiceInstance::service).distinct().count() > 1;
     }
 
+    /** Whether services with different names run different code for the branch. A fence that they share does not tell them apart. */
+    boolean hasCollision() {
+        // With one service, as is usual, no pairs are compared.
+        return instances.stream().anyMatch(one -> !one.service().equals(instances.getFirst().service()))
+                && instances.stream()
+                        .anyMatch(one -> instances.stream().anyMatch(other -> one.differsFrom(other, name)));
+    }
+
     boolean hasLiveInstance() {
         return instances.stream().anyMatch(ServiceInstance::isLive);
     }

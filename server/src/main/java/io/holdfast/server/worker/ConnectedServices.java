@@ -197,6 +197,12 @@ final class ConnectedServices {
     }
 
     private boolean send(Delivery one, BranchOffers offers) {
+        if (offers.hasCollision()) {
+            one.fail(Trouble.UNEXPECTED_ANSWER, "branch " + offers.name() + " is ambiguous: different services offer it"
+                    + " with one fence, each with its own code. Stop one of " + offers.describe() + ", and rename its"
+                    + " branch. If they are one service, give them the same holdfast.name");
+            return true;
+        }
         ServiceInstance except = one.sentTo;
         Operation operation = one.call.operation();
         // A fence makes it safe to repeat a Try whose response was lost with its stream.
@@ -307,15 +313,21 @@ final class ConnectedServices {
     void leave(WorkerSession session) {
         for (ServiceInstance instance : instances) {
             if (instance.uses(session)) {
-                List<String> ambiguous = instance.branchNames().stream()
-                        .filter(name -> BranchOffers.of(name, instances).isAmbiguous()).toList();
+                List<BranchAddress> ambiguous = instance.addresses().stream().filter(this::isAmbiguous).toList();
                 absent.left(instance.addresses());
                 instances.remove(instance);
-                ambiguous.forEach(name -> reachable.accept(new BranchAddress(name, "").toString()));
+                ambiguous.forEach(address -> reachable.accept(address.toString()));
                 instance.disconnected();
                 giveWaiting();
             }
         }
+    }
+
+    private boolean isAmbiguous(BranchAddress address) {
+        BranchOffers offers = BranchOffers.of(address.name(), instances);
+        return address.fence().isEmpty()
+                ? offers.isAmbiguous() || offers.hasCollision()
+                : offers.with(address.fence()).hasCollision();
     }
 
     Map<String, Integer> branches() {

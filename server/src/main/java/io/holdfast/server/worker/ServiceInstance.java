@@ -51,6 +51,16 @@ final class ServiceInstance {
         return service;
     }
 
+    /** Whether another service offers a branch of this name with other code, so that the two are not interchangeable. */
+    boolean differsFrom(ServiceInstance other, String branchName) {
+        if (service.equals(other.service)) {
+            return false;
+        }
+        String own = session.implementation(branchName);
+        String others = other.session.implementation(branchName);
+        return !own.isEmpty() && !others.isEmpty() && !own.equals(others);
+    }
+
     Set<String> branchNames() {
         return fencesByBranch.keySet();
     }

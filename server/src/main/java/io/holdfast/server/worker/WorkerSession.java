@@ -17,6 +17,7 @@ import io.holdfast.rpc.v1.WorkerHello;
 import io.holdfast.rpc.v1.WorkerResult;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -26,6 +27,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,7 @@ import org.slf4j.LoggerFactory;
 final class WorkerSession implements StreamObserver<WorkerFrame> {
 
     static final int MOST_SLOTS = 4_096;
+    private static final int MAX_IMPLEMENTATION = 256;
     private static final LeaseTerms TERMS = LeaseTerms.USUAL;
     private static final int SWEEP_MILLIS = 250;
     private static final int MAX_CALLS_PER_FRAME = 1_000;
@@ -58,6 +61,7 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
     private volatile double cpuLoad = -1;
     /** What a service does that takes part itself; empty for a worker. */
     private volatile Set<BranchAddress> branches = Set.of();
+    private volatile Map<String, String> implementations = Map.of();
     private volatile long heardNanos = System.nanoTime();
     private volatile boolean leaving;
     private volatile boolean over;
@@ -174,6 +178,12 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
             fail("the name or fence of a branch is not allowed; allowed: " + BranchAddress.SYNTAX);
             return false;
         }
+        if (hello.getBranchesList().stream().anyMatch(one -> one.getImplementation().length() > MAX_IMPLEMENTATION)) {
+            fail("the implementation of a branch is too long; allowed: " + MAX_IMPLEMENTATION + " characters");
+            return false;
+        }
+        implementations = hello.getBranchesList().stream().collect(Collectors
+                .toUnmodifiableMap(OfferedBranch::getName, OfferedBranch::getImplementation, (first, second) -> first));
         if (!pool.join(this)) {
             fail("there are too many workers or services");
             return false;
@@ -201,6 +211,11 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
     /** The branches that this service does; empty for a worker, which makes calls to URLs. */
     Set<BranchAddress> branches() {
         return branches;
+    }
+
+    /** Identifies the code of a branch; empty if the service has not named it. */
+    String implementation(String branchName) {
+        return implementations.getOrDefault(branchName, "");
     }
 
     private void flush() {

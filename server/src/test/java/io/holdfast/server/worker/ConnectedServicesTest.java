@@ -51,6 +51,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which instance receives a call to a branch, with a real core behind the server. */
 class ConnectedServicesTest {
@@ -129,9 +131,14 @@ class ConnectedServicesTest {
         private volatile boolean isReady;
 
         Instance(String service, String fence, int slots) {
+            this(service, fence, slots, "");
+        }
+
+        Instance(String service, String fence, int slots, String implementation) {
             to = WorkersGrpc.newStub(channel).work(this);
             send(WorkerFrame.newBuilder().setHello(WorkerHello.newBuilder().setName(service).setSlots(slots)
-                    .addBranches(OfferedBranch.newBuilder().setName("stock").setFence(fence))));
+                    .addBranches(OfferedBranch.newBuilder().setName("stock").setFence(fence)
+                            .setImplementation(implementation))));
             pinging = pings.scheduleAtFixedRate(
                     () -> send(WorkerFrame.newBuilder().setPing(WorkerPing.newBuilder().setNumber(1))), 0, 100,
                     TimeUnit.MILLISECONDS);
@@ -245,6 +252,28 @@ class ConnectedServicesTest {
         assertThat(await(relay()).getUnknown()).contains("ambiguous", "wallet (fence a)", "vouchers (fence b)");
         assertThat(await(deliver(Operation.ACTION, STOCK))).asString().contains("ambiguous");
         assertThat(recorded()).containsExactly(STOCK);
+    }
+
+    @Test
+    void twoServicesWithOneFenceAndDifferentCodeGetNoCall() throws Exception {
+        Instance wallet = new Instance("wallet", "a", 8, "Wallet");
+        Instance points = new Instance("points", "a", 8, "Points");
+
+        assertThat(await(deliver(Operation.CONFIRM, STOCK + "@a"))).asString().contains("ambiguous",
+                "wallet (fence a)", "points (fence a)");
+        assertThat(wallet.calls).isEmpty();
+        assertThat(points.calls).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"wallet, RenamedWallet", "wallet-jobs, Wallet", "earlier-release, ''"})
+    void eitherTheSameNameOrTheSameCodeMakesThemOneService(String service, String implementation) throws Exception {
+        Instance wallet = new Instance("wallet", "a", 64, "Wallet");
+        new Instance(service, "a", 8, implementation);
+
+        CompletableFuture<Result> confirm = deliver(Operation.CONFIRM, STOCK + "@a");
+        wallet.succeed(wallet.next());
+        assertThat(await(confirm)).isInstanceOf(Result.Success.class);
     }
 
     @Test
