@@ -164,6 +164,10 @@ final class BranchScope extends Scope {
         }
     }
 
+    boolean isOfWorkflow() {
+        return offer != null && offer.isWorkflow();
+    }
+
     void requireAtomicity() {
         writer = Thread.currentThread();
     }

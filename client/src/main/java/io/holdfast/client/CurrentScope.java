@@ -56,6 +56,11 @@ public final class CurrentScope {
         }
     }
 
+    /** Whether this thread runs any part of a workflow, including its undos and its Compensate. */
+    public static boolean isInWorkflow() {
+        return Scope.current() instanceof BranchScope branch && branch.isOfWorkflow();
+    }
+
     /** Whether this thread runs a body, or a task of one. */
     public static boolean isInBody() {
         return Scope.current() instanceof BodyScope;

@@ -68,8 +68,14 @@ interface Accounts {
      * The change of one branch in one account.
      *
      * @param isForSaga for a confirmation, whether it may be refunded later; for a release, whether it refunds a confirmed amount
+     * @param needsHold for a release, whether it fails if the branch has never held anything
      */
-    record Move(Kind kind, String account, String branch, long amount, boolean isForSaga, Duration timeout) {
+    record Move(Kind kind, String account, String branch, long amount, boolean isForSaga, boolean needsHold,
+            Duration timeout) {
+
+        Move needingHold() {
+            return new Move(kind, account, branch, amount, isForSaga, true, timeout);
+        }
 
         /** Runs the script; {@code amount.lua} explains the last two parameters. */
         Reply run(RedisLink redis, Keys keys, String writer, String logged) throws Exception {
@@ -77,7 +83,7 @@ interface Accounts {
             return Reply.of(redis.run(Script.AMOUNT,
                     List.of(Keys.account(account), Keys.mark(account, branch), Keys.journal(account)),
                     List.of(kind.word(), branch, Long.toString(amount), Long.toString(keepMillis),
-                            isForSaga ? "1" : "0", writer, logged),
+                            isForSaga ? "1" : "0", writer, logged, needsHold ? "1" : "0"),
                     timeout));
         }
     }

@@ -55,6 +55,9 @@ public final class RedisFence implements Fence, AutoCloseable {
     /** For each running method, the calls that failed without a response from Redis and have not succeeded since. */
     private final Map<TransactionContext, Map<String, RuntimeException>> unresolved = Collections
             .synchronizedMap(new WeakHashMap<>());
+    /** The running methods in which a hold has failed. They may release all accounts of their payload. */
+    private final Set<TransactionContext> failedHolds = Collections
+            .synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private boolean isClosed;
 
     /**
@@ -136,7 +139,7 @@ public final class RedisFence implements Fence, AutoCloseable {
         }
         if (RecordedSteps.current() != null) {
             throw new IllegalStateException("hold(\"" + account + "\", " + amount + ") is called in a workflow, where"
-                    + " nothing releases it if its step rejects. Let the step start() a Saga whose action holds it");
+                    + " nothing releases it if its step rejects. Hold it in an action before the workflow, in the same Saga");
         }
         return once(move, reply -> {
             return switch (reply.result()) {
@@ -165,24 +168,36 @@ public final class RedisFence implements Fence, AutoCloseable {
      * {@link #hold} of the same branch is refused.
      *
      * @param amount for messages: what the branch holds counts, because a Try may have held less than it was asked for
+     * @throws IllegalStateException if the branch has held nothing, unless this reverts a Try or action, or follows a failed {@link #hold}
      */
     public void release(String account, long amount) {
+        Operation operation = Client.operation();
+        boolean reverts = (operation == Operation.CANCEL || operation == Operation.COMPENSATE)
+                && !CurrentScope.isInWorkflow();
         // The Cancel of a Try that was refused for its account or amount has to succeed.
-        if (!Keys.isAccount(account)) {
+        if (reverts && !Keys.isAccount(account)) {
             return;
         }
         Accounts.Move move = move(Accounts.Kind.RELEASE, account, Math.max(1, Math.min(MAX_AMOUNT, amount)),
-                Client.operation() == Operation.COMPENSATE);
-        // Without an account nothing is held, and Cancel has to succeed.
-        ToLongFunction<Accounts.Reply> result = reply -> reply.result() == Accounts.Result.UNKNOWN
-                ? 0
-                : done(move, reply);
-        if (Client.operation() == Operation.CANCEL || Client.operation() == Operation.COMPENSATE) {
+                operation == Operation.COMPENSATE);
+        if (reverts) {
             // The first call returns everything, so a loop over the lines of an order may name an account again.
-            var unused = result.applyAsLong(apply(move));
+            var unused = released(move, apply(move));
         } else {
-            once(move, result);
+            once(failedHolds.contains(TransactionContext.current()) ? move : move.needingHold(),
+                    reply -> released(move, reply));
         }
+    }
+
+    private static long released(Accounts.Move move, Accounts.Reply reply) {
+        if (reply.result() == Accounts.Result.NOTHING) {
+            throw new IllegalStateException(nameOf(move) + " would refund nothing, because branch "
+                    + TransactionContext.current().branch() + " of " + TransactionContext.current().gid()
+                    + " has not held that account. Only the branch that has taken an amount can return it: make it an"
+                    + " earlier action of the same Saga, and call release in its Compensate");
+        }
+        // Without an account nothing is held.
+        return reply.result() == Accounts.Result.UNKNOWN ? 0 : done(move, reply);
     }
 
     private static Accounts.Move move(Accounts.Kind kind, String account, long amount, boolean isForSaga) {
@@ -193,7 +208,7 @@ public final class RedisFence implements Fence, AutoCloseable {
         }
         TransactionContext context = TransactionContext.current();
         Duration left = context.remaining();
-        return new Accounts.Move(kind, account, context.key(), amount, isForSaga,
+        return new Accounts.Move(kind, account, context.key(), amount, isForSaga, false,
                 left.compareTo(LEAST_TIMEOUT) < 0 ? LEAST_TIMEOUT : left);
     }
 
@@ -214,6 +229,9 @@ public final class RedisFence implements Fence, AutoCloseable {
         } finally {
             if (!isDone) {
                 before.remove(name);
+                if (move.kind() == Accounts.Kind.HOLD) {
+                    failedHolds.add(TransactionContext.current());
+                }
             }
         }
     }

@@ -5,6 +5,7 @@
 -- ARGV[1] hold, confirm or release     ARGV[2] the key of the branch     ARGV[3] the amount
 -- ARGV[4] milliseconds to keep KEYS[2]     ARGV[5] 1 if a release gives back what was confirmed, too
 -- ARGV[6] the writer ID of this client, empty without a log     ARGV[7] how many of its changes the log has, empty if it has no account
+-- ARGV[8] 1 if a release fails for a branch that has never held anything
 -- Returns a result, a number (what is free, or what else the result is about), and the journal entries that the log lacks.
 local account, past_key, journal = KEYS[1], KEYS[2], KEYS[3]
 local move, branch, amount, keep, writer, logged = ARGV[1], ARGV[2], ARGV[3], ARGV[4], ARGV[6], tonumber(ARGV[7])
@@ -99,6 +100,8 @@ elseif past then
     return reply('UNKNOWN')
   end
   free = redis.call('HINCRBY', account, 'free', past)
+elseif ARGV[8] == '1' then
+  return reply('NOTHING')
 end
 redis.call('SET', past_key, 'released', 'PX', keep)
 return free and changed(holds or past or '0', free) or reply('UNKNOWN')

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
+import io.holdfast.api.RejectedException;
 import io.holdfast.client.link.Answer;
 import io.holdfast.components.FreePort;
 import io.holdfast.fence.Fence;
@@ -231,6 +232,40 @@ class RedisFenceIT {
             assertThat(other.compensate(gid, ONE, Duration.ofDays(31))).asString().contains("needs manual review");
             assertThat(amounts()).containsExactly("4", "0");
             assertThat(other.compensate(gid, ONE, Duration.ofDays(29))).isInstanceOf(Answer.Done.class);
+            assertThat(amounts()).containsExactly("5", "0");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tea", "unknown"})
+    void aReleaseCannotCreditAnAccount(String account) {
+        try (Shelf refunds = new Shelf(fence, new Stocked() {
+            @Override
+            public void reserve(Wish wish) {
+                fence.release(account, 1);
+            }
+        })) {
+            assertThat(refunds.deliver(gid, TRY, ONE)).asString().contains("would refund nothing");
+            assertThat(amounts()).containsExactly("5", "0");
+        }
+    }
+
+    @Test
+    void aTryMayReleaseEveryAccountAfterAFailedHold() {
+        fence.load("milk", 0, 1);
+        try (Shelf careful = new Shelf(fence, new Stocked() {
+            @Override
+            public void reserve(Wish wish) {
+                List<String> accounts = List.of("tea", "milk", "sugar");
+                try {
+                    accounts.forEach(account -> fence.hold(account, 1));
+                } catch (RejectedException e) {
+                    accounts.forEach(account -> fence.release(account, 1));
+                    throw e;
+                }
+            }
+        })) {
+            assertThat(careful.deliver(gid, TRY, ONE)).isInstanceOf(Answer.Rejected.class);
             assertThat(amounts()).containsExactly("5", "0");
         }
     }

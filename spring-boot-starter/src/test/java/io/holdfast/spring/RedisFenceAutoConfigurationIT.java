@@ -10,6 +10,7 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Workflow;
 import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.link.Participant;
 import io.holdfast.fence.Fence;
 import io.holdfast.redis.RedisFence;
 import io.holdfast.testkit.component.RedisServer;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
@@ -99,24 +101,28 @@ class RedisFenceAutoConfigurationIT {
     record RedisTill(RedisFence redis) implements Banks.Payment {
         @Override
         public void pay(int amount) {
+            Workflow.step("first", () -> {
+            });
             Workflow.step("hold", () -> redis.hold("coins", amount));
         }
 
         @Override
         public void refund(int amount) {
-            // The step is refused.
+            redis.release("coins", amount);
         }
     }
 
     @Test
-    void aWorkflowCannotHold() {
+    void aWorkflowCannotHoldOrRefund() {
         application.withUserConfiguration(RedisTill.class).withBean(DataSource.class, Databases::fresh)
                 .withBean(LettuceConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", port()))
-                .withPropertyValues("holdfast.branches.payment.fence=steps")
-                .run(context -> assertThat(Objects.requireNonNull(context.getBean(Client.class).participant("payment"))
-                        .call(new BranchRequest("order", "payment.1", Operation.ACTION, "branch:payment",
-                                BranchMethod.payload(1), Duration.ofSeconds(20))))
-                        .asString().contains("is called in a workflow"));
+                .withPropertyValues("holdfast.branches.payment.fence=steps").run(context -> {
+                    Participant payment = Objects.requireNonNull(context.getBean(Client.class).participant("payment"));
+                    Function<Operation, String> call = operation -> payment.call(new BranchRequest("order", "payment.1",
+                            operation, "branch:payment", BranchMethod.payload(1), Duration.ofSeconds(20))).toString();
+                    assertThat(call.apply(Operation.ACTION)).contains("is called in a workflow");
+                    assertThat(call.apply(Operation.COMPENSATE)).contains("would refund nothing");
+                });
     }
 
     @Test
