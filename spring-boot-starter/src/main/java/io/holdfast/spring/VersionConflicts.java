@@ -1,13 +1,17 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.Fingerprint;
+import java.lang.reflect.Field;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.ibatis.cache.CacheKey;
@@ -43,6 +47,16 @@ final class VersionConflicts implements TransactionSynchronization {
     /** The plugin adds it to the parameters of an update by id. */
     private static final String ORIGINAL_VERSION = "MP_OPTLOCK_VERSION_ORIGINAL";
     private static final String ENTITY = "et";
+    private static final String WRAPPER = "ew";
+    private static final ClassValue<Optional<Field>> VERSION_FIELDS = new ClassValue<>() {
+        @Override
+        protected Optional<Field> computeValue(Class<?> entity) {
+            List<Field> found = new ArrayList<>();
+            ReflectionUtils.doWithFields(entity, found::add,
+                    field -> MergedAnnotations.from(field).isPresent(VERSION) && field.trySetAccessible());
+            return found.stream().findFirst();
+        }
+    };
 
     /** For an operation whose fence opens no transaction. */
     static final OperationWatch<VersionConflicts> OF_OPERATION = new OperationWatch<>(
@@ -67,7 +81,8 @@ final class VersionConflicts implements TransactionSynchronization {
     /** Conflicts whose count it has discarded, or that it has overwritten with the stale entity. A later update of the row is another one. */
     private final Set<Row> ignored = new LinkedHashSet<>();
     private boolean hasBatched;
-    private boolean hasUnflushed;
+    /** The executors that have queued a write. */
+    private final Set<Object> unflushed = Collections.newSetFromMap(new IdentityHashMap<>(0));
     private boolean lacksCounts;
     private boolean isCommitting;
 
@@ -104,7 +119,7 @@ final class VersionConflicts implements TransactionSynchronization {
 
     private void requireComplete() {
         requireNoneLost();
-        if (hasUnflushed) {
+        if (!unflushed.isEmpty()) {
             throw new IllegalStateException("the method has queued a write in a batch executor of MyBatis that"
                     + " nothing has flushed. Flush the session that it has opened, write in a @Transactional method, or use the"
                     + " simple executor");
@@ -130,9 +145,8 @@ final class VersionConflicts implements TransactionSynchronization {
     @Override
     public void afterCompletion(int status) {
         if (status != STATUS_COMMITTED && owner != Owner.APPLICATION) {
-            stale.forEach((entity, version) -> ReflectionUtils.doWithFields(entity.getClass(),
-                    field -> field.set(entity, version),
-                    field -> MergedAnnotations.from(field).isPresent(VERSION) && field.trySetAccessible()));
+            stale.forEach((entity, version) -> VERSION_FIELDS.get(entity.getClass())
+                    .ifPresent(field -> ReflectionUtils.setField(field, entity, version)));
         }
     }
 
@@ -168,7 +182,6 @@ final class VersionConflicts implements TransactionSynchronization {
 
     /** @param isReturned whether the caller of the mapper gets the count, which it does not from a batch */
     private void counted(@Nullable Object parameter, int rows, boolean isReturned) {
-        hasUnflushed |= rows == BatchExecutor.BATCH_UPDATE_RETURN_VALUE;
         Object entity = parameter instanceof Map<?, ?> values && values.containsKey(ORIGINAL_VERSION)
                 && values.containsKey(ENTITY) ? values.get(ENTITY) : null;
         if (entity == null) {
@@ -190,6 +203,21 @@ final class VersionConflicts implements TransactionSynchronization {
         if (isCommitting) {
             requireNoneLost();
         }
+    }
+
+    /** Another condition of the wrapper may have excluded the row, so a method that examines the count may continue. */
+    private void missedByWrapper(Object entity, Object version) {
+        if (!isExamined()) {
+            ignored.add(new Row(entity.getClass(), idOf(entity)));
+            stale.putIfAbsent(entity, version);
+        }
+        if (isCommitting) {
+            requireNoneLost();
+        }
+    }
+
+    private static @Nullable Object versionOf(Object entity) {
+        return VERSION_FIELDS.get(entity.getClass()).map(field -> ReflectionUtils.getField(field, entity)).orElse(null);
     }
 
     private boolean isExamined() {
@@ -216,24 +244,40 @@ final class VersionConflicts implements TransactionSynchronization {
         public @Nullable Object intercept(Invocation invocation) throws Throwable {
             String method = invocation.getMethod().getName();
             if (method.equals("update")) {
-                int rows = (Integer) invocation.proceed();
-                VersionConflicts conflicts = rows > 0 ? current() : currentOrNew();
-                if (conflicts != null) {
-                    conflicts.counted(invocation.getArgs()[1], rows, true);
-                }
-                return rows;
+                return update(invocation);
             }
             VersionConflicts conflicts = current();
             if (conflicts == null) {
                 return invocation.proceed();
             }
-            conflicts.hasUnflushed = false;
+            conflicts.unflushed.remove(invocation.getTarget());
             if (!conflicts.hasBatched) {
                 return invocation.proceed();
             }
             // A query or commit would flush a batch itself, and discard its counts.
             List<BatchResult> batches = flush((Executor) invocation.getTarget(), conflicts);
             return method.equals("flushStatements") ? batches : invocation.proceed();
+        }
+
+        private static int update(Invocation invocation) throws ReflectiveOperationException {
+            Object parameter = invocation.getArgs()[1];
+            Object entity = parameter instanceof Map<?, ?> values && values.containsKey(WRAPPER)
+                    && values.containsKey(ENTITY) ? values.get(ENTITY) : null;
+            Object version = entity == null ? null : versionOf(entity);
+            int rows = (Integer) invocation.proceed();
+            VersionConflicts conflicts = rows > 0 ? current() : currentOrNew();
+            if (conflicts == null) {
+                return rows;
+            }
+            if (rows == BatchExecutor.BATCH_UPDATE_RETURN_VALUE) {
+                conflicts.unflushed.add(invocation.getTarget());
+            }
+            // The plugin has raised the version if it has added it to the conditions.
+            if (rows == 0 && entity != null && version != null && !version.equals(versionOf(entity))) {
+                conflicts.missedByWrapper(entity, version);
+            }
+            conflicts.counted(parameter, rows, true);
+            return rows;
         }
 
         private static List<BatchResult> flush(Executor executor, VersionConflicts conflicts) throws SQLException {

@@ -9,6 +9,7 @@ import com.baomidou.mybatisplus.annotation.TableName;
 import com.baomidou.mybatisplus.annotation.Version;
 import com.baomidou.mybatisplus.core.MybatisConfiguration;
 import com.baomidou.mybatisplus.core.MybatisSqlSessionFactoryBuilder;
+import com.baomidou.mybatisplus.core.conditions.update.UpdateWrapper;
 import com.baomidou.mybatisplus.core.mapper.BaseMapper;
 import com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.inner.OptimisticLockerInnerInterceptor;
@@ -58,6 +59,8 @@ class VersionConflictsTest {
     private static final int RETRIES_WITHOUT_LOADING = 106;
     private static final int NEVER_FLUSHES = 107;
     private static final int WAITS = 108;
+    private static final int BY_A_WRAPPER = 109;
+    private static final int TESTS_A_WRAPPER = 110;
 
     private static boolean isSaved(Purses purses, Purse purse) {
         return purses.updateById(purse) > 0;
@@ -129,6 +132,17 @@ class VersionConflictsTest {
                 if (lastVersion == NEVER_FLUSHES) {
                     try (SqlSession session = sessions.openSession(ExecutorType.BATCH)) {
                         session.getMapper(Purses.class).updateById(new Purse(7));
+                        purses.selectCount(null);
+                    }
+                    return;
+                }
+                if (lastVersion == BY_A_WRAPPER) {
+                    purses.update(stale, new UpdateWrapper<Purse>().eq("id", 1));
+                    return;
+                }
+                if (lastVersion == TESTS_A_WRAPPER) {
+                    if (purses.update(stale, new UpdateWrapper<Purse>().eq("id", 1)) > 0) {
+                        fail("its version is stale");
                     }
                     return;
                 }
@@ -147,6 +161,8 @@ class VersionConflictsTest {
             }
             assertThatThrownBy(Banks.hold(context, NEVER_FLUSHES)::get).hasStackTraceContaining("nothing has flushed");
             if (executor == ExecutorType.SIMPLE) {
+                assertThatThrownBy(Banks.hold(context, BY_A_WRAPPER)::get).hasStackTraceContaining("another @Version");
+                Banks.hold(context, TESTS_A_WRAPPER).get();
                 Banks.hold(context, RETRIES).get();
                 assertThat(db.queryForObject("select held from purse", Integer.class)).isEqualTo(30);
             }
