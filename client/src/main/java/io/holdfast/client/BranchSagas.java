@@ -34,6 +34,10 @@ final class BranchSagas {
         return !started.isEmpty();
     }
 
+    boolean hasStartedOrSent() {
+        return hasStarted() || !messages.isEmpty();
+    }
+
     /** Whether all that it has started are. */
     boolean areConfirmed() {
         return started.values().stream().map(Supplier::get).allMatch(Outcome.Confirmed.class::isInstance);
@@ -76,10 +80,11 @@ final class BranchSagas {
     }
 
     /** What a step records. */
-    StepSagas notes() {
+    StepSagas notes(RecordedReads reads) {
         return new StepSagas(started.keySet().stream().filter(gid -> !isDecided(gid)).toList(), List.copyOf(messages),
                 asked.values().stream()
-                        .filter(Outcome.Confirmed.class::isInstance).map(Outcome::gid).toList());
+                        .filter(Outcome.Confirmed.class::isInstance).map(Outcome::gid).toList(),
+                reads);
     }
 
     private boolean isDecided(String gid) {
@@ -117,6 +122,20 @@ final class BranchSagas {
     static @Nullable Outcome<Void> find(Link link, String gid) {
         try {
             return Outcomes.of(link.find(gid));
+        } catch (RefusedException e) {
+            if (e.code() == ErrorCode.NOT_FOUND) {
+                return null;
+            }
+            throw OpenTransaction.refusedBegin(e);
+        } catch (NoAnswerException e) {
+            throw e.asUnavailable();
+        }
+    }
+
+    /** Null if the coordinator does not know the transaction, or that has no such label. */
+    static @Nullable String label(Link link, String gid, String name) {
+        try {
+            return link.label(gid, name);
         } catch (RefusedException e) {
             if (e.code() == ErrorCode.NOT_FOUND) {
                 return null;

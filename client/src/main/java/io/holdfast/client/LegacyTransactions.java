@@ -35,33 +35,25 @@ final class LegacyTransactions {
 
     /** Labels a new transaction with a derived gid, which may have the legacy form. */
     static void distinguish(Map<String, String> labels, String input) {
+        addIfPossible(labels, LABEL, input);
+    }
+
+    /** Adds a label of the library, unless the application has used the room for it. */
+    static void addIfPossible(Map<String, String> labels, String name, String value) {
         if (labels.size() <= MAX_OTHER_LABELS) {
-            labels.put(LABEL, input);
+            labels.put(name, value);
         }
     }
 
     /** Whether an existing transaction with a derived gid is known to have had another input. */
     boolean hasOtherInput(String gid, String input) {
-        String recorded = input(client.link(), gid);
+        String recorded = BranchSagas.label(client.link(), gid, LABEL);
         return recorded != null && !recorded.equals(input);
     }
 
     /** Whether this version has begun a transaction with this derived gid. */
     static boolean isDistinguished(Link link, String gid) {
-        return input(link, gid) != null;
-    }
-
-    private static @Nullable String input(Link link, String gid) {
-        try {
-            return link.label(gid, LABEL);
-        } catch (RefusedException e) {
-            if (e.code() == ErrorCode.NOT_FOUND) {
-                return null;
-            }
-            throw OpenTransaction.refusedBegin(e);
-        } catch (NoAnswerException e) {
-            throw e.asUnavailable();
-        }
+        return BranchSagas.label(link, gid, LABEL) != null;
     }
 
     /** The gid under which an earlier version has started a Saga or a TCC with these calls; null if it has not. */

@@ -80,6 +80,10 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
         }
         if (scope instanceof BranchScope branch) {
             branch.sagas().requireSomethingToUndo(client.link());
+            String reads = RecordedReads.labelFor(branch, client.link(), id);
+            if (reads != null) {
+                LegacyTransactions.addIfPossible(labels, RecordedReads.LABEL, reads);
+            }
             branch.startingSaga(id, () -> client.ask(id));
         }
         try {

@@ -122,6 +122,10 @@ final class StepInputs {
         return StepSagas.json(withoutInput(stored));
     }
 
+    static RecordedReads reads(String stored) {
+        return StepSagas.in(withoutInput(stored)).reads();
+    }
+
     /** Earlier releases stored a null result in the same way, and without a mark. */
     static boolean hadNoResult(String stored) {
         return Undoing.in(stored) != null && json(stored).isEmpty();

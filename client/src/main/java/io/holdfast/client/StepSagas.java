@@ -12,17 +12,20 @@ import java.util.stream.Stream;
  * @param open      started by the step, and undecided when it ended
  * @param messages  sent by the step
  * @param confirmed seen confirmed by the step
+ * @param reads     of the workflow before the step, which those Sagas and messages may change; one more line
  */
-record StepSagas(List<String> open, List<String> messages, List<String> confirmed) {
+record StepSagas(List<String> open, List<String> messages, List<String> confirmed, RecordedReads reads) {
 
-    static final StepSagas NONE = new StepSagas(List.of(), List.of(), List.of());
+    static final StepSagas NONE = new StepSagas(List.of(), List.of(), List.of(), RecordedReads.NONE);
 
     private static final String OPEN = "?";
     private static final String MESSAGE = "&";
     private static final String CONFIRMED = "!";
+    private static final String READS = "%";
 
     static StepSagas in(String stored) {
-        return new StepSagas(marked(stored, OPEN), marked(stored, MESSAGE), marked(stored, CONFIRMED));
+        return new StepSagas(marked(stored, OPEN), marked(stored, MESSAGE), marked(stored, CONFIRMED),
+                new RecordedReads(String.join("", marked(stored, READS))));
     }
 
     private static List<String> marked(String stored, String mark) {
@@ -36,7 +39,8 @@ record StepSagas(List<String> open, List<String> messages, List<String> confirme
 
     private static int length(String stored) {
         int end = 0;
-        while (stored.startsWith(OPEN, end) || stored.startsWith(MESSAGE, end) || stored.startsWith(CONFIRMED, end)) {
+        while (stored.startsWith(OPEN, end) || stored.startsWith(MESSAGE, end) || stored.startsWith(CONFIRMED, end)
+                || stored.startsWith(READS, end)) {
             end = stored.indexOf('\n', end) + 1;
         }
         return end;
@@ -45,13 +49,14 @@ record StepSagas(List<String> open, List<String> messages, List<String> confirme
     /** Those that are not known to be confirmed. */
     StepSagas without(Set<String> known) {
         return new StepSagas(open.stream().filter(gid -> !known.contains(gid)).toList(),
-                messages.stream().filter(gid -> !known.contains(gid)).toList(), List.of());
+                messages.stream().filter(gid -> !known.contains(gid)).toList(), List.of(), reads);
     }
 
     String stored(String json) {
         return Stream
                 .of(open.stream().map(OPEN::concat), messages.stream().map(MESSAGE::concat),
-                        confirmed.stream().map(CONFIRMED::concat))
+                        confirmed.stream().map(CONFIRMED::concat),
+                        Stream.of(reads).filter(any -> !any.isEmpty()).map(any -> READS + any.text()))
                 .flatMap(lines -> lines)
                 .map(line -> line + "\n").collect(Collectors.joining()) + json;
     }

@@ -39,11 +39,16 @@ final class WorkflowStep<T extends @Nullable Object> {
         String stored = Scope.call(scope, () -> steps.step(name, () -> {
             inputs.requireConsistent(input);
             String json = run();
-            return input.stored(scope.sagas().notes().stored(json));
+            RecordedReads reads = RecordedReads.of(steps.checks().values(scope.sagas().hasStartedOrSent()));
+            return input.stored(scope.sagas().notes(reads).stored(json));
         }, undo == null ? null : undoneBy(undo, input)));
         try {
             if (steps.takesBack()) {
                 StepInputs.requireSameUndoing(input, stored);
+            }
+            RecordedReads reads = StepInputs.reads(stored);
+            if (!reads.isEmpty()) {
+                reads.requireSame(steps.checks().values(true), "step \"" + name + "\" ran");
             }
             inputs.replayed(input, stored);
             if (number == 1) {
@@ -77,7 +82,7 @@ final class WorkflowStep<T extends @Nullable Object> {
             throw recorded;
         } catch (Exception e) {
             threadLocals.revert();
-            if (scope.hasGivenKey()) {
+            if (scope.hasGivenKey() || scope.sagas().hasStarted()) {
                 steps.keepPosition();
             }
             if (e instanceof OngoingException) {
@@ -129,6 +134,12 @@ final class WorkflowStep<T extends @Nullable Object> {
     }
 
     private static String simpleName(Object value) {
+        if (value.getClass().getName().startsWith("kotlin.jvm.internal.Ref$")) {
+            return "a local var";
+        }
+        if (value.getClass().getName().startsWith("com.baomidou.mybatisplus.core.conditions.")) {
+            return "a wrapper of MyBatis-Plus";
+        }
         return value.getClass().isArray()
                 ? "an array"
                 : value.getClass().getName().replaceFirst(".*[.$](?=\\p{L})", "");

@@ -18,9 +18,9 @@ class BranchSagasTest {
                     throw new RefusedException(ErrorCode.NOT_FOUND, "no such transaction", null);
                 });
         BranchSagas sagas = new BranchSagas();
-        sagas.undoing(new StepSagas(List.of(), List.of("mail"), List.of()));
+        sagas.undoing(new StepSagas(List.of(), List.of("mail"), List.of(), RecordedReads.NONE));
         assertThatThrownBy(() -> sagas.requireSomethingToUndo(link)).hasMessageContaining("past the retention");
-        sagas.undoing(new StepSagas(List.of("debit"), List.of(), List.of()));
+        sagas.undoing(new StepSagas(List.of("debit"), List.of(), List.of(), RecordedReads.NONE));
 
         assertThatThrownBy(() -> sagas.requireSomethingToUndo(link)).hasMessageContaining("past the retention");
     }

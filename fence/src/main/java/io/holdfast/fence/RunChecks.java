@@ -1,8 +1,12 @@
 package io.holdfast.fence;
 
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * What one run of a workflow has to verify in later transactions. For one thread.
@@ -13,12 +17,24 @@ public final class RunChecks {
     /** Each of them keeps an entity or a result in memory until the run ends. */
     static final int MAX_FINAL_CHECKS = 200_000;
     /** Each of them costs a query in each step. */
-    private static final int MAX_STEP_CHECKS = 40;
+    private static final int MAX_READS = 40;
+
+    /** Data that the workflow has read between steps. Both methods get the names of the steps so far. */
+    public interface Read {
+        /** Called in the transaction of a step; throws if that sees other values. */
+        void verify(List<String> steps);
+
+        /** What the workflow may still use of it, as text that is the same in every process, by description. */
+        Map<String, String> values(List<String> steps);
+
+        /** Whether {@link #verify} can read it again. */
+        boolean isVerifiable();
+    }
 
     private final boolean takesBack;
     private final Consumer<RuntimeException> endRun;
     private final List<Runnable> finalChecks = new ArrayList<>();
-    private final List<Consumer<List<String>>> stepChecks = new ArrayList<>();
+    private final List<Read> reads = new ArrayList<>();
     private final List<String> steps = new ArrayList<>();
 
     RunChecks(boolean takesBack, Consumer<RuntimeException> endRun) {
@@ -37,11 +53,30 @@ public final class RunChecks {
         finalChecks.add(check);
     }
 
-    /** Adds a check for the transaction of each later step, which gets the names of the steps so far. A compensation runs none. */
-    public void afterSteps(Consumer<List<String>> check) {
-        if (!takesBack && stepChecks.size() < MAX_STEP_CHECKS) {
-            stepChecks.add(check);
+    /** Watches a read during the later steps. A compensation watches none. */
+    public void watch(Supplier<Read> read) {
+        if (!takesBack && reads.size() < MAX_READS) {
+            reads.add(read.get());
         }
+    }
+
+    /**
+     * The values of the reads so far, by description, for comparison with another run.
+     *
+     * @param withVerifiable whether to include those that {@link #verifyStep} checks
+     */
+    public Map<String, String> values(boolean withVerifiable) {
+        Map<String, String> values = new LinkedHashMap<>();
+        Map<String, Integer> occurrences = new HashMap<>();
+        for (Read read : reads) {
+            if (withVerifiable || !read.isVerifiable()) {
+                read.values(steps).forEach((description, value) -> {
+                    int occurrence = occurrences.merge(description, 1, Integer::sum);
+                    values.put(occurrence == 1 ? description : description + " (read " + occurrence + ")", value);
+                });
+            }
+        }
+        return values;
     }
 
     void reached(String step) {
@@ -50,7 +85,7 @@ public final class RunChecks {
 
     /** Called when the work of a step has returned or waits. */
     public void verifyStep() {
-        stepChecks.forEach(check -> check.accept(steps));
+        reads.forEach(read -> read.verify(steps));
     }
 
     void verifyEnd() {

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.asm.Type;
@@ -30,11 +31,12 @@ import org.springframework.util.ReflectionUtils;
  *
  * @param between the fields that the code between the steps uses
  * @param byStep  by the name of a step, the fields that it uses of classes which it neither loads nor creates itself
+ * @param copies  whether the code between the steps calls a library that copies properties by their names
  */
-record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep) {
+record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep, boolean copies) {
 
     static final String CODE = "P17";
-    static final DecidingReads NONE = new DecidingReads(Set.of(), Map.of());
+    static final DecidingReads NONE = new DecidingReads(Set.of(), Map.of(), false);
 
     private static final Logger LOG = LoggerFactory.getLogger(DecidingReads.class);
     private static final Pattern COPIES = Pattern
@@ -50,9 +52,12 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep) {
         ReachableCode code = new ReachableCode(definition.beans(), participant);
         Set<Field> between = new HashSet<>();
         Map<String, Set<Field>> byStep = new HashMap<>();
+        boolean copies = false;
         try {
             for (Method action : definition.operations().stream().filter(ParticipantDefinition::isAction).toList()) {
-                fields(outside, outside.regionOf(action)).forEach(between::add);
+                CodeRegion region = outside.regionOf(action);
+                fields(outside, region).forEach(between::add);
+                copies |= region.calls().stream().anyMatch(DecidingReads::isCopy);
                 code.firstLambdasOf(action, DecidingReads::isStep).forEach((task, work) -> {
                     if (task.label() != null) {
                         Stream.concat(fields(code, work), passedAsAWhole(code, task, work))
@@ -61,7 +66,7 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep) {
                     }
                 });
             }
-            return new DecidingReads(between, byStep);
+            return new DecidingReads(between, byStep, copies);
         } catch (LinkageError | TypeNotPresentException e) {
             LOG.debug("The reads of branch {} cannot be checked", definition.branch(), e);
             return NONE;
@@ -91,6 +96,10 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep) {
                     || call.signature().contains("(Ljava/lang/Object;)")
                             && WritingCalls.entitiesOf(call).anyMatch(type::isAssignableFrom);
         }
+        return isCopy(call);
+    }
+
+    private static boolean isCopy(Call call) {
         return call.signature().contains("(Ljava/lang/Object;") && COPIES.matcher(call.methodName()).matches();
     }
 
@@ -123,29 +132,36 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep) {
 
     /** The fields of an object that the workflow may still use after these steps. */
     Set<Field> usedOf(Object object, List<String> passedSteps) {
-        return Stream.concat(between.stream(), byStep.entrySet().stream()
+        Set<Field> used = Stream.concat(between.stream(), byStep.entrySet().stream()
                 .filter(step -> !passedSteps.contains(step.getKey())).flatMap(step -> step.getValue().stream()))
-                .filter(field -> field.getDeclaringClass().isInstance(object)).collect(Collectors.toSet());
-    }
-
-    /** Repeats a query of the workflow at the end of each later step. */
-    void watch(RecordedSteps steps, String name, List<?> rows, Supplier<List<?>> query) {
-        if (rows.size() <= QueryResult.MAX_ROWS) {
-            Object sample = rows.isEmpty() ? null : rows.get(0);
-            // The fields of a lazy proxy are empty.
-            Object read = sample == null || sample.getClass().getName().contains("$HibernateProxy") ? "" : sample;
-            QueryResult result = new QueryResult(rows, usedOf(read, List.of()));
-            requireUnchanged(steps, read, used -> result.change(query, used).map(change -> change + " of " + name));
+                .collect(Collectors.toSet());
+        Set<String> copied = copies ? used.stream().map(Field::getName).collect(Collectors.toSet()) : Set.of();
+        used.removeIf(field -> !field.getDeclaringClass().isInstance(object));
+        if (!copied.isEmpty() && !ReachableCode.isLibrary(object.getClass())) {
+            ReflectionUtils.doWithFields(object.getClass(), used::add,
+                    field -> copied.contains(field.getName()) && !Modifier.isStatic(field.getModifiers()));
         }
+        return used;
     }
 
-    /** @param change describes what differs, in the transaction of a step, in these fields of what the workflow has read */
-    void requireUnchanged(RecordedSteps steps, Object read, Function<Set<Field>, Optional<String>> change) {
-        steps.checks().afterSteps(passed -> change.apply(usedOf(read, passed)).ifPresent(value -> {
-            throw new IllegalStateException("[holdfast " + CODE + "] " + value + " has changed by the end of step \""
-                    + passed.get(passed.size() - 1) + "\". The workflow has read it between steps, and uses it there or"
-                    + " in a later step, where a replay would have the new value. Read it in a step that returns it. If"
-                    + " nothing depends on it, set " + DeclarationChecks.SETTING + "=" + CODE);
-        }));
+    /** @param query repeats it at the end of each later step; null if that is not possible, so that only a replay can compare it */
+    void watch(RecordedSteps steps, String name, List<?> rows, @Nullable Supplier<List<?>> query) {
+        if (rows.size() > QueryResult.MAX_ROWS) {
+            return;
+        }
+        Object sample = rows.isEmpty() ? null : rows.get(0);
+        // The fields of a lazy proxy are empty.
+        Object read = sample == null || sample.getClass().getName().contains("$HibernateProxy") ? "" : sample;
+        steps.checks().watch(() -> {
+            QueryResult result = new QueryResult(rows, usedOf(read, List.of()));
+            return new WatchedRead(name, result, passed -> usedOf(read, passed),
+                    query == null ? null : used -> result.change(query, used).map(change -> change + " of " + name));
+        });
+    }
+
+    /** @param change describes what differs, in the transaction of a step, in these fields of the entity */
+    void watchEntity(RecordedSteps steps, String name, Object entity, Function<Set<Field>, Optional<String>> change) {
+        steps.checks().watch(() -> new WatchedRead(name, new QueryResult(List.of(entity), usedOf(entity, List.of())),
+                passed -> usedOf(entity, passed), change));
     }
 }

@@ -30,14 +30,16 @@ final class EntitiesBetweenSteps {
                 throw new IllegalStateException(attribute + " was changed between the steps of a workflow and not"
                         + " saved. Load and change the entity in a step");
             }));
-            watchDecisions(event.getEntity(), loaded, steps);
+            watchDecisions(event, loaded, steps);
         }
     }
 
-    private static void watchDecisions(Object entity, LoadedEntity loaded, RecordedSteps steps) {
+    private static void watchDecisions(PostLoadEvent event, LoadedEntity loaded, RecordedSteps steps) {
+        Object entity = event.getEntity();
         DecidingReads reads = DecidingReads.current();
         if (loaded.hasAny(names(reads.usedOf(entity, List.of())))) {
-            reads.requireUnchanged(steps, entity, used -> loaded.overwrittenAttribute(names(used), steps::stored));
+            reads.watchEntity(steps, event.getPersister().getEntityName() + " " + event.getId(), entity,
+                    used -> loaded.overwrittenAttribute(names(used), steps::stored));
         }
     }
 

@@ -16,9 +16,9 @@ final class MyBatisPlugins implements BeanPostProcessor {
         if (bean instanceof SqlSessionFactory sessions && sessions.getConfiguration() != null) {
             install(sessions.getConfiguration());
             Environment environment = sessions.getConfiguration().getEnvironment();
-            // A router may have sent the query to another database than that of the step.
-            if (environment != null && TargetRouter.of(environment.getDataSource()) == null) {
-                sessions.getConfiguration().addInterceptor(new QueriesBetweenSteps(sessions));
+            if (environment != null) {
+                sessions.getConfiguration().addInterceptor(
+                        new QueriesBetweenSteps(sessions, TargetRouter.of(environment.getDataSource()) != null));
             }
         } else if (bean instanceof SqlSessionTemplate template && template.getExecutorType() == ExecutorType.BATCH
                 && template.getConfiguration().getDefaultExecutorType() != ExecutorType.BATCH) {

@@ -18,12 +18,16 @@ import org.apache.ibatis.session.SqlSessionFactory;
 import org.jspecify.annotations.Nullable;
 import org.mybatis.spring.SqlSessionUtils;
 
-/** Check P17 for MyBatis: repeats at the end of each step the queries that a workflow has run between its steps. */
+/**
+ * Check P17 for MyBatis: watches the queries that a workflow runs between its steps.
+ *
+ * @param isRouted whether a query may have gone to another database than that of a step
+ */
 @Intercepts({@Signature(type = Executor.class, method = "query", args = {MappedStatement.class, Object.class,
         RowBounds.class, ResultHandler.class}),
         @Signature(type = Executor.class, method = "query", args = {MappedStatement.class, Object.class,
                 RowBounds.class, ResultHandler.class, CacheKey.class, BoundSql.class})})
-record QueriesBetweenSteps(SqlSessionFactory sessions) implements Interceptor {
+record QueriesBetweenSteps(SqlSessionFactory sessions, boolean isRouted) implements Interceptor {
 
     @Override
     public Object plugin(Object target) {
@@ -37,12 +41,12 @@ record QueriesBetweenSteps(SqlSessionFactory sessions) implements Interceptor {
         Object result = invocation.proceed();
         RecordedSteps steps = RecordedSteps.current();
         Object[] arguments = invocation.getArgs();
-        if (steps != null && result instanceof List<?> rows && arguments[3] == null && isRepeatable(arguments)
-                && !ShardedConnections
-                        .countsReads(((Executor) invocation.getTarget()).getTransaction().getConnection())) {
+        if (steps != null && result instanceof List<?> rows && arguments[3] == null) {
             String statement = ((MappedStatement) arguments[0]).getId();
+            boolean canRepeat = !isRouted && isRepeatable(arguments) && !ShardedConnections
+                    .countsReads(((Executor) invocation.getTarget()).getTransaction().getConnection());
             DecidingReads.current().watch(steps, statement, rows,
-                    () -> query(statement, arguments[1], (RowBounds) arguments[2]));
+                    canRepeat ? () -> query(statement, arguments[1], (RowBounds) arguments[2]) : null);
         }
         return result;
     }

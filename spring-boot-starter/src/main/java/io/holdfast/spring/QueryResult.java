@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -30,6 +32,7 @@ final class QueryResult {
     /** A larger result is not read again in each step. */
     static final int MAX_ROWS = 1_000;
     private static final int MAX_DEPTH = 4;
+    private static final String SIZE = "the number of rows";
     private static final String WHOLE = "the result";
 
     private final List<?> rows;
@@ -45,13 +48,39 @@ final class QueryResult {
     Optional<String> change(Supplier<List<?>> query, Set<Field> used) {
         List<Map<String, @Nullable Object>> stored = values(query.get(), used);
         if (stored.size() != rows.size()) {
-            return Optional.of("the number of rows");
+            return Optional.of(SIZE);
         }
+        return unmodified(used).filter(name -> !column(stored, name).equals(column(original, name))).findFirst();
+    }
+
+    /** The columns that the workflow has not changed in its own copy. */
+    private Stream<String> unmodified(Set<Field> used) {
         List<Map<String, @Nullable Object>> own = values(rows, used);
         return own.stream().flatMap(row -> row.keySet().stream()).distinct()
-                .filter(name -> column(own, name).equals(column(original, name))
-                        && !column(stored, name).equals(column(original, name)))
-                .findFirst();
+                .filter(name -> column(own, name).equals(column(original, name)));
+    }
+
+    /** The number of rows and those columns, in a form that is the same in every process. */
+    Map<String, String> texts(Set<Field> used) {
+        Map<String, String> texts = new TreeMap<>(Map.of(SIZE, Integer.toString(rows.size())));
+        unmodified(used).forEach(name -> texts.put(name, text(column(original, name))));
+        return texts;
+    }
+
+    /** Of a value from {@link #content}. */
+    private static String text(@Nullable Object content) {
+        if (content instanceof Optional<?> optional) {
+            return text(optional.orElse(null));
+        }
+        if (content instanceof Map<?, ?> counts) {
+            return counts.entrySet().stream().map(entry -> text(entry.getKey()) + "*" + entry.getValue()).sorted()
+                    .toList().toString();
+        }
+        if (content instanceof List<?> items) {
+            return items.stream().map(QueryResult::text).toList().toString();
+        }
+        // The text of a date depends on the time zone of the process.
+        return content instanceof Date date ? Long.toString(date.getTime()) : String.valueOf(content);
     }
 
     private static Object column(List<Map<String, @Nullable Object>> rows, String name) {

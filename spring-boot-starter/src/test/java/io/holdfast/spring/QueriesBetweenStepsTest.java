@@ -3,16 +3,21 @@ package io.holdfast.spring;
 import static io.holdfast.client.Workflow.step;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import io.holdfast.client.BranchMethod;
 import io.holdfast.client.Client;
+import io.holdfast.client.Holdfast;
 import io.holdfast.client.link.Answer;
 import io.holdfast.client.link.BranchRequest;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.apache.ibatis.annotations.Select;
@@ -38,6 +43,7 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.BeanUtils;
 import org.springframework.context.ApplicationContext;
 import org.springframework.data.repository.Repository;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
 /** A step must not change what its workflow reads with MyBatis and uses between steps. */
 class QueriesBetweenStepsTest {
@@ -56,6 +62,22 @@ class QueriesBetweenStepsTest {
 
     static class Funds {
         public int free;
+    }
+
+    public static class Row {
+        private int spent;
+
+        public int getSpent() {
+            return spent;
+        }
+    }
+
+    public static class View {
+        private int spent;
+
+        public void setSpent(int spent) {
+            this.spent = spent;
+        }
     }
 
     static class Copy {
@@ -83,6 +105,9 @@ class QueriesBetweenStepsTest {
 
         @Select("select spent from account")
         Copy copy();
+
+        @Select("select spent from account")
+        Row row();
 
         @Select("select free from account")
         Funds funds();
@@ -142,19 +167,96 @@ class QueriesBetweenStepsTest {
             AS_A_MAP + ", P17] the result, 100/0/0", AS_A_WHOLE + ", P17] the property spent, 100/0/0"})
     void onlyTheUsedValuesCount(int amount, String response, String account) {
         DataSource database = Banks.database();
+        Accounts accounts = accounts(database, amount == AS_A_MAP ? List.of(new Paging()) : List.of());
+        Banks.on(database).withPropertyValues("holdfast.branches.payment.fence=steps")
+                .withBean(Checkout.class, () -> new Checkout(database, accounts)).run(context -> {
+                    assertThat(deliver(context, amount)).asString().contains(response);
+                    assertThat(Banks.account(context)).isEqualTo(account);
+                });
+    }
+
+    private static Accounts accounts(DataSource database, List<Interceptor> outerPlugins) {
         Configuration configuration = new Configuration(
                 new Environment("test", new SpringManagedTransactionFactory(), database));
         configuration.addMapper(Accounts.class);
         SqlSessionFactory sessions = new SqlSessionFactoryBuilder().build(configuration);
         new MyBatisPlugins().postProcessAfterInitialization(sessions, "sessions");
-        if (amount == AS_A_MAP) {
-            configuration.addInterceptor(new Paging());
-        }
-        Accounts accounts = new SqlSessionTemplate(sessions).getMapper(Accounts.class);
+        outerPlugins.forEach(configuration::addInterceptor);
+        return new SqlSessionTemplate(sessions).getMapper(Accounts.class);
+    }
+
+    @Test
+    void aPropertyCountsIfItsCopyIsUsed() {
+        DataSource database = Banks.database();
+        Accounts accounts = accounts(database, List.of());
         Banks.on(database).withPropertyValues("holdfast.branches.payment.fence=steps")
-                .withBean(Checkout.class, () -> new Checkout(database, accounts)).run(context -> {
-                    assertThat(deliver(context, amount)).asString().contains(response);
-                    assertThat(Banks.account(context)).isEqualTo(account);
+                .withBean(Banks.Till.class, () -> new Banks.Till(database) {
+                    @Override
+                    public void pay(int amount) {
+                        View view = new View();
+                        BeanUtils.copyProperties(accounts.row(), view);
+                        int price = view.spent == 0 ? amount : amount / 2;
+                        step("pay", () -> Banks.move(db, "free", "spent", price));
+                    }
+                }).run(context -> assertThat(deliver(context, 30)).asString().contains("P17] the property spent"));
+    }
+
+    enum Change {
+        BY_A_SAGA, BY_A_SAGA_OF_A_WAITING_STEP, BEHIND_A_ROUTER, BY_OTHERS, NONE
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BY_A_SAGA, P17] the result", "BY_A_SAGA_OF_A_WAITING_STEP, P17] the result",
+            "BEHIND_A_ROUTER, P17] the result", "BY_OTHERS, Done", "NONE, Done"})
+    void aChangeThatAStepCannotSeeStopsEveryReplay(Change change, String response) {
+        DataSource database = Banks.database();
+        AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
+            @Override
+            protected Object determineCurrentLookupKey() {
+                return "only";
+            }
+        };
+        router.setTargetDataSources(Map.of("only", database));
+        router.afterPropertiesSet();
+        Accounts accounts = accounts(change == Change.BEHIND_A_ROUTER ? router : database, List.of());
+        AtomicBoolean waits = new AtomicBoolean(true);
+        AtomicReference<Holdfast> holdfast = new AtomicReference<>();
+        Runnable waiting = () -> {
+            if (waits.get()) {
+                throw new OngoingException();
+            }
+        };
+        Runnable saga = () -> {
+            Holdfast client = Objects.requireNonNull(holdfast.get());
+            client.saga().then(client.branch(MessagesTest.Mail.class)::send, "paid").start();
+        };
+        Banks.on(database).withPropertyValues("holdfast.branches.payment.fence=steps").withBean(MessagesTest.Post.class)
+                .withBean(Banks.Till.class, () -> new Banks.Till(database) {
+                    @Override
+                    public void pay(int amount) {
+                        boolean isFirst = accounts.held() == 0;
+                        step("pay", () -> {
+                            if (change != Change.BEHIND_A_ROUTER && change != Change.BY_OTHERS) {
+                                saga.run();
+                            }
+                            if (change == Change.BY_A_SAGA_OF_A_WAITING_STEP) {
+                                waiting.run();
+                            }
+                        });
+                        step("wait", waiting);
+                        if (isFirst) {
+                            step("bonus", () -> Banks.move(db, "free", "spent", 1));
+                        }
+                    }
+                }).run(context -> {
+                    holdfast.set(context.getBean(Holdfast.class));
+                    assertThat(deliver(context, 1)).isInstanceOf(Answer.Ongoing.class);
+                    if (change != Change.NONE) {
+                        Banks.move(database, "free", "held", 10);
+                    }
+                    waits.set(false);
+                    assertThat(deliver(context, 1)).asString().contains(response);
+                    assertThat(deliver(context, 1)).asString().contains(response);
                 });
     }
 
