@@ -31,7 +31,7 @@ final class BranchScope extends Scope {
     private final Set<String> sent = ConcurrentHashMap.newKeySet(0);
     private final Positions positions = new Positions();
     private final BranchSagas sagas = new BranchSagas();
-    private final NestedAttempts attempts = new NestedAttempts();
+    private final NestedAttempts attempts = new NestedAttempts(this::gidAfterLast);
     private final Queue<Runnable> finalChecks = new ConcurrentLinkedQueue<>();
     private @Nullable StepInputs stepInputs;
     private volatile boolean hasGivenKey;
@@ -150,10 +150,15 @@ final class BranchScope extends Scope {
         return new DerivedGid(gidPrefix(), role, isForward(), position);
     }
 
+    /** The derived gid of the last transaction that this attempt has begun, or of one that many positions later. */
+    String gidAfterLast(int offset) {
+        return derived(positions.peek(offset)).ofTransaction();
+    }
+
     /** Of a step whose work has ended: a Saga that only an earlier run has started, and that is not cancelled; null for none. */
     @Nullable
     String skippedSaga() {
-        String next = derived(positions.peek()).unqualified();
+        String next = gidAfterLast(1);
         return offer != null && offer.mayHaveEffect(next) ? next : null;
     }
 

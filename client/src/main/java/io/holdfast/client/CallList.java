@@ -92,7 +92,7 @@ abstract class CallList<P> implements Calls<P> {
         }
         DerivedGid derived = branch.nextGid();
         LegacyTransactions.distinguish(labels, fingerprint());
-        String own = derived.isForward() ? derived.unqualified() : derived.qualified();
+        String own = derived.ofTransaction();
         String legacy = own.equals(derived.legacy(0))
                 ? null
                 : new LegacyTransactions(client).find(branch, derived, this instanceof Saga, stages);
@@ -102,9 +102,13 @@ abstract class CallList<P> implements Calls<P> {
     /** As {@link #gidFor}, for a caller that waits for the outcome. A Try is not retried, so its transactions have one attempt. */
     final String awaitedGidFor(@Nullable Scope scope) {
         String first = gidFor(scope);
-        return gid == null && scope instanceof BranchScope branch && branch.operation() != Operation.TRY
-                ? branch.attempts().gid(client, first)
-                : first;
+        if (gid != null || !(scope instanceof BranchScope branch) || branch.operation() == Operation.TRY) {
+            return first;
+        }
+        while (branch.attempts().wasReplaced(first)) {
+            first = gidFor(scope);
+        }
+        return branch.attempts().gid(client.link(), first);
     }
 
     /** Identifies what the coordinator does not compare when a derived gid is used again. */

@@ -26,9 +26,9 @@ record DerivedGid(String prefix, String role, boolean isForward, Positions.Posit
         return attempt == 1 ? first : first + ".retry-" + attempt;
     }
 
-    /** The form for the transactions of forward operations. */
-    String unqualified() {
-        return prefix + position.number();
+    /** Of a Saga or TCC. Those of forward operations do not name their role. */
+    String ofTransaction() {
+        return isForward ? prefix + position.number() : qualified();
     }
 
     String qualified() {

@@ -228,7 +228,11 @@ final class Offer implements Participant {
         } catch (OngoingException commits) {
             scope.runFinalChecks();
             throw commits;
+        } catch (RejectedException rejection) {
+            scope.attempts().requireAllReached();
+            throw rejection;
         }
+        scope.attempts().requireAllReached();
         scope.runFinalChecks();
         if (request.operation() == Operation.CANCEL || request.operation() == Operation.COMPENSATE) {
             scope.sagas().requireNoUndecided();

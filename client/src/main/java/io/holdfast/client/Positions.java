@@ -20,9 +20,9 @@ final class Positions {
         return new Position(++transactions, ++all);
     }
 
-    /** What {@link #ofTransaction} would return. */
-    synchronized Position peek() {
-        return new Position(transactions + 1, all + 1);
+    /** The position of the last transaction so far, moved by an offset. */
+    synchronized Position peek(int offset) {
+        return new Position(transactions + offset, all + offset);
     }
 
     /** @param digest identifies its content */

@@ -3,6 +3,7 @@ package io.holdfast.client;
 import io.holdfast.api.Mode;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.Operation;
+import io.holdfast.api.RejectedException;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.TryCall.Planned;
 import java.nio.charset.StandardCharsets;
@@ -116,7 +117,12 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
         if (!isFirst) {
             transaction.requireNoMissedBranch(null);
             requireSameInput(transaction.gid());
-            return existing(transaction.gid(), hasValue);
+            Outcome<T> earlier = existing(transaction.gid(), hasValue);
+            if (earlier instanceof Outcome.Cancelled<T> cancelled && !(cancelled.cause() instanceof RejectedException)
+                    && Scope.current() instanceof BranchScope branch) {
+                branch.attempts().foundFailure();
+            }
+            return earlier;
         }
         if (thrown instanceof NoTransactionException none && none.gid().equals(transaction.gid())) {
             // It may have been confirmed long ago, so it is not called cancelled.
