@@ -144,7 +144,10 @@ final class VersionConflicts implements TransactionSynchronization {
     /** A retry of the whole method may pass the same entities again. */
     @Override
     public void afterCompletion(int status) {
-        if (status != STATUS_COMMITTED && owner != Owner.APPLICATION) {
+        if (status != STATUS_COMMITTED && owner == Owner.APPLICATION) {
+            // Its retry may get as far as a message.
+            RolledBackConflicts.remember(stale);
+        } else if (status != STATUS_COMMITTED) {
             stale.forEach((entity, version) -> VERSION_FIELDS.get(entity.getClass())
                     .ifPresent(field -> ReflectionUtils.setField(field, entity, version)));
         }
@@ -206,9 +209,11 @@ final class VersionConflicts implements TransactionSynchronization {
     }
 
     /** Another condition of the wrapper may have excluded the row, so a method that examines the count may continue. */
-    private void missedByWrapper(Object entity, Object version) {
-        if (!isExamined()) {
+    private void countedByWrapper(Object entity, Object version, int rows) {
+        if (rows == 0 ? !isExamined() : rows > 0 && stale.containsKey(entity)) {
             ignored.add(new Row(entity.getClass(), idOf(entity)));
+        }
+        if (rows == 0) {
             stale.putIfAbsent(entity, version);
         }
         if (isCommitting) {
@@ -261,20 +266,27 @@ final class VersionConflicts implements TransactionSynchronization {
 
         private static int update(Invocation invocation) throws ReflectiveOperationException {
             Object parameter = invocation.getArgs()[1];
-            Object entity = parameter instanceof Map<?, ?> values && values.containsKey(WRAPPER)
-                    && values.containsKey(ENTITY) ? values.get(ENTITY) : null;
+            Object entity = parameter instanceof Map<?, ?> values && values.containsKey(ENTITY)
+                    ? values.get(ENTITY)
+                    : null;
             Object version = entity == null ? null : versionOf(entity);
+            Object beforeRetry = entity == null || version == null ? null : RolledBackConflicts.take(entity);
             int rows = (Integer) invocation.proceed();
-            VersionConflicts conflicts = rows > 0 ? current() : currentOrNew();
+            VersionConflicts conflicts = rows > 0 && beforeRetry == null ? current() : currentOrNew();
             if (conflicts == null) {
                 return rows;
             }
             if (rows == BatchExecutor.BATCH_UPDATE_RETURN_VALUE) {
                 conflicts.unflushed.add(invocation.getTarget());
             }
+            if (entity != null && beforeRetry != null && !beforeRetry.equals(version)) {
+                conflicts.stale.putIfAbsent(entity, beforeRetry);
+            }
             // The plugin has raised the version if it has added it to the conditions.
-            if (rows == 0 && entity != null && version != null && !version.equals(versionOf(entity))) {
-                conflicts.missedByWrapper(entity, version);
+            if (parameter instanceof Map<?, ?> values && values.containsKey(WRAPPER) && entity != null
+                    && version != null
+                    && !version.equals(versionOf(entity))) {
+                conflicts.countedByWrapper(entity, version, rows);
             }
             conflicts.counted(parameter, rows, true);
             return rows;

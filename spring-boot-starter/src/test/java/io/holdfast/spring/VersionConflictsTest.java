@@ -61,6 +61,7 @@ class VersionConflictsTest {
     private static final int WAITS = 108;
     private static final int BY_A_WRAPPER = 109;
     private static final int TESTS_A_WRAPPER = 110;
+    private static final int REPEATS_A_WRAPPER = 111;
 
     private static boolean isSaved(Purses purses, Purse purse) {
         return purses.updateById(purse) > 0;
@@ -140,6 +141,12 @@ class VersionConflictsTest {
                     purses.update(stale, new UpdateWrapper<Purse>().eq("id", 1));
                     return;
                 }
+                if (lastVersion == REPEATS_A_WRAPPER) {
+                    while (purses.update(stale, new UpdateWrapper<Purse>().eq("id", 1)) == 0) {
+                        purses.selectCount(null);
+                    }
+                    return;
+                }
                 if (lastVersion == TESTS_A_WRAPPER) {
                     if (purses.update(stale, new UpdateWrapper<Purse>().eq("id", 1)) > 0) {
                         fail("its version is stale");
@@ -162,6 +169,8 @@ class VersionConflictsTest {
             assertThatThrownBy(Banks.hold(context, NEVER_FLUSHES)::get).hasStackTraceContaining("nothing has flushed");
             if (executor == ExecutorType.SIMPLE) {
                 assertThatThrownBy(Banks.hold(context, BY_A_WRAPPER)::get).hasStackTraceContaining("another @Version");
+                assertThatThrownBy(Banks.hold(context, REPEATS_A_WRAPPER)::get)
+                        .hasStackTraceContaining("another @Version");
                 Banks.hold(context, TESTS_A_WRAPPER).get();
                 Banks.hold(context, RETRIES).get();
                 assertThat(db.queryForObject("select held from purse", Integer.class)).isEqualTo(30);
@@ -183,6 +192,18 @@ class VersionConflictsTest {
                     Stream.of(new Purse(1)).filter(purse -> purses.updateById(purse) > 0)
                             .forEach(purse -> fail("its version is stale"));
                 });
+            }
+            if (executor == ExecutorType.SIMPLE) {
+                Purse retried = new Purse(
+                        Objects.requireNonNull(db.queryForObject("select version - 1 from purse", Integer.class)));
+                for (String failure : List.of("conflict", "another @Version", "conflict")) {
+                    assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
+                        if (purses.updateById(retried) == 0) {
+                            throw new IllegalStateException("conflict");
+                        }
+                        messages.then(context.getBean(Banks.Payment.class)::pay, 30).send();
+                    })).hasMessageContaining(failure);
+                }
             }
             Purse argument = new Purse(1);
             assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
