@@ -20,7 +20,8 @@ record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
     private static final Set<String> SHARED_DISPATCHERS = Set.of("getIO", "getDefault");
 
     static List<AwaitedTask> of(ReachableCode code, Method operation) {
-        return among(code.lambdasOf(operation));
+        List<Lambdas> all = code.lambdasOf(operation);
+        return withoutUnknownBlocks(among(all), all);
     }
 
     /** @param method the body, or the one that passes it as a lambda */
@@ -33,7 +34,7 @@ record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
             all.stream().filter(lambdas -> lambdas.task().callee().name().startsWith("runBlocking")).forEach(
                     lambdas -> tasks.add(new AwaitedTask(lambdas.path(), Handoff.COROUTINE, lambdas.calls().get())));
         }
-        return tasks;
+        return withoutUnknownBlocks(tasks, all);
     }
 
     /** An injected {@code Dispatchers.IO} or {@code Default} carries no transaction either. */
@@ -54,6 +55,14 @@ record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
             }
         }
         return tasks;
+    }
+
+    /** A block of {@code independently} that is not written at its call may contain any effect of its task. */
+    private static List<AwaitedTask> withoutUnknownBlocks(List<AwaitedTask> tasks, List<Lambdas> all) {
+        return all.stream().map(Lambdas::task)
+                .anyMatch(task -> IndependentCode.beginsBlock(task.callee()) && task.isUnknown())
+                        ? tasks.stream().filter(task -> !IndependentCode.hasBlock(task.calls())).toList()
+                        : tasks;
     }
 
     /** By name, the methods of the application that give a function from their parameters to another thread. */

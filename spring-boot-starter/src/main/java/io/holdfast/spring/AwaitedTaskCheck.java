@@ -28,11 +28,16 @@ final class AwaitedTaskCheck {
         return DeclarationChecks.isOn(beans, CODE);
     }
 
+    /** The code that this check reads: all except the blocks of {@code independently}, whose effects are meant to remain. */
+    static ReachableCode codeOf(ConfigurableListableBeanFactory beans, Object bean) {
+        return new ReachableCode(beans, bean, IndependentCode::beginsBlock);
+    }
+
     /** @throws WrongSetupException if a task of an operation or step writes */
     static void verifyOperation(ReachableCode code, Method operation) {
         for (AwaitedTask task : AwaitedTask.of(code, operation)) {
             requireNoDetachedChange(task, code.regionOf(operation));
-            for (Call call : effects(task)) {
+            for (Call call : task.calls()) {
                 if (writes(task, call)) {
                     throw refusal(task, call, "outside the database transaction of its branch, so the write would"
                             + " remain when the operation fails", "Write on the thread of the branch");
@@ -51,7 +56,7 @@ final class AwaitedTaskCheck {
             if (refusesWrites) {
                 requireNoDetachedChange(task, body);
             }
-            for (Call call : effects(task)) {
+            for (Call call : task.calls()) {
                 if (refusesWrites && writes(task, call)) {
                     throw refusal(task, call, "outside a branch, so the write would remain after a cancel",
                             "Make the write a branch");
@@ -85,7 +90,7 @@ final class AwaitedTaskCheck {
 
     /** Whether a task queries an entity, and its caller neither creates, saves nor queries one in another way. */
     private static boolean isLoadedOnlyBy(AwaitedTask task, Class<?> entity, CodeRegion caller) {
-        List<String> queries = effects(task).stream().filter(call -> accesses(call, entity)).map(Call::signature)
+        List<String> queries = task.calls().stream().filter(call -> accesses(call, entity)).map(Call::signature)
                 .toList();
         return !queries.isEmpty() && caller.created().noneMatch(entity.getName()::equals)
                 && caller.calls().stream().filter(call -> accesses(call, entity))
@@ -101,16 +106,6 @@ final class AwaitedTaskCheck {
     private static boolean writes(AwaitedTask task, Call call) {
         return WritingCalls.includes(call)
                 || WritingCalls.changesEntity(call) && task.calls().stream().anyMatch(WritingCalls::beginsTransaction);
-    }
-
-    private static List<Call> effects(AwaitedTask task) {
-        return isIndependent(task.calls()) ? List.of() : task.calls();
-    }
-
-    /** Whether the code declares that its effects are meant to remain. */
-    static boolean isIndependent(List<Call> calls) {
-        return calls.stream().anyMatch(
-                call -> call.type() == TransactionContext.class && call.methodName().equals("independently"));
     }
 
     private static boolean mayReserve(Call call) {

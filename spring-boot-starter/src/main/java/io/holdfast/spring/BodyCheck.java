@@ -6,6 +6,7 @@ import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Method;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -52,18 +53,29 @@ final class BodyCheck implements SmartInitializingSingleton {
     private void verify(Object bean, Set<Object> targets) {
         Class<?> type = ClassUtils.getUserClass(bean);
         ReachableCode code = new ReachableCode(beans, bean);
+        ReachableCode ofTasks = AwaitedTaskCheck.codeOf(beans, bean);
         BodyLambdas bodies = new BodyLambdas(type.getClassLoader());
         for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
-            if (AnnotatedElementUtils.hasAnnotation(method, GlobalTransaction.class)) {
-                verifyBody(code, type, method, code.regionOf(method));
-            } else if (!ReachableCode.isLibrary(method.getDeclaringClass()) && bodies.arePassedBy(type, method)) {
-                code.lambdasOf(method).stream().filter(lambdas -> bodies.isBody(lambdas.task()))
-                        .forEach(lambdas -> verifyBody(code, type, method, code.regionOf(lambdas)));
+            if (AwaitedTaskCheck.isOn(beans)) {
+                bodiesOf(ofTasks, type, method, bodies)
+                        .forEach(body -> AwaitedTaskCheck.verifyBody(ofTasks, method, body,
+                                refusesWrites(type, method)));
             }
+            bodiesOf(code, type, method, bodies).forEach(body -> verifyBody(code, type, method, body));
         }
         if (DeclarationChecks.isOn(beans, KotlinFunctionCheck.CODE)) {
             UnwrappedCallerCheck.verify(bean, targets);
         }
+    }
+
+    private static List<CodeRegion> bodiesOf(ReachableCode code, Class<?> type, Method method, BodyLambdas bodies) {
+        if (AnnotatedElementUtils.hasAnnotation(method, GlobalTransaction.class)) {
+            return List.of(code.regionOf(method));
+        }
+        return !ReachableCode.isLibrary(method.getDeclaringClass()) && bodies.arePassedBy(type, method)
+                ? code.lambdasOf(method).stream().filter(lambdas -> bodies.isBody(lambdas.task()))
+                        .map(code::regionOf).toList()
+                : List.of();
     }
 
     private boolean refusesWrites(Class<?> type, Method method) {
@@ -71,9 +83,6 @@ final class BodyCheck implements SmartInitializingSingleton {
     }
 
     private void verifyBody(ReachableCode code, Class<?> type, Method method, CodeRegion body) {
-        if (AwaitedTaskCheck.isOn(beans)) {
-            AwaitedTaskCheck.verifyBody(code, method, body, refusesWrites(type, method));
-        }
         Call write = refusesWrites(type, method) ? plainJdbcWrite(body).orElse(null) : null;
         if (write != null && !new IndependentCode(code, method).has(region -> plainJdbcWrite(region).isPresent())) {
             throw new WrongSetupException("[holdfast " + BodyWrites.CODE + "] " + write.path() + " writes with JDBC "

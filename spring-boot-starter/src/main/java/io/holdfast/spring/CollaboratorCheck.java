@@ -27,12 +27,13 @@ final class CollaboratorCheck {
                     ClassUtils.getUserClass(participant));
         }
         ReachableCode code = new ReachableCode(definition.beans(), participant);
+        ReachableCode ofTasks = AwaitedTaskCheck.codeOf(definition.beans(), participant);
         for (Method operation : definition.operations()) {
             try {
                 verify(definition, code, operation);
                 if ((definition.requiresAtomicity() || definition.style() == FenceStyle.STEPS)
                         && AwaitedTaskCheck.isOn(definition.beans())) {
-                    AwaitedTaskCheck.verifyOperation(code, operation);
+                    AwaitedTaskCheck.verifyOperation(ofTasks, operation);
                 }
                 if (definition.style() == FenceStyle.TRANSACTION || definition.style() == FenceStyle.STEPS) {
                     ReleasedLockCheck.verify(definition, code, operation);

@@ -21,15 +21,25 @@ record IndependentCode(ReachableCode code, Method method) {
 
     /** Whether a block of {@code independently} has an effect, or may have it. */
     boolean hasInBlock(Predicate<List<Call>> effect) {
-        return code.lambdasOf(method).stream().filter(IndependentCode::isIndependent)
-                .filter(lambdas -> lambdas.task().callee().name().equals("independently"))
+        return code.lambdasOf(method).stream()
+                .filter(lambdas -> beginsBlock(lambdas.task().callee()))
                 .anyMatch(lambdas -> lambdas.task().isUnknown() || effect.test(lambdas.calls().get()));
+    }
+
+    static boolean beginsBlock(ClassCode.Member callee) {
+        return callee.owner().equals(TransactionContext.class.getName()) && callee.name().equals("independently");
+    }
+
+    /** Whether the code contains a block of {@code independently}. */
+    static boolean hasBlock(List<Call> calls) {
+        return calls.stream().anyMatch(
+                call -> call.type() == TransactionContext.class && call.methodName().equals("independently"));
     }
 
     private static boolean isIndependent(Lambdas lambdas) {
         ClassCode.Member callee = lambdas.task().callee();
         return callee.owner().equals(TransactionContext.class.getName())
-                ? callee.name().equals("independently")
+                ? beginsBlock(callee)
                 : callee.name().matches(".*Async|execute|submit|schedule.*")
                         && callee.signature().matches(".*(Runnable|Callable|Supplier).*|.*Async\\(.*");
     }

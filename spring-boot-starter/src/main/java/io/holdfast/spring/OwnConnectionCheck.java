@@ -18,7 +18,7 @@ final class OwnConnectionCheck {
     static void verify(ParticipantDefinition definition, IndependentCode independent, List<Call> calls) {
         if (!DeclarationChecks.isOn(definition.beans(), CODE)
                 || calls.stream().anyMatch(OwnConnectionCheck::writesInTransaction)
-                || AwaitedTaskCheck.isIndependent(calls) && independent.hasInBlock(block -> block.stream()
+                || IndependentCode.hasBlock(calls) && independent.hasInBlock(block -> block.stream()
                         .anyMatch(call -> beginsJpaTransaction(call) || opensConnection(call)))) {
             return;
         }

@@ -38,7 +38,7 @@ final class ReleasedLockCheck {
             List<Call> calls) {
         // A step commits before it returns.
         if (calls.stream().noneMatch(call -> call.type() == Workflow.class) && readsAndWrites(calls)
-                && !(AwaitedTaskCheck.isIndependent(calls)
+                && !(IndependentCode.hasBlock(calls)
                         && independent.hasInBlock(ReleasedLockCheck::readsAndWrites))) {
             throw new WrongSetupException("[holdfast " + CODE + "] Branch " + definition.branch() + ": " + path
                     + " reads and writes under a monitor or lock. It is released before the fence commits, so"

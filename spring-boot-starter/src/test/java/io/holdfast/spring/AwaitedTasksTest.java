@@ -126,6 +126,18 @@ class AwaitedTasksTest {
         }
     }
 
+    static class WritesBesideAnAuditLog extends Base implements Refills {
+        @Override
+        public void refill(String item) {
+            CompletableFuture.runAsync(() -> {
+                TransactionContext.independently(() -> {
+                    db.update(WRITE);
+                });
+                db.update(WRITE);
+            }).join();
+        }
+    }
+
     static class WritesThroughAHelper extends Base implements Refills {
         @Override
         public void refill(String item) {
@@ -213,6 +225,15 @@ class AwaitedTasksTest {
         }
 
         @GlobalTransaction
+        public void auditsThroughAHelper() {
+            CompletableFuture.runAsync(() -> audit(() -> db.update(WRITE))).join();
+        }
+
+        private static void audit(Runnable entry) {
+            TransactionContext.independently(entry);
+        }
+
+        @GlobalTransaction
         public void audits() {
             CompletableFuture.runAsync(() -> TransactionContext.independently(() -> {
                 db.update(WRITE);
@@ -285,7 +306,7 @@ class AwaitedTasksTest {
     @ParameterizedTest
     @ValueSource(classes = {WritesInAStream.class, WritesInAFuture.class, ChangesAnEntityInAFuture.class,
             ChangesWhatAFutureHasLoaded.class,
-            WritesThroughAHelper.class,
+            WritesThroughAHelper.class, WritesBesideAnAuditLog.class,
             BodyWithAThread.class, BodyWithAnExecutor.class,
             BodyWithACoroutine.class})
     void anAwaitedEffectIsRefused(Class<?> bean) {
