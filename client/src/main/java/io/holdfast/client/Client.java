@@ -473,4 +473,16 @@ public final class Client implements Holdfast {
         link.close();
         callers.shutdown();
     }
+
+    /** False only if the coordinator responds that it has no such transaction. */
+    boolean mayKnow(String gid) {
+        try {
+            link().find(gid);
+            return true;
+        } catch (RefusedException e) {
+            return e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.INVALID;
+        } catch (NoAnswerException e) {
+            return true;
+        }
+    }
 }

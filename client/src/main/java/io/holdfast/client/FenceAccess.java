@@ -49,7 +49,8 @@ final class FenceAccess {
                         !id.isEmpty() ? id : isRouted() ? withoutDefault : BranchAddress.NO_FENCE);
                 address = known;
             } catch (Exception e) {
-                throw new IllegalStateException("branch " + branch + " has no fence: " + e.getMessage(), e);
+                throw new IllegalStateException(
+                        "the fence of branch " + branch + " is not available: " + e.getMessage(), e);
             }
         }
         return known;

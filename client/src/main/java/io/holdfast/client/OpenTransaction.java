@@ -516,6 +516,10 @@ final class OpenTransaction {
             if (terms.isNamed() && cause instanceof UnavailableException) {
                 return new Outcomes.Pending<>(gid, "no coordinator answers, and an earlier attempt may have been made");
             }
+            if (terms.isNamed() && cause != null && client.mayKnow(gid)) {
+                return new Outcomes.Pending<>(gid, "an earlier attempt may have been made, and this one has failed: "
+                        + Reasons.of(cause));
+            }
             return cause == null
                     ? new Outcomes.Confirmed<>(gid, value, true)
                     : new Outcomes.Cancelled<>(gid, Reasons.of(cause), cause);

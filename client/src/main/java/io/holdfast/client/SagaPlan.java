@@ -88,7 +88,7 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
         }
         try {
             client.surroundings().beforeWaiting();
-            List<NewBranch> steps = Steps.of(client, stages, List.of());
+            List<NewBranch> steps = steps(id);
             try {
                 return begin(id, bound, steps);
             } catch (RefusedException e) {
@@ -114,6 +114,19 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
                 throw new UnknownOutcomeException(id, "the coordinator has not answered to the begin", e);
             }
             throw e.asUnavailable();
+        }
+    }
+
+    /** Their addresses may need a database that is down, which says nothing about an earlier attempt. */
+    private List<NewBranch> steps(String id) {
+        try {
+            return Steps.of(client, stages, List.of());
+        } catch (IllegalStateException e) {
+            if (gid != null && client.mayKnow(id)) {
+                throw new UnknownOutcomeException(id,
+                        "an earlier attempt may have been made, and this one has failed: " + e.getMessage(), e);
+            }
+            throw e;
         }
     }
 

@@ -24,8 +24,10 @@ import io.holdfast.client.link.NoAnswerException;
 import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.Passage;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -395,6 +397,25 @@ class CallerTest {
         coordinator.settle();
         assertThat(coordinator.state(gid)).isEqualTo(State.CONFIRMED);
         assertThat(warehouse.amounts()).isEqualTo("4 free, 0 held, 1 sold");
+    }
+
+    @Test
+    void aRepetitionThatCannotReachItsFenceIsNotReportedAsCancelled(Holdfast holdfast) {
+        Fence down = (Fence) Proxy.newProxyInstance(Fence.class.getClassLoader(), new Class<?>[]{Fence.class},
+                (self, method, arguments) -> switch (method.getName()) {
+                    case "kind" -> "local";
+                    case "id" -> throw new SQLException("the database is down");
+                    default -> InvocationHandler.invokeDefault(self, method, arguments);
+                });
+        Trip trip = new Trip();
+        Trip.Flight flight = holdfast.offer(Trip.Flight.class, trip.new Airline(), down);
+        Seat seat = holdfast.offer(Seat.class, (Seat) Proxy.newProxyInstance(Seat.class.getClassLoader(),
+                new Class<?>[]{Seat.class}, (self, method, arguments) -> null), down);
+        holdfast.tcc().gid("order").and(stock::reserve, "tea").run().get();
+
+        assertThat(holdfast.tcc().gid("order").and(seat::take, 1).run()).isInstanceOf(Outcome.Pending.class);
+        assertThat(holdfast.saga().gid("order").then(flight::book, 1).run()).isInstanceOf(Outcome.Pending.class);
+        assertThat(holdfast.tcc().gid("first").and(seat::take, 1).run()).isInstanceOf(Outcome.Cancelled.class);
     }
 
     @Test
