@@ -32,6 +32,7 @@ final class ResultFlow extends MethodVisitor {
 
     private final String callee;
     private final int line;
+    private final VariableScopes scopes;
     private final Set<ResultUse> uses;
     /** The local variables that have taken the result. */
     private final Set<Integer> holders = new HashSet<>();
@@ -48,10 +49,11 @@ final class ResultFlow extends MethodVisitor {
     private Position position = Position.ABSENT;
 
     /** @param line that of the call; negative if it is unknown */
-    ResultFlow(String callee, int line, Set<ResultUse> uses) {
+    ResultFlow(String callee, int line, VariableScopes scopes, Set<ResultUse> uses) {
         super(SpringAsmInfo.ASM_VERSION);
         this.callee = callee;
         this.line = line;
+        this.scopes = scopes;
         this.uses = uses;
         isInLine = line < 0;
     }
@@ -59,6 +61,7 @@ final class ResultFlow extends MethodVisitor {
     @Override
     public void visitLabel(Label label) {
         places.put(label, places.size() + 1);
+        holders.removeIf(variable -> scopes.ends(variable, places.size()));
     }
 
     @Override

@@ -4,8 +4,12 @@ import java.lang.StackWalker.StackFrame;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
 import org.springframework.asm.MethodVisitor;
@@ -78,14 +82,22 @@ enum ResultUse {
 
     /** Of the calls with that name in the line of the frame. */
     private static Set<ResultUse> in(StackFrame frame, String callee) {
+        Map<String, VariableScopes> scopes = new HashMap<>();
+        read(frame, descriptor -> scopes.computeIfAbsent(descriptor, overload -> new VariableScopes()));
         Set<ResultUse> uses = EnumSet.noneOf(ResultUse.class);
+        read(frame, descriptor -> new ResultFlow(callee, frame.getLineNumber(),
+                scopes.getOrDefault(descriptor, new VariableScopes()), uses));
+        return uses;
+    }
+
+    /** Visits the methods with the name of the frame, by their descriptors. */
+    private static void read(StackFrame frame, Function<String, MethodVisitor> visitors) {
         ClassCode.read(frame.getDeclaringClass(), ClassReader.SKIP_FRAMES, new ClassVisitor(SpringAsmInfo.ASM_VERSION) {
             @Override
-            public MethodVisitor visitMethod(int access, String name, String descriptor, String generics,
+            public @Nullable MethodVisitor visitMethod(int access, String name, String descriptor, String generics,
                     String[] exceptions) {
-                return new ResultFlow(name.equals(frame.getMethodName()) ? callee : "", frame.getLineNumber(), uses);
+                return name.equals(frame.getMethodName()) ? visitors.apply(descriptor) : null;
             }
         });
-        return uses;
     }
 }

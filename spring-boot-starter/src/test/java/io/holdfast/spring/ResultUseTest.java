@@ -90,6 +90,44 @@ class ResultUseTest {
         })).isFalse();
     }
 
+    @Test
+    void aLaterVariableInTheSameSlotIsAnotherOne() {
+        assertThat(examines(() -> {
+            for (int i = 0; i < 1; i++) {
+                int rows = update.getAsInt();
+                LOG.debug("rows: {}", rows);
+            }
+            for (int i = 0; i < 1; i++) {
+                int size = sent.size();
+                if (size == 0) {
+                    sent.add("message");
+                }
+            }
+            return sent;
+        })).isFalse();
+        assertThat(examines(() -> {
+            for (int i = 0; i < 1; i++) {
+                int rows = update.getAsInt();
+                if (rows > 0) {
+                    break;
+                }
+            }
+            String note = "order";
+            List<String> order = List.of(note);
+            sent.remove(order);
+            return sent;
+        })).isTrue();
+        assertThat(examines(() -> {
+            int rows;
+            if (sent.size() < 100) {
+                rows = update.getAsInt();
+            } else {
+                rows = 0;
+            }
+            return rows == 0 ? "none" : "some";
+        })).isTrue();
+    }
+
     private Boolean save() {
         return update.getAsInt() > 0;
     }

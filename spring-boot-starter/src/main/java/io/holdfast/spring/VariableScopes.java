@@ -1,0 +1,39 @@
+package io.holdfast.spring;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.springframework.asm.Label;
+import org.springframework.asm.MethodVisitor;
+import org.springframework.asm.SpringAsmInfo;
+
+/** Reads where the local variables of one method end, after which others reuse their slots. A place is the number of labels up to it. */
+final class VariableScopes extends MethodVisitor {
+
+    private record Range(int slot, String name, int end) {}
+
+    private final Map<Label, Integer> places = new HashMap<>();
+    private final List<Range> ranges = new ArrayList<>();
+
+    VariableScopes() {
+        super(SpringAsmInfo.ASM_VERSION);
+    }
+
+    @Override
+    public void visitLabel(Label label) {
+        places.put(label, places.size() + 1);
+    }
+
+    @Override
+    public void visitLocalVariable(String name, String descriptor, String generics, Label start, Label end, int slot) {
+        ranges.add(new Range(slot, name, places.getOrDefault(end, Integer.MAX_VALUE)));
+    }
+
+    /** A variable that several branches assign has several ranges. Always false without debug information. */
+    boolean ends(int slot, int place) {
+        return ranges.stream().filter(range -> range.slot() == slot && range.end() == place)
+                .anyMatch(range -> ranges.stream().noneMatch(
+                        later -> later.slot() == slot && later.name().equals(range.name()) && later.end() > place));
+    }
+}
