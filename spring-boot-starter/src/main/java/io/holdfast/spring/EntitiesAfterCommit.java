@@ -4,12 +4,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
 import org.hibernate.SessionEventListener;
-import org.hibernate.collection.spi.PersistentCollection;
-import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
-import org.hibernate.persister.entity.EntityPersister;
-import org.hibernate.type.Type;
-import org.springframework.beans.BeanUtils;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -38,7 +33,8 @@ final class EntitiesAfterCommit {
     static void beforeRemoteEffect() {
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             if (StaleEntities.loadedBy(session).entrySet().stream()
-                    .anyMatch(one -> hasLostChange(one.getKey(), one.getValue(), session))) {
+                    .anyMatch(one -> new LoadedEntity(one.getKey(), one.getValue(), session).unwrittenAttribute()
+                            .isPresent())) {
                 note(session, Effect.SAVE);
             }
             note(session, Effect.REMOTE);
@@ -50,27 +46,6 @@ final class EntitiesAfterCommit {
         if (OpenSessions.ofThread().stream().anyMatch(session -> EFFECTS.get(session) == Effect.REMOTE)) {
             beforeRemoteEffect();
         }
-    }
-
-    /** Only simple values and collections count, because others may always look changed. A new transaction of the listener may have written it. */
-    private static boolean hasLostChange(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
-        EntityPersister persister = entry.getPersister();
-        Object[] flushed = entry.getLoadedState();
-        for (int i = 0; i < flushed.length; i++) {
-            Object value = persister.getValue(entity, i);
-            Type type = persister.getPropertyTypes()[i];
-            if (value instanceof PersistentCollection<?> collection && collection.isDirty()
-                    && new LoadedEntity(entity, persister, session).unsavedAttribute().isPresent()) {
-                return true;
-            }
-            if (value != null && BeanUtils.isSimpleValueType(value.getClass()) && !type.isEqual(value, flushed[i])) {
-                Object[] row = persister.getDatabaseSnapshot(entry.getId(), session);
-                if (row != null && type.isEqual(row[i], flushed[i])) {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 
     private static void note(SharedSessionContractImplementor session, Effect effect) {

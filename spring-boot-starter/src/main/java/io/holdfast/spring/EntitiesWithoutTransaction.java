@@ -34,6 +34,17 @@ final class EntitiesWithoutTransaction implements PostLoadEventListener, PostIns
         events.appendListeners(EventType.POST_INSERT, listener);
     }
 
+    /** Runs a listener of a global transaction, which finds the entities of its web request without loading them. */
+    static void inListener(Runnable listener) {
+        OF_OPERATION.run(() -> {
+            for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
+                StaleEntities.loadedBy(session)
+                        .forEach((entity, entry) -> watch(entity, entry.getPersister(), session));
+            }
+            listener.run();
+        });
+    }
+
     private static void requireSaved(Map<Object, LoadedEntity> loaded) {
         loaded.values().stream().flatMap(entity -> entity.lostAttribute().stream()).findFirst().ifPresent(attribute -> {
             throw refusal(attribute + " was changed and not saved");
@@ -43,7 +54,7 @@ final class EntitiesWithoutTransaction implements PostLoadEventListener, PostIns
     private static IllegalStateException refusal(String problem) {
         return new IllegalStateException(problem + ". Holdfast opens no database transaction for this branch or"
                 + " listener: write @Transactional, without readOnly, on the operation or on a method that loads and"
-                + " changes the entity");
+                + " changes the entity; on a listener with propagation = REQUIRES_NEW");
     }
 
     private static boolean isFlushed() {

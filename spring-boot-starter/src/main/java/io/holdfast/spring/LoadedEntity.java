@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import java.time.temporal.Temporal;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Date;
@@ -11,13 +12,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.CacheMode;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.PostLoadEvent;
 import org.hibernate.persister.entity.EntityPersister;
@@ -44,10 +48,20 @@ final class LoadedEntity {
     }
 
     LoadedEntity(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
+        this(entity, persister, session, i -> persister.getValue(entity, i));
+    }
+
+    /** With the content that its session has last loaded or flushed. */
+    LoadedEntity(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
+        this(entity, entry.getPersister(), session, i -> entry.getLoadedState()[i]);
+    }
+
+    private LoadedEntity(Object entity, EntityPersister persister, SharedSessionContractImplementor session,
+            IntFunction<@Nullable Object> values) {
         this.entity = entity;
         this.persister = persister;
         this.session = session;
-        original = IntStream.range(0, persister.getPropertyTypes().length).mapToObj(i -> content(entity, i)).toList();
+        original = IntStream.range(0, persister.getPropertyTypes().length).mapToObj(i -> content(i, values)).toList();
         for (int i = 0; i < original.size(); i++) {
             if (persister.getPropertyTypes()[i] instanceof CollectionType type
                     && persister.getValue(entity, i) instanceof PersistentCollection<?> collection) {
@@ -61,11 +75,14 @@ final class LoadedEntity {
         return new LoadedEntity(entity, persister, session);
     }
 
-    /** A collection may be loaded later, and tells itself whether it has changed. */
     private Object content(Object owner, int attribute) {
+        return content(attribute, i -> persister.getValue(owner, i));
+    }
+
+    /** A collection may be loaded later, and tells itself whether it has changed. */
+    private Object content(int attribute, IntFunction<@Nullable Object> values) {
         Type type = persister.getPropertyTypes()[attribute];
-        return AttributeContent.of(type, type.isCollectionType() ? null : persister.getValue(owner, attribute),
-                session);
+        return AttributeContent.of(type, type.isCollectionType() ? null : values.apply(attribute), session);
     }
 
     /**
@@ -78,6 +95,11 @@ final class LoadedEntity {
         return attribute(i -> isLost(i, stored, false));
     }
 
+    /** The same, on the connection that its session still holds after a transaction. */
+    Optional<String> unwrittenAttribute() {
+        return inSession(() -> ((Session) session).sessionWithOptions().connection().openSession(), i -> false);
+    }
+
     /** As {@link #lostAttribute}, but a number counts only if its row has the original: a branch may compute it anew. */
     Optional<String> unsavedAttribute() {
         return inOwnSession(i -> !isTime(i) && !(persister.getValue(entity, i) instanceof Number));
@@ -88,13 +110,25 @@ final class LoadedEntity {
         return inOwnSession(i -> !isTime(i));
     }
 
-    /** Connects only if something has changed. */
     private Optional<String> inOwnSession(IntPredicate needsSameValue) {
-        try (Session other = session.getFactory().openSession()) {
-            other.setCacheMode(CacheMode.IGNORE);
-            Function<Object, @Nullable Object> stored = changed -> Hibernate
-                    .unproxy(other.find(persister.getMappedClass(), persister.getIdentifier(changed, session)));
+        return inSession(session.getFactory()::openSession, needsSameValue);
+    }
+
+    /** Opens the other session only if something has changed. */
+    private Optional<String> inSession(Supplier<Session> opening, IntPredicate needsSameValue) {
+        List<Session> opened = new ArrayList<>(1);
+        Function<Object, @Nullable Object> stored = changed -> {
+            if (opened.isEmpty()) {
+                opened.add(opening.get());
+                opened.get(0).setCacheMode(CacheMode.IGNORE);
+            }
+            return Hibernate.unproxy(
+                    opened.get(0).find(persister.getMappedClass(), persister.getIdentifier(changed, session)));
+        };
+        try {
             return attribute(i -> isLost(i, stored, needsSameValue.test(i)));
+        } finally {
+            opened.forEach(Session::close);
         }
     }
 

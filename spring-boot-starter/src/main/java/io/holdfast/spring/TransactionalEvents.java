@@ -93,7 +93,7 @@ final class TransactionalEvents {
                 IS_AFTER_OUTCOME.set(true);
                 try {
                     if (Library.HIBERNATE.isPresent()) {
-                        EntitiesWithoutTransaction.OF_OPERATION.run(() -> listener.processEvent(event));
+                        EntitiesWithoutTransaction.inListener(() -> listener.processEvent(event));
                     } else {
                         listener.processEvent(event);
                     }

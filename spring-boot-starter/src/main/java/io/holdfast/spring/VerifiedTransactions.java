@@ -120,7 +120,7 @@ final class VerifiedTransactions implements Transactions {
                 try {
                     last.run();
                 } catch (SQLException e) {
-                    throw new UncategorizedSQLException("Verifying the transaction of a branch", null, e);
+                    throw new UncategorizedSQLException("The transaction of a branch cannot commit", null, e);
                 }
             }
         });

@@ -585,7 +585,8 @@ class JpaBranchesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"message", "message after an addition", "started Saga", "awaited Saga"})
+    @ValueSource(strings = {"message", "message after an addition", "message after an amount", "started Saga",
+            "awaited Saga"})
     void norChangeAnEntityOfThatTransactionAndHaveAnEffectElsewhere(String effect) {
         application(Voucher.class).run(context -> {
             List<Throwable> refusals = new ArrayList<>();
@@ -596,6 +597,8 @@ class JpaBranchesTest {
                     public void afterCommit() {
                         if (effect.endsWith("addition")) {
                             voucher.history.add("billed");
+                        } else if (effect.endsWith("amount")) {
+                            voucher.amount.cents = 10;
                         } else {
                             voucher.status = "billed";
                         }
@@ -645,10 +648,17 @@ class JpaBranchesTest {
         });
     }
 
-    @Test
-    void aChangeOfAListenerAfterAGlobalTransactionIsFound() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aChangeOfAListenerAfterAGlobalTransactionIsFound(boolean isLoadedByRequest) {
         application(Voucher.class).run(context -> {
             transaction(context).executeWithoutResult(status -> entities(context).persist(new Voucher()));
+            if (isLoadedByRequest) {
+                EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+                TransactionSynchronizationManager.bindResource(factory,
+                        new EntityManagerHolder(factory.createEntityManager()));
+                entities(context).find(Voucher.class, 1L);
+            }
             List<LoadedEntity> watched = new ArrayList<>();
             TransactionalApplicationListener<PayloadApplicationEvent<String>> listener = TransactionalApplicationListener
                     .forPayload(status -> {

@@ -572,10 +572,10 @@ class WorkflowsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a variable, LongRef", "a list, ArrayList", "an object, Progress", "an optional, Progress",
+    @CsvSource({"a variable, a local var", "a list, ArrayList", "an object, Progress", "an optional, Progress",
             "an entry, Progress", "its own map, Notes", "a calendar, GregorianCalendar", "its own field, Progress",
             "an iterator, ArrayItr", "a page, Page", "a generated key, ArrayList", "a future, CompletableFuture",
-            "a state flow, StateFlowImpl", "a transient field, Progress", "a condition, NormalSegmentList",
+            "a state flow, StateFlowImpl", "a transient field, Progress", "a condition, a wrapper of MyBatis-Plus",
             "a collection of an entity, Progress"})
     void aStepCannotChangeWhatBelongsToOneRun(String detour, String type) {
         REFUSALS.clear();
@@ -685,9 +685,9 @@ class WorkflowsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a counter in an undo, (IntRef) that has changed",
+    @CsvSource({"a counter in an undo, (a local var) that has changed",
             "a growing list in an undo, (ArrayList) that has changed", "a map in an undo, (HashMap) that has changed",
-            "a wrapper in an undo, that has changed", "a flag in an undo, (BooleanRef) that has changed",
+            "a wrapper in an undo, that has changed", "a flag in an undo, (a local var) that has changed",
             "a quote in an undo, (Account) that has changed",
             "a copy in an undo, detached copy", "a refund only if paid, may still be confirmed"})
     void anUndoThatWouldRevertSomethingElseFails(String way, String advice) {
