@@ -25,6 +25,7 @@ final class CapturedValues {
 
     private static final int MAX_LAMBDAS = 12;
     private static final int MAX_ITEMS = 200;
+    private static final int MAX_NESTING = 2;
 
     private CapturedValues() {
     }
@@ -39,7 +40,11 @@ final class CapturedValues {
 
     /** An entity or other data counts by its id and the selected fields. */
     static List<Object> withIds(@Nullable Object lambda, Predicate<Field> isSelected) {
-        return scalars(lambda, 0, object -> Stream.concat(id(object), selected(object, isSelected))).toList();
+        return withIds(lambda, isSelected, 0).toList();
+    }
+
+    private static Stream<Object> withIds(@Nullable Object value, Predicate<Field> isSelected, int nesting) {
+        return scalars(value, 0, object -> Stream.concat(id(object), selected(object, isSelected, nesting)));
     }
 
     private static Stream<Object> id(Object object) {
@@ -47,14 +52,19 @@ final class CapturedValues {
     }
 
     /** One text, so that a field that is null in one run does not look like changed code. */
-    private static Stream<Object> selected(Object object, Predicate<Field> isSelected) {
+    private static Stream<Object> selected(Object object, Predicate<Field> isSelected, int nesting) {
         List<@Nullable Object> values = Fingerprint.isData(object.getClass()) || Fingerprint.isEntity(object.getClass())
                 ? Fingerprint.fields(object, isSelected)
                 : List.of();
+        // The associations of an entity may be loaded in one run only.
+        boolean descends = nesting < MAX_NESTING && !Fingerprint.isEntity(object.getClass());
         return values.isEmpty()
                 ? Stream.empty()
                 : Stream.of(values.stream()
-                        .map(value -> value != null && isComparedInField(value) ? text(value) : "")
+                        .map(value -> value != null && isComparedInField(value)
+                                ? text(value)
+                                : withIds(descends ? value : null, isSelected, nesting + 1).map(CapturedValues::text)
+                                        .collect(Collectors.joining(" ")))
                         .collect(Collectors.joining("\n")));
     }
 

@@ -267,6 +267,22 @@ class WorkflowDeterminismTest {
         }
     }
 
+    record Line(String id) {}
+
+    record Basket(List<Line> lines) {}
+
+    static class KeepsAnIdInAContext extends Base {
+        KeepsAnIdInAContext(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            Basket basket = new Basket(List.of(new Line(amount == 1 ? UUID.randomUUID().toString() : "tea")));
+            step("order", () -> effects.add("paid"), () -> effects.add("undo " + basket.lines().get(0).id()));
+        }
+    }
+
     static class GeneratesAnId extends Base {
         GeneratesAnId(DataSource db) {
             super(db);
@@ -316,6 +332,14 @@ class WorkflowDeterminismTest {
             RestoresDatesInABatch.class})
     void soDoesOneThatWritesAWholeObject(Class<? extends Base> workflow) {
         assertThat(deliver(workflow, 1, Operation.COMPENSATE, "paid")).asString().contains("has other values");
+    }
+
+    @Test
+    void orOneThatReadsItThroughAnotherObject() {
+        assertThat(deliver(KeepsAnIdInAContext.class, 1, Operation.COMPENSATE, "paid")).asString()
+                .contains("has other values");
+        assertThat(deliver(KeepsAnIdInAContext.class, 2, Operation.COMPENSATE, "paid", "undo tea"))
+                .isInstanceOf(Answer.Done.class);
     }
 
     @Test
