@@ -34,6 +34,7 @@ final class MyBatisPlugins implements BeanPostProcessor {
         if (configuration.getDefaultExecutorType() == ExecutorType.BATCH) {
             configuration.addInterceptor(new MyBatisBatches.FlushInCallbacks());
         }
+        configuration.addInterceptor(new SessionRollbacks());
         configuration.addInterceptor(new MyBatisCaches.CachedWrites(configuration));
     }
 }

@@ -163,7 +163,8 @@ final class SpringTransactions implements Transactions {
             if (e instanceof UnexpectedRollbackException && !isCommitted.get()) {
                 throw new UnexpectedRollbackException("the operation, step or undo has caught an exception that has"
                         + " marked its transaction as rollback-only, such as one of a @Transactional method. Let that"
-                        + " exception propagate", e);
+                        + " exception propagate. A TransactionTemplate does so for an OngoingException too: throw that after execute",
+                        e);
             }
             if (!isCommitted.get()) {
                 throw e;

@@ -76,6 +76,8 @@ final class VersionConflicts implements TransactionSynchronization {
     private Owner owner;
     /** Conflicts that the application has seen, until it repeats the update. */
     private final Set<Row> seen = new LinkedHashSet<>();
+    /** Those since the last query. Any entity of such a row is stale, or a copy of one. */
+    private final Set<Row> notReloaded = new LinkedHashSet<>();
     /** The entities of those, with their original versions. The plugin has raised their versions, so a repetition overwrites the other writer. */
     private final Map<Object, Object> stale = new IdentityHashMap<>();
     /** Conflicts whose count it has discarded, or that it has overwritten with the stale entity. A later update of the row is another one. */
@@ -196,8 +198,9 @@ final class VersionConflicts implements TransactionSynchronization {
             lacksCounts = true;
         } else if (rows == 0) {
             (isReturned && isExamined() ? seen : ignored).add(row);
+            notReloaded.add(row);
             stale.putIfAbsent(entity, ((Map<?, ?>) Objects.requireNonNull(parameter)).get(ORIGINAL_VERSION));
-        } else if (rows > 0 && stale.containsKey(entity)) {
+        } else if (rows > 0 && (stale.containsKey(entity) || notReloaded.contains(row))) {
             ignored.add(row);
         } else if (rows > 0) {
             seen.remove(row);
@@ -210,8 +213,9 @@ final class VersionConflicts implements TransactionSynchronization {
 
     /** Another condition of the wrapper may have excluded the row, so a method that examines the count may continue. */
     private void countedByWrapper(Object entity, Object version, int rows) {
-        if (rows == 0 ? !isExamined() : rows > 0 && stale.containsKey(entity)) {
-            ignored.add(new Row(entity.getClass(), idOf(entity)));
+        Row row = new Row(entity.getClass(), idOf(entity));
+        if (rows == 0 ? !isExamined() : rows > 0 && (stale.containsKey(entity) || notReloaded.contains(row))) {
+            ignored.add(row);
         }
         if (rows == 0) {
             stale.putIfAbsent(entity, version);
@@ -256,6 +260,9 @@ final class VersionConflicts implements TransactionSynchronization {
                 return invocation.proceed();
             }
             conflicts.unflushed.remove(invocation.getTarget());
+            if (method.equals("query")) {
+                conflicts.notReloaded.clear();
+            }
             if (!conflicts.hasBatched) {
                 return invocation.proceed();
             }

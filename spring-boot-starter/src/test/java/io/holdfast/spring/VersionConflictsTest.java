@@ -62,6 +62,8 @@ class VersionConflictsTest {
     private static final int BY_A_WRAPPER = 109;
     private static final int TESTS_A_WRAPPER = 110;
     private static final int REPEATS_A_WRAPPER = 111;
+    private static final int RETRIES_WITH_A_COPY = 112;
+    private static final int ROLLS_BACK = 113;
 
     private static boolean isSaved(Purses purses, Purse purse) {
         return purses.updateById(purse) > 0;
@@ -118,7 +120,14 @@ class VersionConflictsTest {
                 if (lastVersion == RETRIES) {
                     Purse purse = stale;
                     while (save(purses, purse) == 0) {
+                        purses.selectCount(null);
                         purse = new Purse(7);
+                    }
+                    return;
+                }
+                if (lastVersion == RETRIES_WITH_A_COPY) {
+                    if (!isSaved(purses, stale)) {
+                        isSaved(purses, new Purse(stale.version));
                     }
                     return;
                 }
@@ -134,6 +143,13 @@ class VersionConflictsTest {
                     try (SqlSession session = sessions.openSession(ExecutorType.BATCH)) {
                         session.getMapper(Purses.class).updateById(new Purse(7));
                         purses.selectCount(null);
+                    }
+                    return;
+                }
+                if (lastVersion == ROLLS_BACK) {
+                    try (SqlSession session = sessions.openSession(ExecutorType.SIMPLE)) {
+                        session.getMapper(Purses.class).updateById(new Purse(7));
+                        session.rollback();
                     }
                     return;
                 }
@@ -163,10 +179,11 @@ class VersionConflictsTest {
         });
         application.run(context -> {
             for (int way : List.of(6, 7, QUERIES, SAVES_TWICE, IN_A_LISTENER, IGNORES_A_HELPER,
-                    RETRIES_WITHOUT_LOADING)) {
+                    RETRIES_WITHOUT_LOADING, RETRIES_WITH_A_COPY)) {
                 assertThatThrownBy(Banks.hold(context, way)::get).hasStackTraceContaining("another @Version");
             }
             assertThatThrownBy(Banks.hold(context, NEVER_FLUSHES)::get).hasStackTraceContaining("nothing has flushed");
+            assertThatThrownBy(Banks.hold(context, ROLLS_BACK)::get).hasStackTraceContaining("SqlSession.rollback()");
             if (executor == ExecutorType.SIMPLE) {
                 assertThatThrownBy(Banks.hold(context, BY_A_WRAPPER)::get).hasStackTraceContaining("another @Version");
                 assertThatThrownBy(Banks.hold(context, REPEATS_A_WRAPPER)::get)

@@ -1,0 +1,46 @@
+package io.holdfast.spring;
+
+import io.holdfast.client.CurrentScope;
+import org.apache.ibatis.executor.Executor;
+import org.apache.ibatis.plugin.Interceptor;
+import org.apache.ibatis.plugin.Intercepts;
+import org.apache.ibatis.plugin.Invocation;
+import org.apache.ibatis.plugin.Signature;
+import org.apache.ibatis.session.SqlSession;
+import org.jspecify.annotations.Nullable;
+import org.mybatis.spring.transaction.SpringManagedTransaction;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Fails an operation that continues after {@code SqlSession.rollback()}, which MyBatis ignores in a transaction of Spring. */
+@Intercepts(@Signature(type = Executor.class, method = "rollback", args = boolean.class))
+final class SessionRollbacks implements Interceptor {
+
+    @Override
+    public Object plugin(Object target) {
+        return CurrentScope.isActive() ? Interceptor.super.plugin(target) : target;
+    }
+
+    @Override
+    public @Nullable Object intercept(Invocation invocation) throws Throwable {
+        boolean hasWritten = (Boolean) invocation.getArgs()[0];
+        if (hasWritten && TransactionSynchronizationManager.isActualTransactionActive()
+                && ((Executor) invocation.getTarget()).getTransaction() instanceof SpringManagedTransaction
+                && isCalledByApplication()) {
+            CurrentScope.checkAtEnd(() -> {
+                throw new IllegalStateException("the method has continued after SqlSession.rollback(), which reverts"
+                        + " nothing in a transaction of Spring. Let the exception propagate, or use the propagation NESTED"
+                        + " without that call");
+            });
+        }
+        return invocation.proceed();
+    }
+
+    /** A library, such as the batch helper of MyBatis-Plus, rethrows the failure. */
+    private static boolean isCalledByApplication() {
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames -> frames.<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
+                        .dropWhile(type -> !SqlSession.class.isAssignableFrom(type))
+                        .dropWhile(SqlSession.class::isAssignableFrom).findFirst())
+                .filter(caller -> !ReachableCode.isLibrary(caller)).isPresent();
+    }
+}
