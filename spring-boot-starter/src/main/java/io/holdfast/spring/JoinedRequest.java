@@ -52,8 +52,8 @@ final class JoinedRequest extends HttpServletRequestWrapper {
     /** An exception handler may respond with status 200 and an error code in the body. The request has failed all the same. */
     @Override
     public void setAttribute(String name, @Nullable Object value) {
-        if (value instanceof Throwable && HANDLED_EXCEPTIONS.stream().anyMatch(name::endsWith)) {
-            response.fail();
+        if (value instanceof Throwable failure && HANDLED_EXCEPTIONS.stream().anyMatch(name::endsWith)) {
+            response.failHandled(failure);
         } else if (value instanceof HandlerMethod handler && name.endsWith(".bestMatchingHandler")) {
             handlers.beforeHandler(handler, incoming);
         }

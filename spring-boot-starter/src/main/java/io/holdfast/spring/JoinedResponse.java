@@ -55,6 +55,16 @@ final class JoinedResponse extends HttpServletResponseWrapper {
         }
     }
 
+    /** An exception handler ends even a streamed response normally, so its caller would not notice that it is incomplete. */
+    void failHandled(Throwable failure) {
+        if (failure instanceof IOException) {
+            // The caller may have stopped reading.
+            fail();
+        } else {
+            incoming.fail();
+        }
+    }
+
     private void beforeSending() {
         if (!Outgoing.isSuccess(getStatus())) {
             incoming.fail();

@@ -40,6 +40,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -187,6 +189,7 @@ class JoinedRequestsTest {
                     throw new IOException("the connection breaks");
                 }
                 if (request.getParameter("handled") != null) {
+                    response.getWriter().write("a part".repeat(Integer.parseInt(request.getParameter("handled"))));
                     // As Spring MVC does when an exception handler has responded.
                     request.setAttribute("org.springframework.web.servlet.DispatcherServlet.EXCEPTION",
                             new IllegalStateException("no receipt"));
@@ -297,11 +300,13 @@ class JoinedRequestsTest {
         assertThat(calls(6)).startsWith("hold own", "hold a", "hold a").contains("free own", "free a");
     }
 
-    @Test
-    void anExceptionThatIsAnsweredWithStatus200CancelsItsReservations() throws InterruptedException {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10_000})
+    void anExceptionThatIsAnsweredWithStatus200CancelsItsReservations(int sentParts) throws InterruptedException {
         RestClient http = open.getBean(RestClient.Builder.class).build();
         Outcome<Void> outcome = open.getBean(Holdfast.class).tcc().run(() -> assertThat(
-                http.post().uri(url + "/hold?handled=1&seat=a").retrieve().toBodilessEntity().getStatusCode().value())
+                http.post().uri(url + "/hold?seat=a&handled=" + sentParts).retrieve().toEntity(String.class)
+                        .getStatusCode().value())
                 .isEqualTo(200));
         assertThat(outcome).isInstanceOf(Outcome.Cancelled.class);
         assertThat(calls(2)).containsExactly("hold a", "free a");
