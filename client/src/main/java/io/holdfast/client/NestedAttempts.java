@@ -91,7 +91,8 @@ final class NestedAttempts {
         }
         int offset = offsetOfUnreached(coordinator);
         if (offset == 0) {
-            return superseded.add(cancelled);
+            // Once in a delivery, so that further attempts have the backoff of the coordinator.
+            return superseded.isEmpty() && superseded.add(cancelled);
         }
         if (!cancelled.equals(latest(coordinator, positions.apply(0)))) {
             throw unreached(offset);

@@ -264,18 +264,19 @@ final class Offer implements Participant {
         });
     }
 
-    /** Runs the method once more if it has failed with the cancel of a transaction that it can begin anew. */
+    /** Runs the method again if it has failed with the cancel of a transaction that it can begin anew, or has retried itself. */
     private static @Nullable Object withNewAttempt(BranchScope scope, Callable<@Nullable Object> method)
             throws Exception {
-        try {
-            return method.call();
-        } catch (RejectedException | OngoingException e) {
-            throw e;
-        } catch (Exception e) {
-            if (!scope.attempts().supersede(e)) {
+        while (true) {
+            try {
+                return method.call();
+            } catch (RejectedException | OngoingException e) {
                 throw e;
+            } catch (Exception e) {
+                if (!scope.attempts().supersede(e)) {
+                    throw e;
+                }
             }
-            return method.call();
         }
     }
 

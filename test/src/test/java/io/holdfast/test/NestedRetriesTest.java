@@ -9,6 +9,7 @@ import io.holdfast.client.Holdfast;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,23 @@ class NestedRetriesTest {
                     assertThat(retried).hasMessageContaining("down");
                 }
             }
+        })).isEqualTo(State.CONFIRMED);
+    }
+
+    @Test
+    void aLaterTransactionCanStillBeginAnew() {
+        AtomicInteger audits = new AtomicInteger();
+        assertThat(deliverRepeatedly(item -> {
+            try {
+                buy(item);
+            } catch (UncheckedIOException e) {
+                buy(item);
+            }
+            holdfast.tcc().run(() -> {
+                if (audits.incrementAndGet() == 1) {
+                    throw new IllegalStateException("the audit is down");
+                }
+            }).get();
         })).isEqualTo(State.CONFIRMED);
     }
 
