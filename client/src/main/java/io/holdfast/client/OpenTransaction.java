@@ -57,6 +57,8 @@ final class OpenTransaction {
     private volatile boolean hasBegun;
     private volatile boolean isDecidedElsewhere;
     private volatile boolean isDiscarded;
+    /** Whether the coordinator may know that every Try has succeeded, so that another process can confirm. */
+    private volatile boolean mayBeHeld;
     private volatile boolean isConfirmedElsewhere;
     private volatile List<NewBranch> refusedBranches = List.of();
     /** Of a holder; null in the other roles. */
@@ -372,13 +374,15 @@ final class OpenTransaction {
         try {
             client.link().register(gid, new Registration(branches, false, tried, terms.limit()));
         } catch (RefusedException | NoAnswerException e) {
-            throw new CancelledException(gid, "a Try has succeeded, and could not be recorded: " + e.getMessage(), e);
+            throw new CancelledException(gid,
+                    "a Try has succeeded, and the coordinator has not acknowledged that: " + e.getMessage(), e);
         }
     }
 
     /** Lets another process decide: every Try has succeeded. Keeps what they have returned. */
     void leaveUndecided() {
         activity.end();
+        mayBeHeld = true;
         record(List.of(HELD), Stream.concat(completion().stream(), tryResults.entrySet().stream()
                 .map(result -> new Registration.Tried(result.getKey(), result.getValue()))).toList());
     }
@@ -579,7 +583,7 @@ final class OpenTransaction {
                 Thread.currentThread().interrupt();
             }
         }
-        return isUnanswered && role == Role.HOLDER
+        return isUnanswered && (role == Role.HOLDER || mayBeHeld)
                 ? new Outcomes.Pending<>(gid,
                         "the coordinator has not answered to the cancel after: " + Reasons.of(cause))
                 : new Outcomes.Cancelled<>(gid, Reasons.of(cause), cause);

@@ -281,7 +281,13 @@ final class TccPlan extends CallPlan<Tcc> implements Tcc {
                 return transaction.gid();
             }
         } catch (Throwable e) {
-            transaction.end(Outcomes.nothing(), e, Duration.ZERO).get();
+            Outcome<Void> outcome = transaction.end(Outcomes.nothing(), e, Duration.ZERO);
+            transaction.requireNoMissedBranch(e);
+            if (transaction.isDecidedElsewhere()) {
+                throw new UnknownOutcomeException(transaction.gid(),
+                        "another request has confirmed it while this one failed: " + Reasons.of(e), e);
+            }
+            outcome.get();
             throw new IllegalStateException("a cancelled transaction throws", e);
         }
         requireHeldBefore(transaction);

@@ -38,6 +38,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Callers that do what they should not, and answers that get lost on their way to them. */
 @HoldfastTest
@@ -267,6 +269,37 @@ class CallerTest {
         assertThat(holdfast.held("seat").run()).isInstanceOf(Outcome.Cancelled.class);
         coordinator.settle();
         assertThat(warehouse.amounts()).isEqualTo("5 free, 0 held, 0 sold");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHoldThatMayBeCompleteIsNotReportedAsCancelled(boolean isConfirmedMeanwhile, Holdfast holdfast) {
+        Link real = ((Client) holdfast).link();
+        Link lossy = (Link) Proxy.newProxyInstance(Link.class.getClassLoader(), new Class<?>[]{Link.class},
+                (self, method, arguments) -> {
+                    if (method.getName().equals("decide") && !isConfirmedMeanwhile) {
+                        throw new NoAnswerException(true, "the network is gone", null);
+                    }
+                    Object result;
+                    try {
+                        result = method.invoke(real, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                    if (method.getName().equals("register")) {
+                        if (isConfirmedMeanwhile) {
+                            holdfast.held("seat").run().get();
+                        }
+                        throw new NoAnswerException(true, "the response is lost", null);
+                    }
+                    return result;
+                });
+        Client broken = Client.over(lossy, Map.of(), new Surroundings() {
+        });
+
+        assertThatThrownBy(() -> broken.tcc().gid("seat").and(stock::reserve, "tea").hold())
+                .isInstanceOf(UnknownOutcomeException.class);
+        assertThat(holdfast.held("seat").run()).isInstanceOf(Outcome.Confirmed.class);
     }
 
     @Test
