@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -31,12 +32,14 @@ import org.springframework.util.ReflectionUtils;
  *
  * @param between the fields that the code between the steps uses
  * @param byStep  by the name of a step, the fields that it uses of classes which it neither loads nor creates itself
+ * @param throughInterfaces by the class of an object, the fields behind the interfaces by which the code between the steps may call it
  * @param copies  whether the code between the steps calls a library that copies properties by their names
  */
-record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep, boolean copies) {
+record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep,
+        Function<Class<?>, Set<Field>> throughInterfaces, boolean copies) {
 
     static final String CODE = "P17";
-    static final DecidingReads NONE = new DecidingReads(Set.of(), Map.of(), false);
+    static final DecidingReads NONE = new DecidingReads(Set.of(), Map.of(), type -> Set.of(), false);
 
     private static final Logger LOG = LoggerFactory.getLogger(DecidingReads.class);
     private static final Pattern COPIES = Pattern
@@ -52,11 +55,15 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep, boolean
         ReachableCode code = new ReachableCode(definition.beans(), participant);
         Set<Field> between = new HashSet<>();
         Map<String, Set<Field>> byStep = new HashMap<>();
+        Set<Class<?>> interfaces = new HashSet<>();
         boolean copies = false;
         try {
             for (Method action : definition.operations().stream().filter(ParticipantDefinition::isAction).toList()) {
                 CodeRegion region = outside.regionOf(action);
                 fields(outside, region).forEach(between::add);
+                region.calls().stream().map(Call::type)
+                        .filter(type -> type.isInterface() && !ReachableCode.isLibrary(type))
+                        .forEach(interfaces::add);
                 copies |= region.calls().stream().anyMatch(DecidingReads::isCopy);
                 code.firstLambdasOf(action, DecidingReads::isStep).forEach((task, work) -> {
                     if (task.label() != null) {
@@ -66,11 +73,22 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep, boolean
                     }
                 });
             }
-            return new DecidingReads(between, byStep, copies);
+            Map<Class<?>, Set<Field>> implemented = new ConcurrentHashMap<>();
+            return new DecidingReads(between, byStep, type -> implemented.computeIfAbsent(type,
+                    key -> behind(interfaces, key, new ReachableCode(definition.beans(), participant))), copies);
         } catch (LinkageError | TypeNotPresentException e) {
             LOG.debug("The reads of branch {} cannot be checked", definition.branch(), e);
             return NONE;
         }
+    }
+
+    /** The class files do not show which class an interface stands for, so each of its methods counts. */
+    private static Set<Field> behind(Set<Class<?>> interfaces, Class<?> type, ReachableCode code) {
+        Set<String> methods = interfaces.stream().filter(one -> one.isAssignableFrom(type))
+                .flatMap(one -> Stream.of(one.getMethods())).map(ClassCode::signature).collect(Collectors.toSet());
+        return methods.isEmpty()
+                ? Set.of()
+                : fields(code, code.regionOf(type, methods::contains)).collect(Collectors.toSet());
     }
 
     private static boolean isStep(ClassCode.Member callee) {
@@ -135,6 +153,7 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep, boolean
         Set<Field> used = Stream.concat(between.stream(), byStep.entrySet().stream()
                 .filter(step -> !passedSteps.contains(step.getKey())).flatMap(step -> step.getValue().stream()))
                 .collect(Collectors.toSet());
+        used.addAll(throughInterfaces.apply(object.getClass()));
         Set<String> copied = copies ? used.stream().map(Field::getName).collect(Collectors.toSet()) : Set.of();
         used.removeIf(field -> !field.getDeclaringClass().isInstance(object));
         if (!copied.isEmpty() && !ReachableCode.isLibrary(object.getClass())) {

@@ -64,9 +64,18 @@ class QueriesBetweenStepsTest {
         public int free;
     }
 
-    public static class Row {
+    interface Spending {
+        int getSpent();
+
+        default boolean isFirst() {
+            return getSpent() == 0;
+        }
+    }
+
+    public static class Row implements Spending {
         private int spent;
 
+        @Override
         public int getSpent() {
             return spent;
         }
@@ -196,6 +205,21 @@ class QueriesBetweenStepsTest {
                         View view = new View();
                         BeanUtils.copyProperties(accounts.row(), view);
                         int price = view.spent == 0 ? amount : amount / 2;
+                        step("pay", () -> Banks.move(db, "free", "spent", price));
+                    }
+                }).run(context -> assertThat(deliver(context, 30)).asString().contains("P17] the property spent"));
+    }
+
+    @Test
+    void orIfItIsReadThroughAnInterface() {
+        DataSource database = Banks.database();
+        Accounts accounts = accounts(database, List.of());
+        Banks.on(database).withPropertyValues("holdfast.branches.payment.fence=steps")
+                .withBean(Banks.Till.class, () -> new Banks.Till(database) {
+                    @Override
+                    public void pay(int amount) {
+                        Spending spending = accounts.row();
+                        int price = spending.isFirst() ? amount : amount / 2;
                         step("pay", () -> Banks.move(db, "free", "spent", price));
                     }
                 }).run(context -> assertThat(deliver(context, 30)).asString().contains("P17] the property spent"));
