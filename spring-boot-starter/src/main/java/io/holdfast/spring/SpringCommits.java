@@ -218,7 +218,9 @@ final class SpringCommits implements Commits {
                 && !TransactionProgress.isBetweenTransactions()) {
             return withLateCommit(sender, connection);
         }
-        return commitAtOnce(sender, connection);
+        String gid = commitAtOnce(sender, connection);
+        WritesAfterMessages.sent(connection);
+        return gid;
     }
 
     /** Nothing may roll this scope back, so a message that is refused removes its marker itself. */

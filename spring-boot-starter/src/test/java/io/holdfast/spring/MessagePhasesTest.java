@@ -24,8 +24,11 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -37,6 +40,7 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -144,6 +148,36 @@ class MessagePhasesTest {
                     status.setRollbackOnly();
                 });
                 assertDelivered("afterCompletion", "joined");
+            });
+        }
+    }
+
+    record Auditor(Sender sender, JdbcTemplate db) {
+        @TransactionalEventListener
+        public void audit(String text) {
+            sender.send(text);
+            db.update("insert into audit values (?)", text);
+        }
+    }
+
+    @Test
+    void aWriteAfterTheMessageOfAListenerCommitsInAPoolWithoutAutoCommit() {
+        try (HikariDataSource pool = pool(1, false)) {
+            PlatformTransactionManager manager = new DataSourceTransactionManager(pool);
+            JdbcTemplate db = new JdbcTemplate(pool);
+            db.execute("create table audit (what varchar(10))");
+            run(pool, manager, context -> {
+                ConfigurableApplicationContext source = ((AssertableApplicationContext) context)
+                        .getSourceApplicationContext();
+                source.getBeanFactory().registerSingleton("auditor", new Auditor(context.getBean(Sender.class), db));
+                var listener = new TransactionalListeners.Factory().createApplicationListener("auditor", Auditor.class,
+                        Auditor.class.getMethod("audit", String.class));
+                new DirectFieldAccessor(listener).setPropertyValue("applicationContext", context);
+                source.addApplicationListener(listener);
+
+                new TransactionTemplate(manager).executeWithoutResult(status -> context.publishEvent("paid"));
+                assertDelivered("paid");
+                assertThat(db.queryForList("select what from audit", String.class)).containsExactly("paid");
             });
         }
     }
