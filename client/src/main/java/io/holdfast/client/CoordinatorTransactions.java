@@ -4,6 +4,7 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.client.link.Link;
 import io.holdfast.client.link.RefusedException;
 import io.holdfast.fence.OpenTransactions;
+import java.time.Duration;
 
 /** Answers the clean-up of fences. The coordinator never deletes an unfinished transaction, so an unknown one has finished. */
 record CoordinatorTransactions(Link link) implements OpenTransactions.Source {
@@ -14,6 +15,18 @@ record CoordinatorTransactions(Link link) implements OpenTransactions.Source {
             return !link.find(gid).state().isFinished();
         } catch (RefusedException e) {
             // The coordinator cannot have a transaction with a gid that it does not accept.
+            if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.INVALID) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public boolean isOlderThan(String gid, Duration age) {
+        try {
+            return link.wallMillis() - link.timeline(gid).beganMillis() >= age.toMillis();
+        } catch (RefusedException e) {
             if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.INVALID) {
                 return false;
             }

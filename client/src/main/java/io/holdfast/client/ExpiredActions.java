@@ -1,11 +1,9 @@
 package io.holdfast.client;
 
 import io.holdfast.api.BranchAddress;
-import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Operation;
 import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Link;
-import io.holdfast.client.link.RefusedException;
 import io.holdfast.fence.Fence;
 import java.time.Duration;
 
@@ -25,7 +23,7 @@ record ExpiredActions(Link link, Fence fence) {
 
     private void refuse(BranchRequest request, Duration retention, String store) {
         if (request.operation() == Operation.COMPENSATE && isFromOwnCoordinator(request)
-                && age(request.gid()).compareTo(retention) >= 0) {
+                && new CoordinatorTransactions(link).isOlderThan(request.gid(), retention)) {
             throw new IllegalStateException("the Saga is older than the " + retention.toDays() + " days for which "
                     + store + " remembers an action, so it needs manual review. Revert the action of branch "
                     + request.branchId() + " yourself, and settle the transaction");
@@ -36,17 +34,5 @@ record ExpiredActions(Link link, Fence fence) {
     private static boolean isFromOwnCoordinator(BranchRequest request) {
         BranchAddress address = BranchAddress.tryParse(request.address());
         return address != null && address.isFenced();
-    }
-
-    /** Zero for a transaction that the coordinator does not know. */
-    private Duration age(String gid) {
-        try {
-            return Duration.ofMillis(link.wallMillis() - link.timeline(gid).beganMillis());
-        } catch (RefusedException e) {
-            if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.INVALID) {
-                return Duration.ZERO;
-            }
-            throw e;
-        }
     }
 }

@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -202,7 +203,11 @@ final class FenceDatabase<R extends OwnTable> {
     }
 
     int clean(Transactions transactions) throws Exception {
-        return new Retention(rows(), transactions, settings.keep()).clean();
+        return new Retention(rows(), transactions, keep()).clean();
+    }
+
+    Duration keep() {
+        return settings.keep();
     }
 
     interface Use<T extends @Nullable Object> {

@@ -1,7 +1,9 @@
 package io.holdfast.fence;
 
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tells {@link Fence#clean} which global transactions are still open. The age of a row does not: a Saga may wait for months, and may then
@@ -20,6 +22,11 @@ public final class OpenTransactions {
          * @throws Exception if there is no answer; the clean-up then fails
          */
         boolean isOpen(String gid) throws Exception;
+
+        /** Whether a transaction is known to have begun at least that long ago. */
+        default boolean isOlderThan(String gid, Duration age) throws Exception {
+            return false;
+        }
     }
 
     /** Removes a source when it is closed. */
@@ -28,17 +35,26 @@ public final class OpenTransactions {
         void close();
     }
 
-    private static final List<Source> SOURCES = new CopyOnWriteArrayList<>();
+    private static final Map<Object, Source> SOURCES = new ConcurrentHashMap<>();
 
     private OpenTransactions() {
     }
 
     /** Adds a source. Rows are deleted only if no source reports their transaction as open. */
     public static Registration register(Source source) {
-        // A wrapper has an identity of its own, whatever the source takes for equal.
-        Source registered = source::isOpen;
-        SOURCES.add(registered);
-        return () -> SOURCES.remove(registered);
+        // The key has an identity of its own, whatever the source takes for equal.
+        Object key = new Object();
+        SOURCES.put(key, source);
+        return () -> SOURCES.remove(key);
+    }
+
+    static boolean isOlderThan(String gid, Duration age) throws Exception {
+        for (Source source : SOURCES.values()) {
+            if (source.isOlderThan(gid, age)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     static boolean hasSource() {
@@ -47,7 +63,7 @@ public final class OpenTransactions {
 
     /** Without a source, any transaction may be open. */
     static boolean mayBeOpen(String gid) throws Exception {
-        List<Source> sources = List.copyOf(SOURCES);
+        List<Source> sources = List.copyOf(SOURCES.values());
         for (Source source : sources) {
             if (source.isOpen(gid)) {
                 return true;

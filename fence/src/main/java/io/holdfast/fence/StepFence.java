@@ -52,7 +52,18 @@ final class StepFence extends InDatabase<StepTable> implements Fence, Routed {
         }, null);
     }
 
-    private static Passage takeBack(StepLog log, Delivery delivery, Callable<?> compensate) throws Exception {
+    /** A process with another coordinator takes an open Saga for finished, and may have deleted its steps. */
+    private void requireNotForgotten(StepLog log) throws Exception {
+        if (log.read().isEmpty() && OpenTransactions.isOlderThan(log.call().gid(), database.keep())) {
+            throw new IllegalStateException("workflow " + log.call().branchId()
+                    + " has no recorded step, and its Saga is"
+                    + " older than holdfast.fence.keep, so it needs manual review. Revert its steps if it has run, and"
+                    + " settle the transaction. Use one coordinator for all processes that share the fence table");
+        }
+    }
+
+    private Passage takeBack(StepLog log, Delivery delivery, Callable<?> compensate) throws Exception {
+        requireNotForgotten(log);
         List<Row> found = log.open(StepState.CANCELLED);
         if (found.isEmpty()) {
             return new Passage(FenceResult.EMPTY, null);
