@@ -48,6 +48,8 @@ final class VersionConflicts implements TransactionSynchronization {
     private static final String ORIGINAL_VERSION = "MP_OPTLOCK_VERSION_ORIGINAL";
     private static final String ENTITY = "et";
     private static final String WRAPPER = "ew";
+    private static final String WRAPPER_VALUES = "paramNameValuePairs";
+    private static final String NEXT_VERSION = "#updatedVersionVal#";
     private static final ClassValue<Optional<Field>> VERSION_FIELDS = new ClassValue<>() {
         @Override
         protected Optional<Field> computeValue(Class<?> entity) {
@@ -225,6 +227,15 @@ final class VersionConflicts implements TransactionSynchronization {
         }
     }
 
+    private void missedWithoutEntity(String statement) {
+        if (!isExamined()) {
+            ignored.add(new Row(Object.class, "in " + statement));
+        }
+        if (isCommitting) {
+            requireNoneLost();
+        }
+    }
+
     private static @Nullable Object versionOf(Object entity) {
         return VERSION_FIELDS.get(entity.getClass()).map(field -> ReflectionUtils.getField(field, entity)).orElse(null);
     }
@@ -295,8 +306,22 @@ final class VersionConflicts implements TransactionSynchronization {
                     && !version.equals(versionOf(entity))) {
                 conflicts.countedByWrapper(entity, version, rows);
             }
+            if (rows == 0 && entity == null && hasVersionInWrapper(parameter)) {
+                conflicts.missedWithoutEntity(((MappedStatement) invocation.getArgs()[0]).getId());
+            }
             conflicts.counted(parameter, rows, true);
             return rows;
+        }
+
+        /** In its wrapper mode the plugin adds the next version to the values of the wrapper. */
+        private static boolean hasVersionInWrapper(@Nullable Object parameter) {
+            Object wrapper = parameter instanceof Map<?, ?> values && values.containsKey(WRAPPER)
+                    ? values.get(WRAPPER)
+                    : null;
+            DirectFieldAccessor fields = wrapper == null ? null : new DirectFieldAccessor(wrapper);
+            return fields != null && fields.isReadableProperty(WRAPPER_VALUES)
+                    && fields.getPropertyValue(WRAPPER_VALUES) instanceof Map<?, ?> values
+                    && values.containsKey(NEXT_VERSION);
         }
 
         private static List<BatchResult> flush(Executor executor, VersionConflicts conflicts) throws SQLException {

@@ -64,6 +64,7 @@ class VersionConflictsTest {
     private static final int REPEATS_A_WRAPPER = 111;
     private static final int RETRIES_WITH_A_COPY = 112;
     private static final int ROLLS_BACK = 113;
+    private static final int WITHOUT_AN_ENTITY = 114;
 
     private static boolean isSaved(Purses purses, Purse purse) {
         return purses.updateById(purse) > 0;
@@ -81,7 +82,7 @@ class VersionConflictsTest {
         JdbcTemplate db = new JdbcTemplate(database);
         db.execute("create table purse (id bigint, held int, version int); insert into purse values (1, 0, 7)");
         MybatisPlusInterceptor plugins = new MybatisPlusInterceptor();
-        plugins.addInnerInterceptor(new OptimisticLockerInnerInterceptor());
+        plugins.addInnerInterceptor(new OptimisticLockerInnerInterceptor(true));
         MybatisConfiguration configuration = new MybatisConfiguration(
                 new Environment("test", new SpringManagedTransactionFactory(), database));
         configuration.setDefaultExecutorType(executor);
@@ -153,6 +154,10 @@ class VersionConflictsTest {
                     }
                     return;
                 }
+                if (lastVersion == WITHOUT_AN_ENTITY) {
+                    purses.update(null, new UpdateWrapper<Purse>().set("held", 1).eq("id", 1).eq("version", 6));
+                    return;
+                }
                 if (lastVersion == BY_A_WRAPPER) {
                     purses.update(stale, new UpdateWrapper<Purse>().eq("id", 1));
                     return;
@@ -187,6 +192,8 @@ class VersionConflictsTest {
             if (executor == ExecutorType.SIMPLE) {
                 assertThatThrownBy(Banks.hold(context, BY_A_WRAPPER)::get).hasStackTraceContaining("another @Version");
                 assertThatThrownBy(Banks.hold(context, REPEATS_A_WRAPPER)::get)
+                        .hasStackTraceContaining("another @Version");
+                assertThatThrownBy(Banks.hold(context, WITHOUT_AN_ENTITY)::get)
                         .hasStackTraceContaining("another @Version");
                 Banks.hold(context, TESTS_A_WRAPPER).get();
                 Banks.hold(context, RETRIES).get();
