@@ -68,7 +68,7 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep,
                 code.firstLambdasOf(action, DecidingReads::isStep).forEach((task, work) -> {
                     if (task.label() != null) {
                         Stream.concat(fields(code, work), passedAsAWhole(code, task, work))
-                                .filter(field -> !obtains(work, field.getDeclaringClass()))
+                                .filter(field -> !obtains(code, work, field.getDeclaringClass()))
                                 .forEach(byStep.computeIfAbsent(task.label(), name -> new HashSet<>())::add);
                     }
                 });
@@ -122,15 +122,23 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep,
     }
 
     /** Whether a step may use another instance than the one of its workflow. */
-    private static boolean obtains(CodeRegion work, Class<?> type) {
-        return work.created().anyMatch(type.getName()::equals)
-                || work.calls().stream().anyMatch(call -> call.methodName().equals("findByIdOrNull")
-                        || WritingCalls.isQuery(call) && mayReturn(call, type));
+    private static boolean obtains(ReachableCode code, CodeRegion work, Class<?> type) {
+        return work.created().anyMatch(type.getName()::equals) || work.calls().stream()
+                .anyMatch(call -> call.methodName().equals("findByIdOrNull")
+                        ? mayUseRepositoryOf(code, work, type)
+                        : WritingCalls.isQuery(call) && mayReturn(WritingCalls.receiverOf(call), type));
     }
 
-    private static boolean mayReturn(Call query, Class<?> type) {
-        return WritingCalls.entitiesOf(query).findAny().isEmpty()
-                || WritingCalls.entitiesOf(query).anyMatch(type::isAssignableFrom);
+    /** An extension function of Kotlin is static, so only the fields that a step uses tell which repository it gets. */
+    private static boolean mayUseRepositoryOf(ReachableCode code, CodeRegion work, Class<?> type) {
+        List<Class<?>> repositories = fields(code, work).<Class<?>>map(Field::getType)
+                .filter(RepositoriesBetweenSteps::isRepository).toList();
+        return repositories.isEmpty() || repositories.stream().anyMatch(repository -> mayReturn(repository, type));
+    }
+
+    private static boolean mayReturn(Class<?> queried, Class<?> type) {
+        return WritingCalls.entitiesOf(queried).findAny().isEmpty()
+                || WritingCalls.entitiesOf(queried).anyMatch(type::isAssignableFrom);
     }
 
     @SuppressWarnings("ReferenceEquality") // a workflow may use no field

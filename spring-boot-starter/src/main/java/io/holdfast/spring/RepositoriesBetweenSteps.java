@@ -21,11 +21,14 @@ final class RepositoriesBetweenSteps implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof Advised proxy && !proxy.isFrozen() && NonTransactionalClientCheck
-                .supertypes(bean.getClass()).anyMatch(type -> type.getName().equals(REPOSITORY))) {
+        if (bean instanceof Advised proxy && !proxy.isFrozen() && isRepository(bean.getClass())) {
             proxy.addAdvice(0, (MethodInterceptor) call -> watched(bean, name, call));
         }
         return bean;
+    }
+
+    static boolean isRepository(Class<?> type) {
+        return NonTransactionalClientCheck.supertypes(type).anyMatch(one -> one.getName().equals(REPOSITORY));
     }
 
     private static @Nullable Object watched(Object repository, String name, MethodInvocation call) throws Throwable {

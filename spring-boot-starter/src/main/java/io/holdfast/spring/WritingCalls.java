@@ -68,7 +68,14 @@ final class WritingCalls {
 
     /** A repository or mapper names its entity as a type argument. */
     static Stream<Class<?>> entitiesOf(Call call) {
-        Class<?> receiver = call.receiver() == null ? call.type() : call.receiver().getClass();
+        return entitiesOf(receiverOf(call));
+    }
+
+    static Class<?> receiverOf(Call call) {
+        return call.receiver() == null ? call.type() : call.receiver().getClass();
+    }
+
+    static Stream<Class<?>> entitiesOf(Class<?> receiver) {
         return NonTransactionalClientCheck.supertypes(receiver)
                 .flatMap(supertype -> Stream.of(ResolvableType.forClass(receiver).as(supertype).resolveGenerics()))
                 .filter(argument -> argument != null && !ReachableCode.isLibrary(argument));

@@ -42,6 +42,8 @@ import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.BeanUtils;
 import org.springframework.context.ApplicationContext;
+import org.springframework.data.repository.CrudRepository;
+import org.springframework.data.repository.CrudRepositoryExtensionsKt;
 import org.springframework.data.repository.Repository;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
@@ -223,6 +225,28 @@ class QueriesBetweenStepsTest {
                         step("pay", () -> Banks.move(db, "free", "spent", price));
                     }
                 }).run(context -> assertThat(deliver(context, 30)).asString().contains("P17] the property spent"));
+    }
+
+    interface Purses extends CrudRepository<Copy, Long> {}
+
+    @Test
+    void aStepThatLoadsAnotherEntityWithTheExtensionOfKotlinStillUsesTheRead() {
+        DataSource database = Banks.database();
+        Accounts accounts = accounts(database, List.of());
+        Banks.on(database).withPropertyValues("holdfast.branches.payment.fence=steps")
+                .withBean(Banks.Till.class, () -> new Banks.Till(database) {
+                    private final Purses purses = ProxyFactory.getProxy(Purses.class, (MethodInterceptor) call -> null);
+
+                    @Override
+                    public void pay(int amount) {
+                        Funds funds = accounts.funds();
+                        step("empty", () -> Banks.move(db, "free", "held", amount));
+                        step("credit", () -> {
+                            Objects.requireNonNull(
+                                    CrudRepositoryExtensionsKt.findByIdOrNull(purses, 1L)).spent = funds.free;
+                        });
+                    }
+                }).run(context -> assertThat(deliver(context, 30)).asString().contains("P17] the property free"));
     }
 
     enum Change {
