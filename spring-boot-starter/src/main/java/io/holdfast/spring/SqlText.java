@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -10,10 +11,10 @@ final class SqlText {
     private static final Pattern READS = Pattern.compile(START + "(?:(?:select|values|show|explain|describe|table)\\b.*"
             + "|with\\b(?!.*\\b(?:insert|update|delete|merge)\\b).*)");
     private static final Pattern SETTINGS = Pattern.compile(START + "(?:set|use|reset)\\b[^;]*+;?\\s*+");
-    /** Literals, quoted names and comments. */
-    private static final Pattern QUOTED = Pattern
-            .compile(
-                    "(?s)'(?:[^'\\\\]++|\\\\.)*+'|'[^']*+'|\"[^\"]*+\"|`[^`]*+`|--[^\\n]*+|/\\*.*?\\*/|(\\$\\w*+\\$).*?\\1");
+    private static final String OTHER_QUOTED = "|\"[^\"]*+\"|`[^`]*+`|--[^\\n]*+|/\\*.*?\\*/|(\\$\\w*+\\$).*?\\1";
+    /** Literals, quoted names and comments: as in the standard, and with the backslash as an escape, as in MySQL. */
+    private static final List<Pattern> QUOTED = List.of(Pattern.compile("(?s)'[^']*+'" + OTHER_QUOTED),
+            Pattern.compile("(?s)'(?:[^'\\\\]++|\\\\.)*+'" + OTHER_QUOTED));
 
     private SqlText() {
     }
@@ -22,11 +23,15 @@ final class SqlText {
         return statements(sql).allMatch(statement -> READS.matcher(statement).matches());
     }
 
-    /** A driver may accept several in one text. */
+    /** A driver may accept several in one text. The dialect is unknown, so each reading counts that closes every literal. */
     private static Stream<String> statements(String sql) {
-        return sql.indexOf(';') < 0
-                ? Stream.of(sql)
-                : Stream.of(QUOTED.matcher(sql).replaceAll(" ").split(";")).filter(part -> !part.isBlank());
+        if (sql.indexOf(';') < 0) {
+            return Stream.of(sql);
+        }
+        List<String> readings = QUOTED.stream().map(quoted -> quoted.matcher(sql).replaceAll(" "))
+                .filter(rest -> rest.indexOf('\'') < 0).toList();
+        return (readings.isEmpty() ? Stream.of(sql) : readings.stream()).flatMap(rest -> Stream.of(rest.split(";")))
+                .filter(part -> !part.isBlank());
     }
 
     /** False for queries and for settings of the session. */

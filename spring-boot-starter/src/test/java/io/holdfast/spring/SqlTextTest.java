@@ -9,7 +9,8 @@ class SqlTextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"select 1; update t set a = 1", "set search_path = s; delete from t",
-            "select ';'; insert into t values (1);"})
+            "select ';'; insert into t values (1);", "select 'C:\\'; update t set a = 'b'",
+            "select 'it\\'s'; update t set a = 'it\\'s'"})
     void aWriteAfterAnotherStatementCounts(String sql) {
         assertThat(SqlText.mayChangeData(sql)).isTrue();
         assertThat(SqlText.onlyReads(sql)).isFalse();
