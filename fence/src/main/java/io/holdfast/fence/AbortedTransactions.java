@@ -28,6 +28,11 @@ public final class AbortedTransactions {
         refuse(transaction, "the transaction before " + listener);
     }
 
+    /** As {@link #refuse}, for what a listener has written after a message that has committed on its own. */
+    public static void refuseAfterMessage(Connection transaction) {
+        refuse(transaction, "what a listener has written after its message");
+    }
+
     private static void refuse(Connection transaction, String subject) {
         try {
             if (!transaction.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {

@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.fence.AbortedTransactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ final class WritesAfterMessages {
     private static void commit(Connection connection) {
         try {
             if (!connection.isClosed() && !connection.getAutoCommit()) {
+                AbortedTransactions.refuseAfterMessage(connection);
                 connection.commit();
             }
         } catch (SQLException e) {
