@@ -556,7 +556,7 @@ final class OpenTransaction {
             return new Outcomes.Pending<>(gid, "the coordinator has not answered to the decision");
         }
         return status.state().decision() == Decision.CANCEL
-                ? Outcomes.cancelled(status)
+                ? Outcomes.cancelled(status, requests::explain)
                 : new Outcomes.Confirmed<>(gid, value, status.state().isFinished());
     }
 

@@ -5,6 +5,7 @@ import io.holdfast.api.Decision;
 import io.holdfast.api.State;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.link.TransactionStatus;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The outcomes that the client knows. */
@@ -80,7 +81,14 @@ final class Outcomes {
     }
 
     static <T extends @Nullable Object> Outcome<T> cancelled(TransactionStatus status) {
+        return cancelled(status, UnaryOperator.identity());
+    }
+
+    /** @param explanation adds to the reason of the coordinator what only this process knows */
+    static <T extends @Nullable Object> Outcome<T> cancelled(TransactionStatus status,
+            UnaryOperator<String> explanation) {
         String reason = status.reason().isEmpty() ? "no reason was given" : status.reason();
-        return new Cancelled<>(status.gid(), reason, Reasons.rejection(reason), status.state().isFinished());
+        return new Cancelled<>(status.gid(), explanation.apply(reason), Reasons.rejection(reason),
+                status.state().isFinished());
     }
 }

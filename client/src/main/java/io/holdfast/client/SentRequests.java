@@ -57,4 +57,12 @@ final class SentRequests {
         all.addAll(inFlight);
         return List.copyOf(all);
     }
+
+    /** The coordinator only knows that a Try was not recorded, although it may have succeeded in a request that has failed later. */
+    String explain(String reason) {
+        return unsuccessful().stream().filter(path -> reason.startsWith("the Try of branch " + path + ".")).findFirst()
+                .map(path -> "request " + path + " to another service has failed or has no response, and has begun a"
+                        + " reservation (" + reason + "). Retry the whole transaction")
+                .orElse(reason);
+    }
 }

@@ -95,6 +95,17 @@ class JoiningTest {
     }
 
     @Test
+    void theOutcomeNamesARequestThatHasFailedAfterAReservation(Holdfast holdfast) {
+        Outcome<Void> outcome = holdfast.tcc().run(() -> {
+            Outgoing request = outgoing();
+            Incoming.of((Client) holdfast, request.header()).handle(() -> stock.reserve("tea"));
+            request.answered(500);
+        });
+
+        assertThatThrownBy(outcome::get).hasMessageContaining("request 1 to another service has failed");
+    }
+
+    @Test
     void aTaskThatOutlivesItsCallerIsDetached(Holdfast holdfast, TestCoordinator coordinator) {
         List<Runnable> tasks = new ArrayList<>();
         holdfast.tcc().run(() -> {
