@@ -1,9 +1,6 @@
 package io.holdfast.client;
 
-import io.holdfast.api.ErrorCode;
 import io.holdfast.client.link.Link;
-import io.holdfast.client.link.NoAnswerException;
-import io.holdfast.client.link.RefusedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -105,7 +102,7 @@ final class BranchSagas {
         if (isDecided(gid)) {
             return;
         }
-        Outcome<Void> outcome = find(link, gid);
+        Outcome<Void> outcome = Lookups.outcome(link, gid);
         if (outcome == null) {
             throw refusal(gid, "is past the retention of the coordinator, and may have been cancelled");
         }
@@ -115,34 +112,6 @@ final class BranchSagas {
         }
         if (outcome instanceof Outcome.Cancelled) {
             throw refusal(gid, "was cancelled and has left nothing to revert");
-        }
-    }
-
-    /** Null if the coordinator does not know it. */
-    static @Nullable Outcome<Void> find(Link link, String gid) {
-        try {
-            return Outcomes.of(link.find(gid));
-        } catch (RefusedException e) {
-            if (e.code() == ErrorCode.NOT_FOUND) {
-                return null;
-            }
-            throw OpenTransaction.refusedBegin(e);
-        } catch (NoAnswerException e) {
-            throw e.asUnavailable();
-        }
-    }
-
-    /** Null if the coordinator does not know the transaction, or that has no such label. */
-    static @Nullable String label(Link link, String gid, String name) {
-        try {
-            return link.label(gid, name);
-        } catch (RefusedException e) {
-            if (e.code() == ErrorCode.NOT_FOUND) {
-                return null;
-            }
-            throw OpenTransaction.refusedBegin(e);
-        } catch (NoAnswerException e) {
-            throw e.asUnavailable();
         }
     }
 

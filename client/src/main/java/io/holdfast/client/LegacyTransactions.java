@@ -47,13 +47,13 @@ final class LegacyTransactions {
 
     /** Whether an existing transaction with a derived gid is known to have had another input. */
     boolean hasOtherInput(String gid, String input) {
-        String recorded = BranchSagas.label(client.link(), gid, LABEL);
+        String recorded = Lookups.label(client.link(), gid, LABEL);
         return recorded != null && !recorded.equals(input);
     }
 
     /** Whether this version has begun a transaction with this derived gid. */
     static boolean isDistinguished(Link link, String gid) {
-        return BranchSagas.label(link, gid, LABEL) != null;
+        return Lookups.label(link, gid, LABEL) != null;
     }
 
     /** The gid under which an earlier version has started a Saga or a TCC with these calls; null if it has not. */

@@ -1,11 +1,8 @@
 package io.holdfast.client;
 
-import io.holdfast.api.ErrorCode;
 import io.holdfast.client.Commits.Phase;
 import io.holdfast.client.link.NewBranch;
 import io.holdfast.client.link.NewTransaction;
-import io.holdfast.client.link.NoAnswerException;
-import io.holdfast.client.link.RefusedException;
 import io.holdfast.fence.MessageMarkers;
 import io.holdfast.fence.MessageMarkers.Claim;
 import java.nio.charset.StandardCharsets;
@@ -182,7 +179,7 @@ final class MessagePlan extends CallList<Message> implements Message {
                 : transaction;
         return switch (commits.markers().claim(id, digest, limited)) {
             case NEW -> OutgoingMessage.written(client, commits, id, saga);
-            case UNCHECKED -> new OutgoingMessage(client, commits, id, isSubmitted(id) ? null : saga);
+            case UNCHECKED -> new OutgoingMessage(client, commits, id, Lookups.exists(client.link(), id) ? null : saga);
             case SENT -> new OutgoingMessage(client, commits, id, null);
             case OTHER_CONTENT -> {
                 // Earlier versions stored no digest.
@@ -194,20 +191,6 @@ final class MessagePlan extends CallList<Message> implements Message {
             }
             case ROLLED_BACK -> null;
         };
-    }
-
-    private boolean isSubmitted(String id) {
-        try {
-            client.link().find(id);
-            return true;
-        } catch (RefusedException e) {
-            if (e.code() == ErrorCode.NOT_FOUND) {
-                return false;
-            }
-            throw OpenTransaction.refusedBegin(e);
-        } catch (NoAnswerException e) {
-            throw e.asUnavailable();
-        }
     }
 
     private NewTransaction saga(String id, String digest, Connection transaction) throws SQLException {

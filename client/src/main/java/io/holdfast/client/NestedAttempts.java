@@ -55,7 +55,7 @@ final class NestedAttempts {
 
     private static boolean exists(Link link, String gid) {
         try {
-            return BranchSagas.find(link, gid) != null;
+            return Lookups.exists(link, gid);
         } catch (UnavailableException e) {
             throw new UnknownOutcomeException(gid, "no coordinator answers, and an earlier attempt may have been made",
                     e);
@@ -112,7 +112,7 @@ final class NestedAttempts {
     /** Of the first transaction after those of this attempt that is not cancelled; 0 for none. */
     private int offsetOfUnreached(Link coordinator) {
         for (int offset = 1;; offset++) {
-            Outcome<Void> outcome = BranchSagas.find(coordinator, latest(coordinator, positions.apply(offset)));
+            Outcome<Void> outcome = Lookups.outcome(coordinator, latest(coordinator, positions.apply(offset)));
             if (!(outcome instanceof Outcome.Cancelled)) {
                 return outcome == null ? 0 : offset;
             }
@@ -128,7 +128,7 @@ final class NestedAttempts {
     }
 
     private boolean isReleased(Link coordinator, String gid) {
-        return awaited.contains(gid) && BranchSagas.find(coordinator, gid) instanceof Outcome.Cancelled<Void> cancelled
+        return awaited.contains(gid) && Lookups.outcome(coordinator, gid) instanceof Outcome.Cancelled<Void> cancelled
                 && cancelled.done();
     }
 }

@@ -108,7 +108,7 @@ final class Offer implements Participant {
     /** Whether an operation has begun a transaction with this derived gid, which is not cancelled. */
     boolean mayHaveEffect(String gid) {
         return LegacyTransactions.isDistinguished(link, gid)
-                && !(BranchSagas.find(link, gid) instanceof Outcome.Cancelled);
+                && !(Lookups.outcome(link, gid) instanceof Outcome.Cancelled);
     }
 
     boolean isWorkflow() {

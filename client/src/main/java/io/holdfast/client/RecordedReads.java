@@ -56,7 +56,7 @@ record RecordedReads(String text) {
         }
         // Another workflow may name the same Saga.
         String owner = hash(step.gid() + "\n" + step.branch(), OWNER_CHARS);
-        String earlier = BranchSagas.label(link, gid, LABEL);
+        String earlier = Lookups.label(link, gid, LABEL);
         if (earlier != null && earlier.startsWith(owner)) {
             new RecordedReads(earlier.substring(OWNER_CHARS)).requireSame(values, "Saga " + gid + " was started");
         }
