@@ -27,7 +27,7 @@ public final class ShardedConnections {
     private ShardedConnections() {
     }
 
-    static boolean arePossible() {
+    public static boolean arePossible() {
         return DRIVER != null;
     }
 

@@ -95,6 +95,10 @@ final class BodyWritesOfJdbc implements BeanPostProcessor {
         ProxyFactory proxy = new ProxyFactory(template);
         proxy.setProxyTargetClass(true);
         proxy.addAdvisor(getter);
+        NameMatchMethodPointcutAdvisor queries = new NameMatchMethodPointcutAdvisor(
+                new TemplatesBetweenSteps(database));
+        TemplatesBetweenSteps.QUERIES.forEach(queries::addMethodName);
+        proxy.addAdvisor(queries);
         return proxy.getProxy(template.getClass().getClassLoader());
     }
 

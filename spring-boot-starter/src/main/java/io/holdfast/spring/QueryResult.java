@@ -44,6 +44,16 @@ final class QueryResult {
         this.original = values(rows, fields);
     }
 
+    /** The rows in what a query method has returned. */
+    static List<?> rowsOf(@Nullable Object result) {
+        if (result instanceof Iterable<?> all) {
+            List<Object> rows = new ArrayList<>();
+            all.forEach(rows::add);
+            return rows;
+        }
+        return (result instanceof Optional<?> optional ? optional : Optional.ofNullable(result)).stream().toList();
+    }
+
     /** What differs in the same query now. The order of rows does not count, nor a value that the workflow has changed in its own copy. */
     Optional<String> change(Supplier<List<?>> query, Set<Field> used) {
         List<Map<String, @Nullable Object>> stored = values(query.get(), used);

@@ -2,9 +2,7 @@ package io.holdfast.spring;
 
 import io.holdfast.fence.RecordedSteps;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.BaseStream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -38,8 +36,9 @@ final class RepositoriesBetweenSteps implements BeanPostProcessor {
         if (steps != null && RecordedSteps.isBetweenSteps() && DecidingReads.current().isOn()
                 && isQuery(method) && !(result instanceof BaseStream)
                 && method.trySetAccessible()) {
-            Supplier<List<?>> again = () -> rows(ReflectionUtils.invokeMethod(method, repository, call.getArguments()));
-            DecidingReads.current().watch(steps, name + "." + method.getName(), rows(result), again);
+            Supplier<List<?>> again = () -> QueryResult
+                    .rowsOf(ReflectionUtils.invokeMethod(method, repository, call.getArguments()));
+            DecidingReads.current().watch(steps, name + "." + method.getName(), QueryResult.rowsOf(result), again);
         }
         return result;
     }
@@ -48,14 +47,5 @@ final class RepositoriesBetweenSteps implements BeanPostProcessor {
     private static boolean isQuery(Method method) {
         return !method.isDefault() && method.getDeclaringClass() != Object.class && method.getReturnType() != void.class
                 && !method.getName().matches("getReferenceById|getById|getOne");
-    }
-
-    private static List<?> rows(@Nullable Object result) {
-        if (result instanceof Iterable<?> all) {
-            List<Object> rows = new ArrayList<>();
-            all.forEach(rows::add);
-            return rows;
-        }
-        return (result instanceof Optional<?> optional ? optional : Optional.ofNullable(result)).stream().toList();
     }
 }

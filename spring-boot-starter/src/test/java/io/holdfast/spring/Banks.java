@@ -5,11 +5,17 @@ import io.holdfast.api.Branch;
 import io.holdfast.api.Cancel;
 import io.holdfast.api.Compensate;
 import io.holdfast.api.Confirm;
+import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
+import io.holdfast.client.BranchMethod;
+import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
+import io.holdfast.client.link.Answer;
+import io.holdfast.client.link.BranchRequest;
 import jakarta.validation.constraints.Positive;
 import java.time.Duration;
+import java.util.Objects;
 import javax.sql.DataSource;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.autoconfigure.jdbc.DataSourceTransactionManagerAutoConfiguration;
@@ -101,6 +107,10 @@ final class Banks {
                 .withBean("db", DataSource.class, () -> database).withUserConfiguration(beans);
     }
 
+    static ApplicationContextRunner withWorkflow(DataSource database) {
+        return on(database).withPropertyValues("holdfast.branches.payment.fence=steps");
+    }
+
     static DataSource database() {
         DataSource database = Databases.fresh();
         new JdbcTemplate(database)
@@ -130,5 +140,12 @@ final class Banks {
     static Outcome<Void> pay(ApplicationContext context, int amount) {
         return context.getBean(Holdfast.class).saga().deadline(Duration.ofMinutes(1))
                 .then(context.getBean(Payment.class)::pay, amount).run();
+    }
+
+    /** One delivery of the action, always of the same transaction. */
+    static Answer deliverPayment(ApplicationContext context, int amount) {
+        return Objects.requireNonNull(context.getBean(Client.class).participant("payment")).call(new BranchRequest(
+                "order", "payment.1", Operation.ACTION, "branch:payment", BranchMethod.payload(amount),
+                Duration.ofSeconds(20)));
     }
 }

@@ -4,15 +4,10 @@ import static io.holdfast.client.Workflow.step;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.OngoingException;
-import io.holdfast.api.Operation;
-import io.holdfast.client.BranchMethod;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,7 +36,6 @@ import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.BeanUtils;
-import org.springframework.context.ApplicationContext;
 import org.springframework.data.repository.CrudRepository;
 import org.springframework.data.repository.CrudRepositoryExtensionsKt;
 import org.springframework.data.repository.Repository;
@@ -179,9 +173,9 @@ class QueriesBetweenStepsTest {
     void onlyTheUsedValuesCount(int amount, String response, String account) {
         DataSource database = Banks.database();
         Accounts accounts = accounts(database, amount == AS_A_MAP ? List.of(new Paging()) : List.of());
-        Banks.on(database).withPropertyValues("holdfast.branches.payment.fence=steps")
+        Banks.withWorkflow(database)
                 .withBean(Checkout.class, () -> new Checkout(database, accounts)).run(context -> {
-                    assertThat(deliver(context, amount)).asString().contains(response);
+                    assertThat(Banks.deliverPayment(context, amount)).asString().contains(response);
                     assertThat(Banks.account(context)).isEqualTo(account);
                 });
     }
@@ -200,7 +194,7 @@ class QueriesBetweenStepsTest {
     void aPropertyCountsIfItsCopyIsUsed() {
         DataSource database = Banks.database();
         Accounts accounts = accounts(database, List.of());
-        Banks.on(database).withPropertyValues("holdfast.branches.payment.fence=steps")
+        Banks.withWorkflow(database)
                 .withBean(Banks.Till.class, () -> new Banks.Till(database) {
                     @Override
                     public void pay(int amount) {
@@ -209,14 +203,15 @@ class QueriesBetweenStepsTest {
                         int price = view.spent == 0 ? amount : amount / 2;
                         step("pay", () -> Banks.move(db, "free", "spent", price));
                     }
-                }).run(context -> assertThat(deliver(context, 30)).asString().contains("P17] the property spent"));
+                }).run(context -> assertThat(Banks.deliverPayment(context, 30)).asString()
+                        .contains("P17] the property spent"));
     }
 
     @Test
     void orIfItIsReadThroughAnInterface() {
         DataSource database = Banks.database();
         Accounts accounts = accounts(database, List.of());
-        Banks.on(database).withPropertyValues("holdfast.branches.payment.fence=steps")
+        Banks.withWorkflow(database)
                 .withBean(Banks.Till.class, () -> new Banks.Till(database) {
                     @Override
                     public void pay(int amount) {
@@ -224,7 +219,8 @@ class QueriesBetweenStepsTest {
                         int price = spending.isFirst() ? amount : amount / 2;
                         step("pay", () -> Banks.move(db, "free", "spent", price));
                     }
-                }).run(context -> assertThat(deliver(context, 30)).asString().contains("P17] the property spent"));
+                }).run(context -> assertThat(Banks.deliverPayment(context, 30)).asString()
+                        .contains("P17] the property spent"));
     }
 
     interface Purses extends CrudRepository<Copy, Long> {}
@@ -233,7 +229,7 @@ class QueriesBetweenStepsTest {
     void aStepThatLoadsAnotherEntityWithTheExtensionOfKotlinStillUsesTheRead() {
         DataSource database = Banks.database();
         Accounts accounts = accounts(database, List.of());
-        Banks.on(database).withPropertyValues("holdfast.branches.payment.fence=steps")
+        Banks.withWorkflow(database)
                 .withBean(Banks.Till.class, () -> new Banks.Till(database) {
                     private final Purses purses = ProxyFactory.getProxy(Purses.class, (MethodInterceptor) call -> null);
 
@@ -246,7 +242,8 @@ class QueriesBetweenStepsTest {
                                     CrudRepositoryExtensionsKt.findByIdOrNull(purses, 1L)).spent = funds.free;
                         });
                     }
-                }).run(context -> assertThat(deliver(context, 30)).asString().contains("P17] the property free"));
+                }).run(context -> assertThat(Banks.deliverPayment(context, 30)).asString()
+                        .contains("P17] the property free"));
     }
 
     enum Change {
@@ -278,7 +275,7 @@ class QueriesBetweenStepsTest {
             Holdfast client = Objects.requireNonNull(holdfast.get());
             client.saga().then(client.branch(MessagesTest.Mail.class)::send, "paid").start();
         };
-        Banks.on(database).withPropertyValues("holdfast.branches.payment.fence=steps").withBean(MessagesTest.Post.class)
+        Banks.withWorkflow(database).withBean(MessagesTest.Post.class)
                 .withBean(Banks.Till.class, () -> new Banks.Till(database) {
                     @Override
                     public void pay(int amount) {
@@ -298,13 +295,13 @@ class QueriesBetweenStepsTest {
                     }
                 }).run(context -> {
                     holdfast.set(context.getBean(Holdfast.class));
-                    assertThat(deliver(context, 1)).isInstanceOf(Answer.Ongoing.class);
+                    assertThat(Banks.deliverPayment(context, 1)).isInstanceOf(Answer.Ongoing.class);
                     if (change != Change.NONE) {
                         Banks.move(database, "free", "held", 10);
                     }
                     waits.set(false);
-                    assertThat(deliver(context, 1)).asString().contains(response);
-                    assertThat(deliver(context, 1)).asString().contains(response);
+                    assertThat(Banks.deliverPayment(context, 1)).asString().contains(response);
+                    assertThat(Banks.deliverPayment(context, 1)).asString().contains(response);
                 });
     }
 
@@ -325,25 +322,19 @@ class QueriesBetweenStepsTest {
                                 ? projection(!Banks.account(database).endsWith("/0"))
                                 : null),
                 "payments");
-        Banks.on(database).withPropertyValues("holdfast.branches.payment.fence=steps")
+        Banks.withWorkflow(database)
                 .withBean(Banks.Till.class, () -> new Banks.Till(database) {
                     @Override
                     public void pay(int amount) {
                         int price = payments.balance().isSpent() ? amount : amount / 2;
                         step("pay", () -> Banks.move(db, "free", "spent", price));
                     }
-                }).run(context -> assertThat(deliver(context, 30)).asString()
+                }).run(context -> assertThat(Banks.deliverPayment(context, 30)).asString()
                         .contains("P17] the result of payments.balance"));
     }
 
     private static Object projection(boolean isSpent) {
         return Proxy.newProxyInstance(Balance.class.getClassLoader(), new Class<?>[]{Balance.class},
                 (self, method, arguments) -> isSpent);
-    }
-
-    private static Answer deliver(ApplicationContext context, int amount) {
-        return Objects.requireNonNull(context.getBean(Client.class).participant("payment")).call(new BranchRequest(
-                "order", "payment.1", Operation.ACTION, "branch:payment", BranchMethod.payload(amount),
-                Duration.ofSeconds(20)));
     }
 }
