@@ -28,8 +28,8 @@ final class MyBatisPlugins implements BeanPostProcessor {
     }
 
     private static void install(Configuration configuration) {
-        if (VersionConflicts.HAS_MYBATIS_PLUS) {
-            configuration.addInterceptor(new VersionConflicts.Counts());
+        if (VersionedUpdate.IS_POSSIBLE) {
+            configuration.addInterceptor(new UpdateCountPlugin());
         }
         if (configuration.getDefaultExecutorType() == ExecutorType.BATCH) {
             configuration.addInterceptor(new MyBatisBatches.FlushInCallbacks());

@@ -24,7 +24,7 @@ import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSession;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -76,8 +76,8 @@ class VersionConflictsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SIMPLE", "BATCH"})
-    void anIgnoredConflictFailsTheOperation(ExecutorType executor) {
+    @CsvSource({"SIMPLE, false", "SIMPLE, true", "BATCH, false"})
+    void anIgnoredConflictFailsTheOperation(ExecutorType executor, boolean isPluginAddedLate) {
         DataSource database = Banks.database();
         JdbcTemplate db = new JdbcTemplate(database);
         db.execute("create table purse (id bigint, held int, version int); insert into purse values (1, 0, 7)");
@@ -86,10 +86,15 @@ class VersionConflictsTest {
         MybatisConfiguration configuration = new MybatisConfiguration(
                 new Environment("test", new SpringManagedTransactionFactory(), database));
         configuration.setDefaultExecutorType(executor);
-        configuration.addInterceptor(plugins);
+        if (!isPluginAddedLate) {
+            configuration.addInterceptor(plugins);
+        }
         configuration.addMapper(Purses.class);
         SqlSessionFactory sessions = new MybatisSqlSessionFactoryBuilder().build(configuration);
         new MyBatisPlugins().postProcessAfterInitialization(sessions, "sessions");
+        if (isPluginAddedLate) {
+            configuration.addInterceptor(plugins);
+        }
         Purses purses = new SqlSessionTemplate(sessions, executor).getMapper(Purses.class);
 
         var application = Banks.on(database).withBean(Banks.Bank.class, () -> new Banks.Bank(database) {
