@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,13 +23,13 @@ record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
 
     static List<AwaitedTask> of(ReachableCode code, Method operation) {
         List<Lambdas> all = code.lambdasOf(operation);
-        return withoutUnknownBlocks(among(all), all);
+        return withoutUnknownBlocks(among(all, code, operation), all);
     }
 
     /** @param method the body, or the one that passes it as a lambda */
     static List<AwaitedTask> ofBody(ReachableCode code, Method method, CodeRegion body) {
         List<Lambdas> all = code.lambdasOf(method).stream().filter(lambdas -> body.passes(lambdas.task())).toList();
-        List<AwaitedTask> tasks = new ArrayList<>(among(all));
+        List<AwaitedTask> tasks = new ArrayList<>(among(all, code, method));
         // At run time nothing relates the operators of a flow to their transaction.
         if (body.calls().stream().anyMatch(call -> call.methodName().equals("flowOn"))
                 || code.fieldsOf(method, Object.class).stream().anyMatch(AwaitedTask::isSharedDispatcher)) {
@@ -45,16 +47,30 @@ record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
                         .matches("kotlinx\\.coroutines\\.(scheduling\\..*|.*\\.LimitedDispatcher)");
     }
 
-    private static List<AwaitedTask> among(List<Lambdas> all) {
+    private static List<AwaitedTask> among(List<Lambdas> all, ReachableCode code, Method method) {
         Map<String, Handoff> helpers = helpers(all);
         List<AwaitedTask> tasks = new ArrayList<>();
         for (Lambdas lambdas : all) {
             Handoff handoff = handoff(lambdas, helpers);
-            if (handoff != null && (!handoff.isAsynchronous() || waits(lambdas) || waitsInHelper(lambdas, all))) {
+            if (handoff == null) {
+                continue;
+            }
+            if (!handoff.isAsynchronous() || Handoff.waits(lambdas.context()) || waitsInHelper(lambdas, all)) {
                 tasks.add(new AwaitedTask(lambdas.path(), handoff, lambdas.calls().get()));
+            } else if (code.futuresOf(method).isAwaited(lambdas.entry())) {
+                boolean isUntraced = handoff == Handoff.TASK && !mayCarry(lambdas.task(), code, method);
+                tasks.add(new AwaitedTask(lambdas.path(), isUntraced ? Handoff.UNTRACED_TASK : handoff,
+                        lambdas.calls().get()));
             }
         }
         return tasks;
+    }
+
+    private static boolean mayCarry(ClassCode.Task task, ReachableCode code, Method method) {
+        boolean usesCommonPool = task.callee().owner().equals(CompletableFuture.class.getName())
+                && !task.callee().signature().contains("/Executor;");
+        return !usesCommonPool && code.fieldsOf(method, Executor.class).stream()
+                .anyMatch(field -> JoinedTasks.mayCarry(field.value()));
     }
 
     /** A block of {@code independently} that is not written at its call may contain any effect of its task. */
@@ -102,12 +118,9 @@ record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
                         && SHARED_DISPATCHERS.contains(call.methodName()));
     }
 
-    private static boolean waits(Lambdas lambdas) {
-        return lambdas.context().stream().flatMap(body -> body.calls().stream()).anyMatch(Handoff::isWait);
-    }
-
     private static boolean waitsInHelper(Lambdas lambdas, List<Lambdas> all) {
         return all.stream()
-                .anyMatch(inner -> inner.callerName().equals(lambdas.task().callee().name()) && waits(inner));
+                .anyMatch(inner -> inner.callerName().equals(lambdas.task().callee().name())
+                        && Handoff.waits(inner.context()));
     }
 }

@@ -67,7 +67,8 @@ final class AwaitedTaskCheck {
                 if (task.handoff() == Handoff.COROUTINE_IN_OTHER_SCOPE && mayReserve(call)) {
                     throw refusal(task, call, WITHOUT_TRANSACTION, "Write async(TransactionElement.current())");
                 }
-                if (task.handoff() == Handoff.THREAD && !carriesThreads && mayReserve(call)) {
+                if ((task.handoff() == Handoff.THREAD || task.handoff() == Handoff.UNTRACED_TASK) && !carriesThreads
+                        && mayReserve(call)) {
                     throw refusal(task, call, WITHOUT_TRANSACTION, "Wrap its task in TransactionContext.propagating");
                 }
             }

@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,8 @@ enum Handoff {
     PARALLEL_STREAM("a parallel stream"),
     /** To an executor or a {@code CompletableFuture}. */
     TASK("a task"),
+    /** As {@link #TASK}, from a method that returns its future, and to threads that carry no transaction. Nothing traces it at run time. */
+    UNTRACED_TASK("a task"),
     THREAD("a thread"),
     /** With a shared dispatcher, and a builder whose result the caller awaits. */
     COROUTINE("a coroutine on another dispatcher"),
@@ -42,13 +45,17 @@ enum Handoff {
         return takesFunction("(L" + type.replace('.', '/') + ";)V");
     }
 
-    /** Whether the caller continues, unless it calls a method that {@link #isWait} recognises. */
+    /** Whether the caller continues, unless it calls a method that {@link #waits} recognises. */
     boolean isAsynchronous() {
         return this == TASK || this == THREAD || this == COROUTINE_IN_OTHER_SCOPE
                 || this == CARRYING_COROUTINE_IN_OTHER_SCOPE;
     }
 
-    static boolean isWait(ClassCode.Member call) {
+    static boolean waits(List<ClassCode.Body> code) {
+        return code.stream().flatMap(body -> body.calls().stream()).anyMatch(Handoff::isWait);
+    }
+
+    private static boolean isWait(ClassCode.Member call) {
         if (call.owner().startsWith("kotlinx.coroutines.")) {
             return call.name().matches("(await|join)(All)?");
         }

@@ -64,6 +64,13 @@ final class JoinedTasks implements BeanPostProcessor {
                 : bean;
     }
 
+    /** False for what is certainly not an executor that this class has changed. */
+    static boolean mayCarry(@Nullable Object executor) {
+        return executor instanceof TaskExecutor && !(executor instanceof TaskScheduler)
+                || executor instanceof JoinedThreadPool || executor instanceof JoinedExecutorService
+                || executor != null && OF_SPRING_SECURITY.contains(executor.getClass().getName());
+    }
+
     /** The methods of Spring Security's executors are final, so the executor behind them is wrapped. */
     private static void joinDelegate(Object bean) {
         ConfigurablePropertyAccessor fields = PropertyAccessorFactory.forDirectFieldAccess(bean);

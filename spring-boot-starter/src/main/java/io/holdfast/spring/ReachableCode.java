@@ -94,9 +94,10 @@ final class ReachableCode {
      * @param context the code of the caller's class that the operation reaches
      * @param code    that part of it which the lambdas reach
      * @param calls   the calls that leave it, nearest first
+     * @param entry   the signature of the method through which the operation enters that class
      */
     record Lambdas(String path, String callerName, ClassCode.Task task, List<ClassCode.Body> context,
-            List<ClassCode.Body> code, Supplier<List<Call>> calls) {}
+            List<ClassCode.Body> code, Supplier<List<Call>> calls, String entry) {}
 
     /** The calls that leave an object, nearest first. */
     List<Call> from(Method operation) {
@@ -112,11 +113,19 @@ final class ReachableCode {
                 for (ClassCode.Task task : body.tasks()) {
                     List<ClassCode.Body> own = code.closure(caller.type(), task);
                     found.add(new Lambdas(pathThrough(caller), body.name(), task, bodies, own,
-                            () -> follow(callsIn(own, bodies, caller))));
+                            () -> follow(callsIn(own, bodies, caller)), caller.signature()));
                 }
             }
         }
         return found;
+    }
+
+    ReturnedFutures futuresOf(Method operation) {
+        Map<String, List<ClassCode.Body>> entered = new HashMap<>();
+        applicationCodeOf(operation)
+                .forEach(caller -> entered.computeIfAbsent(caller.signature(), key -> new ArrayList<>())
+                        .addAll(code.closure(caller.type(), List.of(caller.signature()))));
+        return new ReturnedFutures(entered);
     }
 
     /**

@@ -16,6 +16,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import javax.sql.DataSource;
 import kotlin.coroutines.Continuation;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.data.repository.Repository;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -185,6 +187,62 @@ class AwaitedTasksTest {
         }
     }
 
+    static class Adapter {
+        final RestClient bank = RestClient.create();
+        final JdbcTemplate db = new JdbcTemplate();
+        final Executor springExecutor = new SimpleAsyncTaskExecutor();
+
+        CompletableFuture<?> pay() {
+            return CompletableFuture.supplyAsync(() -> bank.post());
+        }
+
+        CompletableFuture<?> payOnASpringExecutor() {
+            return CompletableFuture.supplyAsync(() -> bank.post(), springExecutor);
+        }
+
+        CompletableFuture<?> write() {
+            return CompletableFuture.runAsync(() -> db.update(WRITE));
+        }
+    }
+
+    record Facade(Adapter adapter) {
+        CompletableFuture<?> refill() {
+            return adapter.write();
+        }
+    }
+
+    static class BodyWithAnAdapter {
+        final Adapter adapter = new Adapter();
+
+        @GlobalTransaction
+        public void order() {
+            adapter.pay().join();
+        }
+    }
+
+    static class WritesThroughTwoAdapters extends Base implements Refills {
+        final Facade facade = new Facade(new Adapter());
+
+        @Override
+        public void refill(String item) {
+            facade.refill().join();
+        }
+    }
+
+    static class HarmlessAdapters {
+        final Adapter adapter = new Adapter();
+
+        @GlobalTransaction
+        public void carries() {
+            adapter.payOnASpringExecutor().join();
+        }
+
+        @GlobalTransaction
+        public void detaches() {
+            var unused = adapter.write();
+        }
+    }
+
     static class BodyWithAnExecutor {
         final JdbcTemplate db = new JdbcTemplate();
 
@@ -308,7 +366,7 @@ class AwaitedTasksTest {
             ChangesWhatAFutureHasLoaded.class,
             WritesThroughAHelper.class, WritesBesideAnAuditLog.class,
             BodyWithAThread.class, BodyWithAnExecutor.class,
-            BodyWithACoroutine.class})
+            BodyWithACoroutine.class, BodyWithAnAdapter.class, WritesThroughTwoAdapters.class})
     void anAwaitedEffectIsRefused(Class<?> bean) {
         application(bean).run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T12]")
                 .hasStackTraceContaining(bean.getSimpleName()));
@@ -317,7 +375,7 @@ class AwaitedTasksTest {
 
     @ParameterizedTest
     @ValueSource(classes = {ComputesInParallel.class, DetachesAWrite.class, SavesWhatAFutureHasLoaded.class,
-            HarmlessBodies.class})
+            HarmlessBodies.class, HarmlessAdapters.class})
     void otherUsesOfThreadsAreAccepted(Class<?> bean) {
         application(bean).run(context -> assertThat(context).hasNotFailed());
     }
