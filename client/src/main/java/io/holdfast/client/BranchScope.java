@@ -2,6 +2,7 @@ package io.holdfast.client;
 
 import io.holdfast.api.Operation;
 import io.holdfast.client.link.BranchRequest;
+import io.holdfast.fence.Fence;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -33,6 +34,7 @@ final class BranchScope extends Scope {
     private final BranchSagas sagas = new BranchSagas();
     private final NestedAttempts attempts = new NestedAttempts(this::gidAfterLast);
     private final Queue<Runnable> finalChecks = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> completions = new ConcurrentLinkedQueue<>();
     private @Nullable StepInputs stepInputs;
     private volatile boolean hasGivenKey;
     /** The only thread that may write; null if any may. */
@@ -143,6 +145,9 @@ final class BranchScope extends Scope {
     }
 
     private DerivedGid derived(Positions.Position position) {
+        if (isForward() && DerivedGid.isFromCompensation(gid())) {
+            return DerivedGid.withinRefund(gidPrefix(), position);
+        }
         String role = switch (part) {
             case UNDO, EMPTY_UNDO -> "undo";
             case METHOD, STEP -> operation().wireName();
@@ -226,6 +231,22 @@ final class BranchScope extends Scope {
         for (Runnable check = finalChecks.poll(); check != null; check = finalChecks.poll()) {
             check.run();
         }
+    }
+
+    void onSuccess(Runnable completion) {
+        completions.add(completion);
+    }
+
+    /** Called when its method has returned and passed the final checks. */
+    void complete() {
+        for (Runnable completion = completions.poll(); completion != null; completion = completions.poll()) {
+            completion.run();
+        }
+    }
+
+    /** See {@link Fence#skipsUndoOfFailure}. */
+    boolean skipsUndoOfFailure() {
+        return offer != null && offer.skipsUndoOfFailure();
     }
 
     NestedAttempts attempts() {

@@ -6,19 +6,25 @@ import java.util.regex.Pattern;
  * The gid of a transaction that a branch starts. It is the same in each delivery of an operation, and differs between operations.
  *
  * @param prefix    identifies the branch or the step
- * @param role      the operation, or {@code undo}
- * @param isForward whether a Try, an action or a step starts the transaction
+ * @param role      the operation, {@code undo} or {@code refund}
+ * @param isForward whether a Try, an action or a step starts the transaction, outside a refund
  */
 record DerivedGid(String prefix, String role, boolean isForward, Positions.Position position) {
 
     static final String ADVICE = "A transaction without a gid is identified by its position in the operation. Name each one with"
             + " gid(...), or begin the same ones in the same order in every attempt";
 
-    private static final Pattern FROM_COMPENSATION = derivedBy("cancel|compensate|undo");
+    private static final String REFUND = "refund";
+    private static final Pattern FROM_COMPENSATION = derivedBy("cancel|compensate|undo|" + REFUND);
     private static final Pattern FROM_CONFIRM = derivedBy("confirm");
 
     private static Pattern derivedBy(String roles) {
         return Pattern.compile("(.*:)?b-[0-9a-f]{32}-(" + roles + ")-\\d+(-[0-9a-f]+)?(\\.retry-\\d+)?");
+    }
+
+    /** For what a refund passes on, which is part of the same compensation. */
+    static DerivedGid withinRefund(String prefix, Positions.Position position) {
+        return new DerivedGid(prefix, REFUND, false, position);
     }
 
     /** The gid of an attempt, counted from 1, of a transaction that an operation has to begin anew. */
@@ -44,7 +50,7 @@ record DerivedGid(String prefix, String role, boolean isForward, Positions.Posit
         return prefix + (position.legacy() + skipped);
     }
 
-    /** Whether a Cancel, Compensate or undo has derived this gid. */
+    /** Whether a Cancel, Compensate or undo has derived this gid, also through other transactions. */
     static boolean isFromCompensation(String gid) {
         return FROM_COMPENSATION.matcher(gid).matches();
     }

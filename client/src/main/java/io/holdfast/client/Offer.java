@@ -115,6 +115,10 @@ final class Offer implements Participant {
         return fence.kind().equals(STEPS);
     }
 
+    boolean skipsUndoOfFailure() {
+        return fence.skipsUndoOfFailure();
+    }
+
     ExpiredActions expiredActions() {
         return expiredActions;
     }
@@ -163,10 +167,12 @@ final class Offer implements Participant {
         if (request.operation() != Operation.ACTION || !DerivedGid.isFromCompensation(request.gid())) {
             return new Answer.Rejected(code, reason);
         }
+        String remedy = isWorkflow()
+                ? "The rejection of a step is recorded, so no retry can succeed: cancel this transaction, and repeat the"
+                        + " refund. Let such a step wait with OngoingException"
+                : "It is retried until it succeeds or an operator cancels it";
         String problem = "branch " + contract.name() + " rejects a call that is part of a Cancel, Compensate or undo: "
-                + reason
-                + ". It is retried until it succeeds or an operator cancels it. If it may be rejected, name its"
-                + " Saga or message with gid(...)";
+                + reason + ". " + remedy + ". If it may be rejected, name its Saga or message with gid(...)";
         LOG.atError().addKeyValue("gid", request.gid()).log(problem);
         return new Answer.Failed(problem);
     }
@@ -234,6 +240,7 @@ final class Offer implements Participant {
         }
         scope.attempts().requireAllReached();
         scope.runFinalChecks();
+        scope.complete();
         if (request.operation() == Operation.CANCEL || request.operation() == Operation.COMPENSATE) {
             scope.sagas().requireNoUndecided();
         }

@@ -185,4 +185,9 @@ public interface Fence {
     default Optional<Duration> actionRetention() {
         return Optional.empty();
     }
+
+    /** Whether it relies on a rollback when a Try or action fails, and does not run the Cancel or Compensate of such a branch. */
+    default boolean skipsUndoOfFailure() {
+        return false;
+    }
 }

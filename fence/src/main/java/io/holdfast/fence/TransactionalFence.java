@@ -89,6 +89,11 @@ final class TransactionalFence extends InDatabase<BranchRows> implements Fence, 
     }
 
     @Override
+    public boolean skipsUndoOfFailure() {
+        return true;
+    }
+
+    @Override
     public String kind() {
         return kind;
     }

@@ -181,6 +181,11 @@ final class XaFence implements Fence, Routed {
     }
 
     @Override
+    public boolean skipsUndoOfFailure() {
+        return true;
+    }
+
+    @Override
     public String kind() {
         return "xa";
     }

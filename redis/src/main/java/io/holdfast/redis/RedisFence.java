@@ -129,7 +129,8 @@ public final class RedisFence implements Fence, AutoCloseable {
      * @return what is left
      * @throws RejectedException with the code {@code insufficient} if too little is free
      * @throws CancelledException if the branch was cancelled before
-     * @throws IllegalStateException if there is no such account, the method names it twice, or no Try or action runs; also in a workflow
+     * @throws IllegalStateException if there is no such account, the method names it twice, or no Try or action runs; also in a workflow, and
+     *                               behind a fence that opens a database transaction
      */
     public long hold(String account, long amount) {
         Accounts.Move move = move(Accounts.Kind.HOLD, account, amount, false);
@@ -141,7 +142,12 @@ public final class RedisFence implements Fence, AutoCloseable {
             throw new IllegalStateException("hold(\"" + account + "\", " + amount + ") is called in a workflow, where"
                     + " nothing releases it if its step rejects. Hold it in an action before the workflow, in the same Saga");
         }
-        return once(move, reply -> {
+        if (CurrentScope.skipsUndoOfFailure()) {
+            throw new IllegalStateException("hold(\"" + account + "\", " + amount
+                    + ") is called behind a fence that rolls"
+                    + " back only its database, so nothing releases it if the method fails. Use the fence redis or intent");
+        }
+        long left = once(move, reply -> {
             return switch (reply.result()) {
                 case DONE -> reply.number();
                 case INSUFFICIENT -> throw new RejectedException("insufficient",
@@ -151,10 +157,23 @@ public final class RedisFence implements Fence, AutoCloseable {
                 default -> throw refused(move, reply);
             };
         });
+        if (Client.operation() == Operation.ACTION) {
+            CurrentScope.onSuccess(() -> confirmIfOpen(account, amount));
+        }
+        return left;
+    }
+
+    /** No later operation of a Saga could confirm it. */
+    private void confirmIfOpen(String account, long amount) {
+        Set<String> calls = named.getOrDefault(TransactionContext.current(), Set.of());
+        if (!calls.contains(nameOf(Accounts.Kind.CONFIRM, account))
+                && !calls.contains(nameOf(Accounts.Kind.RELEASE, account))) {
+            confirm(account, amount);
+        }
     }
 
     /**
-     * Makes final what the branch that runs holds. An action calls it after {@link #hold}.
+     * Makes final what the branch that runs holds. What an action still holds when it returns is confirmed without this call.
      *
      * @throws IllegalStateException if it holds nothing, or another amount
      */
@@ -237,7 +256,11 @@ public final class RedisFence implements Fence, AutoCloseable {
     }
 
     private static String nameOf(Accounts.Move move) {
-        return move.kind().word() + "(\"" + move.account() + "\")";
+        return nameOf(move.kind(), move.account());
+    }
+
+    private static String nameOf(Accounts.Kind kind, String account) {
+        return kind.word() + "(\"" + account + "\")";
     }
 
     private Accounts.Reply apply(Accounts.Move move) {

@@ -14,7 +14,9 @@ import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.client.link.Answer;
 import io.holdfast.components.FreePort;
+import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
+import io.holdfast.fence.Passage;
 import io.holdfast.redis.Shelf.Amounts;
 import io.holdfast.redis.Shelf.Wish;
 import io.holdfast.testkit.component.RedisServer;
@@ -434,6 +436,56 @@ class RedisFenceIT {
             assertThat(catching.deliver(gid + "b", TRY, new Wish("tea", 2))).isInstanceOf(Answer.Done.class);
         }
         assertThat(amounts()).containsExactly("4", "1");
+    }
+
+    @Test
+    void whatAnActionStillHoldsIsConfirmed() {
+        try (Shelf holding = new Shelf(fence, new Shelf.Sale() {
+            @Override
+            public void sell(Wish wish) {
+                fence.hold(wish.item(), wish.pieces());
+            }
+
+            @Override
+            public void takeBack(Wish wish) {
+                fence.release(wish.item(), wish.pieces());
+            }
+        }, new Amounts(fence))) {
+            assertThat(holding.deliver(gid, ACTION, ONE)).isInstanceOf(Answer.Done.class);
+            assertThat(amounts()).containsExactly("4", "0");
+
+            holding.deliver(gid, COMPENSATE, ONE);
+            assertThat(amounts()).containsExactly("5", "0");
+        }
+    }
+
+    @Test
+    void aHoldIsRefusedBehindAFenceThatWouldSkipItsRelease() {
+        Fence rollingBack = new Fence() {
+            @Override
+            public String kind() {
+                return "local";
+            }
+
+            @Override
+            public String id() {
+                return "";
+            }
+
+            @Override
+            public boolean skipsUndoOfFailure() {
+                return true;
+            }
+
+            @Override
+            public Passage pass(Delivery delivery, Callable<?> method) throws Exception {
+                return Fence.none().pass(delivery, method);
+            }
+        };
+        try (Shelf local = Shelf.of(fence, rollingBack)) {
+            assertThat(local.deliver(gid, TRY, ONE)).asString().contains("Use the fence redis or intent");
+        }
+        assertThat(amounts()).containsExactly("5", "0");
     }
 
     @Test

@@ -80,15 +80,18 @@ final class Shelf implements AutoCloseable {
         client.offer(Stock.class, stock, fence);
     }
 
+    Shelf(Fence fence, Sale sale, Stock stock) {
+        this(fence, stock);
+        client.offer(Sale.class, sale, fence);
+    }
+
     static Shelf of(RedisFence redis) {
         return of(redis, redis);
     }
 
     static Shelf of(RedisFence redis, Fence fence) {
         Amounts amounts = new Amounts(redis);
-        Shelf shelf = new Shelf(fence, amounts);
-        shelf.client.offer(Sale.class, amounts, fence);
-        return shelf;
+        return new Shelf(fence, amounts, amounts);
     }
 
     Answer deliver(String gid, String branchId, Operation operation, Wish wish, Duration timeout) {

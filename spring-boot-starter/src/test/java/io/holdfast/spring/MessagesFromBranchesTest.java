@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -330,6 +331,47 @@ class MessagesFromBranchesTest {
 
         assertThat(runs).hasValue(attempts);
         assertDelivered(gid, attempts == 1 ? new String[]{"cancelled"} : new String[]{"refund", "cancelled"});
+    }
+
+    @Test
+    void soIsWhatARefundPassesOn() {
+        Shipping ledger = rejectingOnce();
+        CompletableFuture<String> refund = new CompletableFuture<>();
+        Relay payments = client.offer(Relay.class, new Relay() {
+            @Override
+            public void pass(String name) {
+                try (Connection connection = Fence.joining(database).getConnection()) {
+                    started.add(messages.then(ledger::ship, name).send(connection));
+                } catch (SQLException e) {
+                    throw new IllegalStateException(e);
+                }
+            }
+
+            @Override
+            public void recall(String name) {
+                throw new AssertionError("a refund is not compensated");
+            }
+        }, local);
+
+        String gid = book(Fence.steps(database), () -> {
+            step("pay", () -> {
+            }, () -> refund.complete(client.saga().then(payments::pass, "refund").start()));
+            throw new RejectedException("no room");
+        });
+        awaitEnd(gid);
+        awaitEnd(refund.join());
+        Set.copyOf(started).forEach(this::awaitEnd);
+
+        assertDelivered(gid, "refund", "cancelled");
+    }
+
+    @Branch("relay")
+    interface Relay {
+        @Action
+        void pass(String name);
+
+        @Compensate
+        void recall(String name);
     }
 
     @Test
