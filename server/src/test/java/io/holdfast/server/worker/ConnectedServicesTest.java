@@ -277,6 +277,31 @@ class ConnectedServicesTest {
     }
 
     @Test
+    void theNameOfAnImplementationHasALimit() throws Exception {
+        CompletableFuture<Throwable> refusal = new CompletableFuture<>();
+
+        WorkersGrpc.newStub(channel).work(new StreamObserver<>() {
+            @Override
+            public void onNext(PoolFrame frame) {
+                // Only the end counts.
+            }
+
+            @Override
+            public void onError(Throwable error) {
+                refusal.complete(error);
+            }
+
+            @Override
+            public void onCompleted() {
+                refusal.cancel(false);
+            }
+        }).onNext(WorkerFrame.newBuilder().setHello(WorkerHello.newBuilder().setName("wallet").setSlots(1)
+                .addBranches(OfferedBranch.newBuilder().setName("stock").setImplementation("x".repeat(257)))).build());
+
+        assertThat(await(refusal)).hasMessageContaining("allowed: 256 characters");
+    }
+
+    @Test
     void withoutARecordedFenceACancelReachesEveryDatabaseAndAConfirmTheOneThatAcceptsIt() throws Exception {
         Instance a = new Instance("wallet", "a", 8);
         Instance b = new Instance("vouchers", "b", 8);
