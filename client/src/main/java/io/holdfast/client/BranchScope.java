@@ -34,7 +34,6 @@ final class BranchScope extends Scope {
     private final BranchSagas sagas = new BranchSagas();
     private final NestedAttempts attempts = new NestedAttempts(this::gidAfterLast);
     private final Queue<Runnable> finalChecks = new ConcurrentLinkedQueue<>();
-    private final Queue<Runnable> completions = new ConcurrentLinkedQueue<>();
     private @Nullable StepInputs stepInputs;
     private volatile boolean hasGivenKey;
     /** The only thread that may write; null if any may. */
@@ -230,17 +229,6 @@ final class BranchScope extends Scope {
     void runFinalChecks() {
         for (Runnable check = finalChecks.poll(); check != null; check = finalChecks.poll()) {
             check.run();
-        }
-    }
-
-    void onSuccess(Runnable completion) {
-        completions.add(completion);
-    }
-
-    /** Called when its method has returned and passed the final checks. */
-    void complete() {
-        for (Runnable completion = completions.poll(); completion != null; completion = completions.poll()) {
-            completion.run();
         }
     }
 

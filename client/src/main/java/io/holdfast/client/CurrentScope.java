@@ -111,13 +111,6 @@ public final class CurrentScope {
         }
     }
 
-    /** Runs work when the operation of this thread has succeeded, within its fence. Does nothing elsewhere. */
-    public static void onSuccess(Runnable completion) {
-        if (Scope.current() instanceof BranchScope branch) {
-            branch.onSuccess(completion);
-        }
-    }
-
     /** Whether no Cancel or Compensate would run if the Try or action of this thread failed. */
     public static boolean skipsUndoOfFailure() {
         return Scope.current() instanceof BranchScope branch && branch.skipsUndoOfFailure();

@@ -240,7 +240,6 @@ final class Offer implements Participant {
         }
         scope.attempts().requireAllReached();
         scope.runFinalChecks();
-        scope.complete();
         if (request.operation() == Operation.CANCEL || request.operation() == Operation.COMPENSATE) {
             scope.sagas().requireNoUndecided();
         }

@@ -158,22 +158,15 @@ public final class RedisFence implements Fence, AutoCloseable {
             };
         });
         if (Client.operation() == Operation.ACTION) {
-            CurrentScope.onSuccess(() -> confirmIfOpen(account, amount));
+            // No later operation of a Saga would, and a repeated action may skip the call.
+            Accounts.Move sale = move(Accounts.Kind.CONFIRM, account, amount, true);
+            var unused = done(sale, apply(sale));
         }
         return left;
     }
 
-    /** No later operation of a Saga could confirm it. */
-    private void confirmIfOpen(String account, long amount) {
-        Set<String> calls = named.getOrDefault(TransactionContext.current(), Set.of());
-        if (!calls.contains(nameOf(Accounts.Kind.CONFIRM, account))
-                && !calls.contains(nameOf(Accounts.Kind.RELEASE, account))) {
-            confirm(account, amount);
-        }
-    }
-
     /**
-     * Makes final what the branch that runs holds. What an action still holds when it returns is confirmed without this call.
+     * Makes final what the branch that runs holds. In an action, {@link #hold} has done so already.
      *
      * @throws IllegalStateException if it holds nothing, or another amount
      */
@@ -183,7 +176,7 @@ public final class RedisFence implements Fence, AutoCloseable {
     }
 
     /**
-     * Gives back what the branch that runs holds, and in a Compensate also what it has confirmed. If it holds nothing, a later
+     * Gives back what the branch that runs holds, and in an action or Compensate also what it has confirmed. If it holds nothing, a later
      * {@link #hold} of the same branch is refused.
      *
      * @param amount for messages: what the branch holds counts, because a Try may have held less than it was asked for
@@ -198,7 +191,7 @@ public final class RedisFence implements Fence, AutoCloseable {
             return;
         }
         Accounts.Move move = move(Accounts.Kind.RELEASE, account, Math.max(1, Math.min(MAX_AMOUNT, amount)),
-                operation == Operation.COMPENSATE);
+                operation == Operation.COMPENSATE || operation == Operation.ACTION);
         if (reverts) {
             // The first call returns everything, so a loop over the lines of an order may name an account again.
             var unused = released(move, apply(move));
@@ -256,11 +249,7 @@ public final class RedisFence implements Fence, AutoCloseable {
     }
 
     private static String nameOf(Accounts.Move move) {
-        return nameOf(move.kind(), move.account());
-    }
-
-    private static String nameOf(Accounts.Kind kind, String account) {
-        return kind.word() + "(\"" + account + "\")";
+        return move.kind().word() + "(\"" + move.account() + "\")";
     }
 
     private Accounts.Reply apply(Accounts.Move move) {

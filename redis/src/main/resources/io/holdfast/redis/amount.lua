@@ -29,16 +29,18 @@ local function reply(result, number)
   local response = {result, number or 0}
   if logged then
     local range = redis.call('HMGET', journal, 'trimmed', 'count')
-    local trimmed = tonumber(range[1])
-    for n = trimmed + 1, tonumber(range[2]) do
-      if n <= logged then
+    local trimmed, count = tonumber(range[1]), tonumber(range[2])
+    -- The latest change stays: it tells a takeover whether it has to copy the branches of this writer.
+    local removable = math.min(logged, count - 1)
+    for n = trimmed + 1, count do
+      if n <= removable then
         redis.call('HDEL', journal, 'change:' .. n)
-      else
+      elseif n > logged then
         response[#response + 1] = redis.call('HGET', journal, 'change:' .. n)
       end
     end
-    if logged > trimmed then
-      redis.call('HSET', journal, 'trimmed', ARGV[7])
+    if removable > trimmed then
+      redis.call('HSET', journal, 'trimmed', string.format('%d', removable))
     end
   end
   return response

@@ -439,7 +439,7 @@ class RedisFenceIT {
     }
 
     @Test
-    void whatAnActionStillHoldsIsConfirmed() {
+    void whatAnActionHoldsIsConfirmed() {
         try (Shelf holding = new Shelf(fence, new Shelf.Sale() {
             @Override
             public void sell(Wish wish) {
