@@ -3,9 +3,12 @@ package io.holdfast.client;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /** The requests that this process has sent to other services within a transaction, by their call paths. Thread-safe. */
 final class SentRequests {
+
+    private static final Pattern UNRECORDED_TRY = Pattern.compile("the Try of branch \\d+\\.\\S+ has not succeeded");
 
     private final String prefix;
     private final int first;
@@ -63,6 +66,8 @@ final class SentRequests {
         return unsuccessful().stream().filter(path -> reason.startsWith("the Try of branch " + path + ".")).findFirst()
                 .map(path -> "request " + path + " to another service has failed or has no response, and has begun a"
                         + " reservation (" + reason + "). Retry the whole transaction")
-                .orElse(reason);
+                .orElse(UNRECORDED_TRY.matcher(reason).matches()
+                        ? reason + ", or the handler of its request has failed after it"
+                        : reason);
     }
 }

@@ -41,11 +41,11 @@ final class TransactionGuard implements BeanPostProcessor {
             }
             StrayWrite stray = StrayWrite.ofCurrentThread();
             if (stray != null) {
-                throw stray.refusal(transaction.getTransactionName() + " writes " + stray.explanation()
+                throw stray.refusal(nameOf(transaction) + " writes " + stray.explanation()
                         + ". If it only reads, write @Transactional(readOnly = true)");
             }
             if (RecordedSteps.isBetweenSteps()) {
-                throw RecordedSteps.refusal(transaction.getTransactionName()
+                throw RecordedSteps.refusal(nameOf(transaction)
                         + " writes between the steps of a workflow: that would happen again in each run. Write it into"
                         + " a step, or make it @Transactional(readOnly = true)");
             }
@@ -101,6 +101,12 @@ final class TransactionGuard implements BeanPostProcessor {
                 SilentRollbacks.rolledBack(transaction.getTransactionName());
             }
         }
+    }
+
+    private static String nameOf(TransactionExecution transaction) {
+        return transaction.getTransactionName().isEmpty()
+                ? "a programmatic transaction"
+                : transaction.getTransactionName();
     }
 
     /** The database that a manager opens transactions on; null if it has none. */
