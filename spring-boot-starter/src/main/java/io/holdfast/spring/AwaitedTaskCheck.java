@@ -4,10 +4,13 @@ import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Method;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.annotation.MergedAnnotations;
 
 /**
  * Refuses bodies and operations that wait for effects on another thread, which no rollback or cancel undoes. At run time such a thread cannot
@@ -20,6 +23,9 @@ final class AwaitedTaskCheck {
             + " after a cancel";
     private static final String ENTITY_MANAGER = "jakarta.persistence.EntityManager";
     private static final Pattern REQUEST_WITH_EFFECT = Pattern.compile("post.*|put.*|patch.*|delete.*");
+
+    private static final Pattern COLLECTION_CHANGE = Pattern.compile(
+            "(java\\.util\\.(Collection|List|Set|Map)|kotlin\\.collections\\.CollectionsKt)\\.(add|remove|retain|put|clear).*");
 
     private AwaitedTaskCheck() {
     }
@@ -78,15 +84,39 @@ final class AwaitedTaskCheck {
     /** No statement follows such a change, so nothing would refuse it at run time. */
     private static void requireNoDetachedChange(AwaitedTask task, CodeRegion caller) {
         for (Call change : caller.calls()) {
-            if (WritingCalls.changesEntity(change) && change.signature().endsWith(")V")
-                    && isLoadedOnlyBy(task, change.type(), caller)) {
+            if (changesEntity(change, caller) && isLoadedOnlyBy(task, change.type(), caller)) {
                 throw new WrongSetupException("[holdfast " + CODE + "] " + task.path() + " waits for "
                         + task.handoff().description() + " that loads " + change.type().getSimpleName()
-                        + ". That entity is detached, so JPA would not save " + WritingCalls.name(change) + ".",
+                        + ". That entity is detached, so JPA would not save a change through "
+                        + WritingCalls.name(change) + ".",
                         "Load and change it on the thread of a branch. If the change is not meant to be saved, switch"
                                 + " the check off:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
             }
         }
+    }
+
+    /** Also through the getter of a collection or embedded object, if the caller changes such an object that it has not created. */
+    private static boolean changesEntity(Call call, CodeRegion caller) {
+        if (WritingCalls.changesEntity(call)) {
+            return call.signature().endsWith(")V");
+        }
+        Class<?> part = WritingCalls.isOfEntity(call) ? call.method().map(Method::getReturnType).orElse(null) : null;
+        if (part == null) {
+            return false;
+        }
+        if (Collection.class.isAssignableFrom(part) || Map.class.isAssignableFrom(part)) {
+            return caller.bodies().stream().anyMatch(body -> changesResultOf(call, body));
+        }
+        return MergedAnnotations.from(part).isPresent("jakarta.persistence.Embeddable")
+                && caller.created().noneMatch(part.getName()::equals) && caller.calls().stream()
+                        .anyMatch(other -> other.type() == part && other.signature().matches("[^<].*\\)V"));
+    }
+
+    private static boolean changesResultOf(Call getter, ClassCode.Body body) {
+        return body.calls().stream().anyMatch(call -> call.signature().equals(getter.signature()))
+                && body.created().stream().noneMatch(type -> type.startsWith("java.util."))
+                && body.calls().stream()
+                        .anyMatch(call -> COLLECTION_CHANGE.matcher(call.owner() + "." + call.name()).matches());
     }
 
     /** Whether a task queries an entity, and its caller neither creates, saves nor queries one in another way. */

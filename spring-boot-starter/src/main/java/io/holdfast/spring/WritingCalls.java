@@ -83,7 +83,11 @@ final class WritingCalls {
 
     /** JPA writes such a change without a further call, if the entity belongs to a transaction. */
     static boolean changesEntity(Call call) {
-        return !ACCESSOR.matcher(call.methodName()).matches() && Stream.of(call.type().getAnnotations())
+        return !ACCESSOR.matcher(call.methodName()).matches() && isOfEntity(call);
+    }
+
+    static boolean isOfEntity(Call call) {
+        return Stream.of(call.type().getAnnotations())
                 .anyMatch(annotation -> annotation.annotationType().getName().equals("jakarta.persistence.Entity"));
     }
 

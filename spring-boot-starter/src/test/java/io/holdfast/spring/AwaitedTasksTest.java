@@ -8,11 +8,14 @@ import io.holdfast.api.Compensate;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.Workflow;
+import jakarta.persistence.ElementCollection;
+import jakarta.persistence.Embeddable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -80,8 +83,56 @@ class AwaitedTasksTest {
         long id;
         int free;
 
+        @ElementCollection
+        List<String> tags = new ArrayList<>();
+        Place place = new Place();
+
         void refill() {
             free = 100;
+        }
+
+        List<String> getTags() {
+            return tags;
+        }
+
+        Place getPlace() {
+            return place;
+        }
+    }
+
+    @Embeddable
+    static class Place {
+        int row;
+
+        void setRow(int row) {
+            this.row = row;
+        }
+    }
+
+    abstract static class WithShelves extends Base implements Refills {
+        final Shelves shelves = ProxyFactory.getProxy(Shelves.class, (MethodInterceptor) call -> null);
+    }
+
+    static class ChangesALoadedCollection extends WithShelves {
+        @Override
+        public void refill(String item) {
+            CompletableFuture.supplyAsync(() -> shelves.findByItem(item)).join().getTags().add("full");
+        }
+    }
+
+    static class ChangesALoadedPart extends WithShelves {
+        @Override
+        public void refill(String item) {
+            CompletableFuture.supplyAsync(() -> shelves.findByItem(item)).join().getPlace().setRow(2);
+        }
+    }
+
+    static class CopiesALoadedCollection extends WithShelves {
+        @Override
+        public void refill(String item) {
+            List<String> tags = new ArrayList<>();
+            tags.addAll(CompletableFuture.supplyAsync(() -> shelves.findByItem(item)).join().getTags());
+            db.update(WRITE, tags);
         }
     }
 
@@ -101,18 +152,14 @@ class AwaitedTasksTest {
         void save(Shelf shelf);
     }
 
-    static class ChangesWhatAFutureHasLoaded extends Base implements Refills {
-        final Shelves shelves = ProxyFactory.getProxy(Shelves.class, (MethodInterceptor) call -> null);
-
+    static class ChangesWhatAFutureHasLoaded extends WithShelves {
         @Override
         public void refill(String item) {
             CompletableFuture.supplyAsync(() -> shelves.findByItem(item)).join().refill();
         }
     }
 
-    static class SavesWhatAFutureHasLoaded extends Base implements Refills {
-        final Shelves shelves = ProxyFactory.getProxy(Shelves.class, (MethodInterceptor) call -> null);
-
+    static class SavesWhatAFutureHasLoaded extends WithShelves {
         @Override
         public void refill(String item) {
             Shelf shelf = CompletableFuture.supplyAsync(() -> shelves.findByItem(item)).join();
@@ -363,7 +410,7 @@ class AwaitedTasksTest {
 
     @ParameterizedTest
     @ValueSource(classes = {WritesInAStream.class, WritesInAFuture.class, ChangesAnEntityInAFuture.class,
-            ChangesWhatAFutureHasLoaded.class,
+            ChangesWhatAFutureHasLoaded.class, ChangesALoadedCollection.class, ChangesALoadedPart.class,
             WritesThroughAHelper.class, WritesBesideAnAuditLog.class,
             BodyWithAThread.class, BodyWithAnExecutor.class,
             BodyWithACoroutine.class, BodyWithAnAdapter.class, WritesThroughTwoAdapters.class})
@@ -375,7 +422,7 @@ class AwaitedTasksTest {
 
     @ParameterizedTest
     @ValueSource(classes = {ComputesInParallel.class, DetachesAWrite.class, SavesWhatAFutureHasLoaded.class,
-            HarmlessBodies.class, HarmlessAdapters.class})
+            HarmlessBodies.class, HarmlessAdapters.class, CopiesALoadedCollection.class})
     void otherUsesOfThreadsAreAccepted(Class<?> bean) {
         application(bean).run(context -> assertThat(context).hasNotFailed());
     }
