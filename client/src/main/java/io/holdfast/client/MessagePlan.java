@@ -185,7 +185,8 @@ final class MessagePlan extends CallList<Message> implements Message {
                 // Earlier versions stored no digest.
                 if (!new LegacyTransactions(client).messageExists(id, stages)) {
                     throw new IllegalStateException("gid " + id + " is taken by a message with other content, so this"
-                            + " one would never be delivered. Give each message its own gid, or none");
+                            + " one would never be delivered. Give each message its own gid. If a release has changed the"
+                            + " payload, run the earlier one until this operation has ended");
                 }
                 yield new OutgoingMessage(client, commits, id, null);
             }

@@ -111,7 +111,10 @@ final class PayloadComparison {
             return found == null ? compareOwnFields(items, other) : found;
         }
         if (left instanceof Date date && right instanceof Date other) {
-            return millis(date) == millis(other) ? null : CHANGED;
+            return millis(date) == millis(other)
+                    && ExactTimestamps.nanosBelowMillis(date) == ExactTimestamps.nanosBelowMillis(other)
+                            ? null
+                            : CHANGED;
         }
         if (left.getClass() != right.getClass()) {
             return new Difference("", "has the type " + left.getClass().getName() + " but would arrive as "

@@ -6,6 +6,8 @@ import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -35,6 +37,7 @@ final class Payloads {
     private static final int MAX_ZEROS = 100;
 
     private static final JsonMapper JSON = JsonMapper.builder().addModule(KotlinInstantiators.module())
+            .addModule(ExactTimestamps.module())
             // A set keeps the order in which its sender iterates over it.
             .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -132,14 +135,24 @@ final class Payloads {
         }
     }
 
-    /** The same JSON with sorted keys: the iteration order of a map may differ between processes. */
+    /** The same JSON with sorted keys and without nulls for them: the order of a map may differ between processes, and a release may add a field. */
     static byte[] canonical(byte[] payload) {
         if (payload.length == 0) {
             return payload;
         }
         Object tree = JSON.readerFor(Object.class).with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                 .readValue(payload);
+        removeNulls(tree);
         return JSON.writer().with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).writeValueAsBytes(tree);
+    }
+
+    private static void removeNulls(@Nullable Object tree) {
+        if (tree instanceof Map<?, ?> fields) {
+            fields.values().removeIf(Objects::isNull);
+            fields.values().forEach(Payloads::removeNulls);
+        } else if (tree instanceof List<?> items) {
+            items.forEach(Payloads::removeNulls);
+        }
     }
 
     /** @throws IllegalArgumentException if the text does not fit the type */

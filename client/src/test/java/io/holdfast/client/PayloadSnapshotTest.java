@@ -11,12 +11,14 @@ import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -192,6 +194,25 @@ class PayloadSnapshotTest {
 
         assertThat(snapshot.value()).isEqualTo(value);
         assertThat(snapshot.json()).isEqualTo(Payloads.write(value));
+    }
+
+    record Stamped(Timestamp exact, Date declaredAsDate, Timestamp inMillis) {}
+
+    @Test
+    void aTimestampKeepsItsMicroseconds() {
+        Timestamp exact = Timestamp.from(Instant.parse("2026-12-24T00:30:57.585868Z"));
+        Stamped value = new Stamped(exact, exact, Timestamp.from(Instant.parse("2026-12-24T00:30:57.585Z")));
+
+        byte[] json = Payloads.snapshot(value, Stamped.class).json();
+
+        assertThat(Payloads.read(json, Payloads.type(Stamped.class))).isEqualTo(value);
+        assertThat(json).asString(StandardCharsets.UTF_8).contains("\"inMillis\":\"2026-12-24T00:30:57.585Z\"");
+    }
+
+    @Test
+    void aNewFieldWithoutAValueIsNoOtherContent() {
+        assertThat(Payloads.canonical("[{\"id\":1,\"note\":null},null]".getBytes(StandardCharsets.UTF_8)))
+                .asString(StandardCharsets.UTF_8).isEqualTo("[{\"id\":1},null]");
     }
 
     @Test
