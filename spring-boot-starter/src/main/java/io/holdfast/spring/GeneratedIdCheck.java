@@ -3,17 +3,28 @@ package io.holdfast.spring;
 import io.holdfast.client.Fingerprint;
 import io.holdfast.client.ParticipantAdvice.Gate;
 import java.lang.reflect.Method;
-import java.util.IdentityHashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
 
 /** Check P14 at run time: a Try or action generates the id of an entity in its payload. Phase 2 would get it without that id. */
 final class GeneratedIdCheck {
 
     static final String CODE = "P14";
-    private static final OperationWatch<Map<Object, String>> OF_OPERATION = new OperationWatch<>(Map::of,
-            ids -> ids.forEach(GeneratedIdCheck::requireSame));
+    private static final OperationWatch<List<Key>> OF_OPERATION = new OperationWatch<>(List::of,
+            keys -> keys.forEach(GeneratedIdCheck::requireSame));
+
+    /** The id of an object in the payload, or another property that a statement generates. */
+    private record Key(Object owner, Supplier<@Nullable Object> value, @Nullable Object original) {
+
+        Key(Object owner, Supplier<@Nullable Object> value) {
+            this(owner, value, value.get());
+        }
+    }
 
     private GeneratedIdCheck() {
     }
@@ -41,25 +52,42 @@ final class GeneratedIdCheck {
         if (payload == null) {
             return fence;
         }
-        Map<Object, String> ids = new IdentityHashMap<>();
+        List<Key> keys = new ArrayList<>();
         HeldObjects.inPayload(payload).stream().filter(part -> isMutable(part.getClass()))
-                .forEach(part -> ids.put(part, Fingerprint.idOf(part)));
-        return OF_OPERATION.within(fence, () -> ids);
+                .forEach(part -> keys.add(new Key(part, () -> Fingerprint.idOf(part))));
+        return OF_OPERATION.within(fence, () -> keys);
+    }
+
+    static boolean isWatching() {
+        List<Key> keys = OF_OPERATION.current();
+        return keys != null && !keys.isEmpty();
+    }
+
+    /** A statement is about to generate a property of the objects in its parameter. */
+    static void generating(Object parameter, String property) {
+        List<Key> keys = Objects.requireNonNull(OF_OPERATION.current());
+        Set<Object> written = HeldObjects.inPayload(parameter);
+        for (Object owner : keys.stream().map(Key::owner).filter(written::contains).toList()) {
+            DirectFieldAccessor fields = new DirectFieldAccessor(owner);
+            if (written.remove(owner) && fields.isReadableProperty(property)) {
+                keys.add(new Key(owner, () -> fields.getPropertyValue(property)));
+            }
+        }
     }
 
     /** Called before a commit, so that an operation whose fence opens no transaction is refused before that write. */
     static void beforeCommit() {
-        Map<Object, String> ids = OF_OPERATION.current();
-        if (ids != null) {
-            ids.forEach(GeneratedIdCheck::requireSame);
+        List<Key> keys = OF_OPERATION.current();
+        if (keys != null) {
+            keys.forEach(GeneratedIdCheck::requireSame);
         }
     }
 
-    private static void requireSame(Object payload, String id) {
-        if (!Objects.equals(id, Fingerprint.idOf(payload))) {
+    private static void requireSame(Key key) {
+        if (!Objects.equals(key.original(), key.value().get())) {
             throw new IllegalStateException(
                     "[holdfast " + CODE + "] the operation has generated an id in its payload, "
-                            + payload.getClass().getSimpleName()
+                            + key.owner().getClass().getSimpleName()
                             + ". Confirm, Cancel and Compensate get the payload without it."
                             + " Assign the id in the caller. If they find the row by another key, set "
                             + DeclarationChecks.SETTING + "=" + CODE);

@@ -65,7 +65,7 @@ enum ResultUse {
                 }
                 isExamined |= uses.contains(EXAMINED);
                 // A helper that returns true or false leaves the decision to its caller.
-                if (isExamined && !stack.get(i).getDescriptor().endsWith(")Z")) {
+                if (isExamined && !stack.get(i).getDescriptor().matches(".*\\)(Z|Ljava/lang/Boolean;)")) {
                     return true;
                 }
             }

@@ -14,9 +14,19 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.apache.ibatis.annotations.Insert;
+import org.apache.ibatis.annotations.Options;
+import org.apache.ibatis.annotations.Param;
+import org.apache.ibatis.mapping.Environment;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.apache.ibatis.session.SqlSessionFactoryBuilder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.retry.annotation.Backoff;
 import org.springframework.retry.annotation.EnableRetry;
 import org.springframework.retry.annotation.Retryable;
@@ -28,6 +38,7 @@ class ChangedPayloadsTest {
     static class Order {
         @TableId
         public @Nullable Long id;
+        public @Nullable Long number;
     }
 
     record Cart(List<Order> orders) {}
@@ -84,6 +95,46 @@ class ChangedPayloadsTest {
             assertThatThrownBy(create(context, null, 500)::get).hasStackTraceContaining("[holdfast P14]");
             create(context, 7L).get();
             assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
+        });
+    }
+
+    interface Numbers {
+        @Insert("insert into orders values (default)")
+        @Options(useGeneratedKeys = true, keyProperty = "order.number", keyColumn = "number")
+        void insert(@Param("order") Order order);
+    }
+
+    @Test
+    void soIsOneWhoseStatementGeneratesAnotherProperty() {
+        DataSource database = Banks.database();
+        JdbcTemplate db = new JdbcTemplate(database);
+        db.execute("create table orders (number bigint auto_increment)");
+        Configuration configuration = new Configuration(
+                new Environment("test", new SpringManagedTransactionFactory(), database));
+        configuration.addMapper(Numbers.class);
+        SqlSessionFactory sessions = new SqlSessionFactoryBuilder().build(configuration);
+        new MyBatisPlugins().postProcessAfterInitialization(sessions, "sessions");
+        Numbers numbers = new SqlSessionTemplate(sessions).getMapper(Numbers.class);
+
+        Banks.on(database).withPropertyValues("holdfast.checks=D01").withBean(Orders.class, () -> new Orders() {
+            @Override
+            public void create(Cart cart) {
+                numbers.insert(cart.orders().size() == 1 ? cart.orders().get(0) : new Order());
+            }
+
+            @Override
+            public void pay(Cart cart) {
+                // The row stays.
+            }
+
+            @Override
+            public void delete(Cart cart) {
+                throw new AssertionError("the Try was rolled back");
+            }
+        }).run(context -> {
+            assertThatThrownBy(create(context, 7L)::get).hasStackTraceContaining("[holdfast P14]");
+            create(context, 7L, 2).get();
+            assertThat(db.queryForObject("select count(*) from orders", Integer.class)).isOne();
         });
     }
 

@@ -132,8 +132,20 @@ class ResultUseTest {
         return update.getAsInt() > 0;
     }
 
+    private Boolean saveAndNote() {
+        boolean isSaved = update.getAsInt() > 0;
+        if (isSaved) {
+            sent.add("note");
+        }
+        return isSaved;
+    }
+
     @Test
     void aBoxedResultCanBeExamined() {
+        assertThat(examines(() -> {
+            saveAndNote();
+            return sent.add("message");
+        })).isFalse();
         assertThat(examines(() -> save() ? "saved" : "repeated")).isTrue();
     }
 
