@@ -115,4 +115,9 @@ public final class CurrentScope {
     public static boolean skipsUndoOfFailure() {
         return Scope.current() instanceof BranchScope branch && branch.skipsUndoOfFailure();
     }
+
+    /** Whether this thread runs an operation or workflow whose fence opens the database transactions. */
+    public static boolean isInFenceTransaction() {
+        return skipsUndoOfFailure() || isInWorkflow();
+    }
 }

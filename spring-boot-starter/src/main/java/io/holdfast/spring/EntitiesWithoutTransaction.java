@@ -57,7 +57,7 @@ final class EntitiesWithoutTransaction implements PostLoadEventListener, PostIns
                 + " changes the entity; on a listener with propagation = REQUIRES_NEW");
     }
 
-    private static boolean isFlushed() {
+    static boolean isFlushed() {
         return TransactionSynchronizationManager.isActualTransactionActive()
                 && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
     }

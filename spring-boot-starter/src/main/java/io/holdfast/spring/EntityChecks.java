@@ -46,6 +46,7 @@ final class EntityChecks implements BeanPostProcessor, SmartInitializingSingleto
             EventListenerRegistry events = sessions.getServiceRegistry().requireService(EventListenerRegistry.class);
             EntitiesBetweenSteps.watch(events);
             EntitiesWithoutTransaction.watch(events);
+            EntitiesBesideTransaction.watch(events);
             new EntityWrites((entity, session) -> {
                 refuseReadOnly();
                 EntitiesWithoutTransaction.onWrite(entity);

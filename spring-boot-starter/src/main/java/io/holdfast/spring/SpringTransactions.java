@@ -161,8 +161,8 @@ final class SpringTransactions implements Transactions {
             manager.commit(transaction);
         } catch (RuntimeException e) {
             if (e instanceof UnexpectedRollbackException && !isCommitted.get()) {
-                throw new UnexpectedRollbackException("the operation, step or undo has caught an exception that has"
-                        + " marked its transaction as rollback-only, such as one of a @Transactional method. Let that"
+                throw new UnexpectedRollbackException("the transaction of the operation, step or undo is rollback-only."
+                        + " It has called setRollbackOnly(), or caught the exception of a @Transactional method. Let an"
                         + " exception propagate. A TransactionTemplate does so for an OngoingException too: throw that after execute",
                         e);
             }

@@ -502,6 +502,28 @@ class JpaBranchesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"local, false, Voucher.status was changed and not saved", "local, true, Done",
+            "steps, false, Voucher.status was changed and not saved", "steps, true, Done"})
+    void orOneFromAReadOnlyTransactionBesideThatOfTheFence(String fence, boolean saves, String response) {
+        application(Voucher.class).withPropertyValues("holdfast.branches.job.fence=" + fence).run(context -> {
+            transaction(context).executeWithoutResult(status -> entities(context).persist(new Voucher()));
+            TransactionTemplate fresh = transaction(context);
+            fresh.setPropagationBehavior(TransactionTemplate.PROPAGATION_REQUIRES_NEW);
+            fresh.setReadOnly(true);
+            Runnable change = () -> {
+                Voucher voucher = Objects
+                        .requireNonNull(fresh.execute(status -> entities(context).find(Voucher.class, 1L)));
+                voucher.status = "sent";
+                if (saves) {
+                    entities(context).merge(voucher);
+                }
+            };
+            code = fence.equals("steps") ? () -> step("send", change) : change;
+            assertThat(deliver(context, Operation.ACTION)).asString().contains(response);
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"found, Voucher.status", "created, Voucher.status", "unchanged, Done", "rolled back, Done"})
     void alsoAfterTheTransactionOfAServiceHasReturnedIt(String way, String response) {
         application(Voucher.class).withPropertyValues("holdfast.branches.job.fence=intent").run(context -> {
