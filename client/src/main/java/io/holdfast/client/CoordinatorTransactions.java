@@ -5,6 +5,7 @@ import io.holdfast.client.link.Link;
 import io.holdfast.client.link.RefusedException;
 import io.holdfast.fence.OpenTransactions;
 import java.time.Duration;
+import java.util.function.LongPredicate;
 
 /** Answers the clean-up of fences. The coordinator never deletes an unfinished transaction, so an unknown one has finished. */
 record CoordinatorTransactions(Link link) implements OpenTransactions.Source {
@@ -24,8 +25,17 @@ record CoordinatorTransactions(Link link) implements OpenTransactions.Source {
 
     @Override
     public boolean isOlderThan(String gid, Duration age) {
+        return hasAge(gid, millis -> millis >= age.toMillis());
+    }
+
+    @Override
+    public boolean isYoungerThan(String gid, Duration age) {
+        return hasAge(gid, millis -> millis < age.toMillis());
+    }
+
+    private boolean hasAge(String gid, LongPredicate millis) {
         try {
-            return link.wallMillis() - link.timeline(gid).beganMillis() >= age.toMillis();
+            return millis.test(link.wallMillis() - link.timeline(gid).beganMillis());
         } catch (RefusedException e) {
             if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.INVALID) {
                 return false;

@@ -1,6 +1,7 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Decision;
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.client.link.NewTransaction;
 import io.holdfast.client.link.NoAnswerException;
@@ -76,7 +77,12 @@ final class OutgoingMessage implements Commits.Part {
                 throw cancelledBefore(gid);
             }
         } catch (RefusedException e) {
-            throw OpenTransaction.refusedBegin(e);
+            throw e.code() == ErrorCode.BRANCH_CONFLICT
+                    ? new IllegalStateException(
+                            "gid " + gid + " is taken by another transaction or message, so this one"
+                                    + " would never be delivered. Give each message its own gid",
+                            e)
+                    : OpenTransaction.refusedBegin(e);
         } catch (NoAnswerException e) {
             // If it has begun, it finds that nothing was committed.
             throw e.asUnavailable();

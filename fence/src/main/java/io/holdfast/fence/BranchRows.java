@@ -64,12 +64,20 @@ interface BranchRows extends OwnTable {
         if (found == BranchState.RUNNING) {
             throw CommitVerification.partiallyCommitted(call, table());
         }
+        if (found == BranchState.ACTED) {
+            requireOwnAction(connection, call);
+        }
         return found;
     }
 
     /** @throws IllegalStateException if the fence intent has left the row, which this transaction has locked, in its present state */
     default void requireNoIntent(Connection connection, BranchCall call) throws SQLException {
         // That fence uses only the layout of FenceTable.
+    }
+
+    /** @throws IllegalStateException if an earlier transaction with the same gid has left the row of a successful action */
+    default void requireOwnAction(Connection connection, BranchCall call) throws SQLException {
+        // Only the layout of FenceTable keeps such rows beyond its retention.
     }
 
     /** Decides a call. If its method has to run, the row is {@link BranchState#RUNNING} until {@link #complete}. */

@@ -190,6 +190,11 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
         }
     }
 
+    @Override
+    public final void requireOwnAction(Connection connection, BranchCall call) throws SQLException {
+        ReusedGids.refuse(call, Duration.ofMillis(-leftMillis(connection, call)));
+    }
+
     private boolean change(String sql, Connection connection, BranchCall call, BranchState from, BranchState to,
             long aheadMillis)
             throws SQLException {

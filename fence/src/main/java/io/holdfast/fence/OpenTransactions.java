@@ -27,6 +27,11 @@ public final class OpenTransactions {
         default boolean isOlderThan(String gid, Duration age) throws Exception {
             return false;
         }
+
+        /** Whether a transaction is known to have begun less than that long ago. */
+        default boolean isYoungerThan(String gid, Duration age) throws Exception {
+            return false;
+        }
     }
 
     /** Removes a source when it is closed. */
@@ -51,6 +56,15 @@ public final class OpenTransactions {
     static boolean isOlderThan(String gid, Duration age) throws Exception {
         for (Source source : SOURCES.values()) {
             if (source.isOlderThan(gid, age)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    static boolean isYoungerThan(String gid, Duration age) throws Exception {
+        for (Source source : SOURCES.values()) {
+            if (source.isYoungerThan(gid, age)) {
                 return true;
             }
         }

@@ -153,7 +153,9 @@ public final class RedisFence implements Fence, AutoCloseable {
                 case INSUFFICIENT -> throw new RejectedException("insufficient",
                         account + " has " + reply.number() + " left, and " + amount + " are asked for");
                 case CANCELLED -> throw new CancelledException(TransactionContext.current().gid(),
-                        "this branch was cancelled before", null);
+                        "this branch was cancelled before, or an earlier run of it has released " + account
+                                + ". Reject after a release",
+                        null);
                 default -> throw refused(move, reply);
             };
         });
