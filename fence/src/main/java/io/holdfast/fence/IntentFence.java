@@ -99,8 +99,7 @@ final class IntentFence implements Fence, Routed {
             value = method.call();
         } catch (Throwable e) {
             try {
-                // It runs no longer, so its Cancel need not wait.
-                if (!isStanding(delivery, TRYING, overdueNanos)) {
+                if (!isStanding(delivery, overdueNanos, () -> endFailed(delivery, e))) {
                     undo(delivery, undo);
                 }
             } catch (Exception later) {
@@ -108,22 +107,30 @@ final class IntentFence implements Fence, Routed {
             }
             throw e;
         }
-        if (isStanding(delivery, next, overdueNanos)) {
+        if (isStanding(delivery, overdueNanos, () -> rows.end(delivery, TRYING.column(), next.column()))) {
             return new Passage(FenceResult.RAN, value);
         }
         undo(delivery, undo);
         return new Passage(FenceResult.REFUSED, null);
     }
 
+    /** Lets the next call begin at once, unless a request of the method may still be on its way. Returns the state found. */
+    private String endFailed(Delivery delivery, Throwable failure) throws Exception {
+        return LateEffects.arePossibleAfter(failure)
+                ? rows.begin(delivery, Map.of(TRYING.column(), TRYING.column()),
+                        delivery.timeout().multipliedBy(TIMEOUTS)).state()
+                : rows.end(delivery, TRYING.column(), TRYING.column());
+    }
+
     /**
      * Notes how a Try has ended. Returns false if its branch was cancelled meanwhile. No later call would undo an overdue Try, so that one waits
      * for the store.
      */
-    private boolean isStanding(Delivery delivery, BranchState next, long overdueNanos) throws Exception {
+    private boolean isStanding(Delivery delivery, long overdueNanos, Callable<String> end) throws Exception {
         long endedNanos = System.nanoTime();
         while (true) {
             try {
-                return STANDING.contains(rows.end(delivery, TRYING.column(), next.column()));
+                return STANDING.contains(end.call());
             } catch (Exception e) {
                 if (endedNanos - overdueNanos < 0) {
                     throw e;

@@ -7,8 +7,12 @@ import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import java.lang.reflect.Proxy;
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.h2.jdbcx.JdbcDataSource;
@@ -32,13 +36,10 @@ class IntentFenceTest {
                     return BranchState.CANCELLED.column();
                 });
         AtomicInteger held = new AtomicInteger();
-        Delivery delivery = new Delivery(new BranchCall("order", "stock.1", Operation.TRY), Duration.ofMillis(1),
+        Delivery delivery = new Delivery(new BranchCall("order", "stock.1", Operation.TRY), Duration.ofNanos(1),
                 held::decrementAndGet);
 
-        Passage passage = new IntentFence(rows).pass(delivery, () -> {
-            Thread.sleep(delivery.timeout().multipliedBy(3).toMillis());
-            return held.incrementAndGet();
-        });
+        Passage passage = new IntentFence(rows).pass(delivery, held::incrementAndGet);
 
         assertThat(passage.result()).isEqualTo(FenceResult.REFUSED);
         assertThat(held).hasValue(0);
@@ -68,6 +69,27 @@ class IntentFenceTest {
         })).isInstanceOf(OngoingException.class);
         local.pass(delivery("held", backward), releases::incrementAndGet);
         assertThat(releases).hasValue(1);
+    }
+
+    @Test
+    void aCancelWaitsForATryThatHasLostItsResponse() throws Exception {
+        JdbcDataSource database = new JdbcDataSource();
+        database.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        Fence intent = Fence.intent(database);
+        Map<String, Exception> failures = Map.of("timeout", new SocketTimeoutException(), "commit",
+                new SQLException("the connection has broken", "08006"), "unsent", new ConnectException(), "bug",
+                new IllegalStateException());
+        failures.forEach((gid, cause) -> assertThatThrownBy(() -> intent.pass(delivery(gid, Operation.TRY), () -> {
+            throw new IllegalStateException(cause);
+        })).hasCause(cause));
+
+        for (String gid : List.of("timeout", "commit")) {
+            assertThatThrownBy(() -> intent.pass(delivery(gid, Operation.CANCEL), () -> 0))
+                    .isInstanceOf(OngoingException.class);
+        }
+        for (String gid : List.of("unsent", "bug")) {
+            assertThat(intent.pass(delivery(gid, Operation.CANCEL), () -> 0).result()).isEqualTo(FenceResult.RAN);
+        }
     }
 
     private static Delivery delivery(String gid, Operation operation) {
