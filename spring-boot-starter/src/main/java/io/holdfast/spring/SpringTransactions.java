@@ -163,7 +163,7 @@ final class SpringTransactions implements Transactions {
             if (e instanceof UnexpectedRollbackException && !isCommitted.get()) {
                 throw new UnexpectedRollbackException("the transaction of the operation, step or undo is rollback-only."
                         + " It has called setRollbackOnly(), or caught the exception of a @Transactional method. Let an"
-                        + " exception propagate. A TransactionTemplate does so for an OngoingException too: throw that after execute",
+                        + " exception propagate. Throw an OngoingException outside any TransactionTemplate",
                         e);
             }
             if (!isCommitted.get()) {

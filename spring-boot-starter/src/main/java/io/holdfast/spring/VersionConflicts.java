@@ -152,7 +152,8 @@ final class VersionConflicts implements TransactionSynchronization {
         lost.findFirst().ifPresent(target -> {
             throw new OptimisticLockingFailureException("the update " + target.description()
                     + " has found another @Version, or no row, and the method has continued without it. Let it fail, or examine the count,"
-                    + " and repeat the update in the same transaction, with an entity that is loaded again");
+                    + " and repeat the update in the same transaction, with an entity that is loaded again."
+                    + " A batch does not return its counts");
         });
     }
 
