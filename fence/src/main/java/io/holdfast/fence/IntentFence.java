@@ -93,13 +93,15 @@ final class IntentFence implements Fence, Routed {
             throws Exception {
         @Nullable
         Object value;
+        long beganNanos = System.nanoTime();
         // No Cancel overtakes the method before that time.
-        long overdueNanos = System.nanoTime() + delivery.timeout().toNanos();
+        long overdueNanos = beganNanos + delivery.timeout().toNanos();
         try {
             value = method.call();
         } catch (Throwable e) {
+            boolean mayBeLate = LateEffects.arePossibleAfter(e, Duration.ofNanos(System.nanoTime() - beganNanos));
             try {
-                if (!isStanding(delivery, overdueNanos, () -> endFailed(delivery, e))) {
+                if (!isStanding(delivery, overdueNanos, () -> endFailed(delivery, mayBeLate))) {
                     undo(delivery, undo);
                 }
             } catch (Exception later) {
@@ -115,8 +117,8 @@ final class IntentFence implements Fence, Routed {
     }
 
     /** Lets the next call begin at once, unless a request of the method may still be on its way. Returns the state found. */
-    private String endFailed(Delivery delivery, Throwable failure) throws Exception {
-        return LateEffects.arePossibleAfter(failure)
+    private String endFailed(Delivery delivery, boolean mayBeLate) throws Exception {
+        return mayBeLate
                 ? rows.begin(delivery, Map.of(TRYING.column(), TRYING.column()),
                         delivery.timeout().multipliedBy(TIMEOUTS)).state()
                 : rows.end(delivery, TRYING.column(), TRYING.column());

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 /** Recognizes the failures after which a request may still take effect, because its sender has only stopped waiting for the response. */
 final class LateEffects {
 
+    static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(100);
     private static final int MAX_CAUSES = 20;
     private static final String CONNECTION_STATES = "08";
     /** The exceptions of clients have no common type. */
@@ -21,7 +23,11 @@ final class LateEffects {
     private LateEffects() {
     }
 
-    static boolean arePossibleAfter(Throwable failure) {
+    /** @param duration of the failed method. It may have caught a timeout, or retried after it, so that the failure does not show it */
+    static boolean arePossibleAfter(Throwable failure, Duration duration) {
+        if (duration.compareTo(SHORTEST_TIMEOUT) >= 0) {
+            return true;
+        }
         List<Throwable> causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES)
                 .toList();
         return causes.stream().anyMatch(LateEffects::isWithoutResponse) && causes.stream()

@@ -297,8 +297,8 @@ public final class RecordedSteps {
     private void requireWritten(WriteCounter writes, Row step) throws Exception {
         flush();
         if (writes.progress() == StepProgress.UNCHANGED) {
-            throw new IllegalStateException("the undo of step \"" + step.name() + "\" changes its argument and writes"
-                    + " nothing. That is a detached copy of the result, whose @Version may be stale: load the entity in the undo");
+            throw new IllegalStateException("the undo of step \"" + step.name() + "\" changes its argument and no"
+                    + " row. That is a detached copy of the result, whose @Version may be stale: load the entity in the undo");
         }
     }
 

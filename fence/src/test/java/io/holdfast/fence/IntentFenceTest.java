@@ -11,8 +11,6 @@ import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.h2.jdbcx.JdbcDataSource;
@@ -76,20 +74,22 @@ class IntentFenceTest {
         JdbcDataSource database = new JdbcDataSource();
         database.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
         Fence intent = Fence.intent(database);
-        Map<String, Exception> failures = Map.of("timeout", new SocketTimeoutException(), "commit",
-                new SQLException("the connection has broken", "08006"), "unsent", new ConnectException(), "bug",
-                new IllegalStateException());
-        failures.forEach((gid, cause) -> assertThatThrownBy(() -> intent.pass(delivery(gid, Operation.TRY), () -> {
-            throw new IllegalStateException(cause);
-        })).hasCause(cause));
+        assertThatThrownBy(() -> intent.pass(delivery("order", Operation.TRY), () -> {
+            throw new IllegalStateException(new SocketTimeoutException());
+        })).hasCauseInstanceOf(SocketTimeoutException.class);
 
-        for (String gid : List.of("timeout", "commit")) {
-            assertThatThrownBy(() -> intent.pass(delivery(gid, Operation.CANCEL), () -> 0))
-                    .isInstanceOf(OngoingException.class);
-        }
-        for (String gid : List.of("unsent", "bug")) {
-            assertThat(intent.pass(delivery(gid, Operation.CANCEL), () -> 0).result()).isEqualTo(FenceResult.RAN);
-        }
+        assertThatThrownBy(() -> intent.pass(delivery("order", Operation.CANCEL), () -> 0))
+                .isInstanceOf(OngoingException.class);
+    }
+
+    @Test
+    void onlyAQuickFailureWithAResponseLeavesNoRequestBehind() {
+        RejectedException rejection = new RejectedException("the bank is unavailable");
+
+        assertThat(LateEffects.arePossibleAfter(rejection, LateEffects.SHORTEST_TIMEOUT)).isTrue();
+        assertThat(LateEffects.arePossibleAfter(new SQLException("broken", "08006"), Duration.ZERO)).isTrue();
+        assertThat(LateEffects.arePossibleAfter(rejection, Duration.ZERO)).isFalse();
+        assertThat(LateEffects.arePossibleAfter(new ConnectException(), Duration.ZERO)).isFalse();
     }
 
     private static Delivery delivery(String gid, Operation operation) {
