@@ -9,6 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -35,6 +38,9 @@ final class Payloads {
     private static final byte[] NOTHING = {};
     /** A number with a larger exponent is not written out. */
     private static final int MAX_ZEROS = 100;
+
+    /** The values of fields that a payload lacks. */
+    private static final Pattern ABSENT = Pattern.compile("null|false|0(\\.0)?");
 
     private static final JsonMapper JSON = JsonMapper.builder().addModule(KotlinInstantiators.module())
             .addModule(ExactTimestamps.module())
@@ -198,13 +204,32 @@ final class Payloads {
         Object value = JSON.readValue(payload, type);
         JsonNode sent = JSON.readTree(payload);
         JsonNode known = COMPLETE_JSON.valueToTree(value);
-        if (type.isRecordType() && !known.isEmpty() && known.propertyNames().stream().noneMatch(sent::has)
-                && isDefault(value, type)) {
-            throw new IllegalArgumentException(
-                    "a payload with the fields " + sent.propertyNames() + " cannot be read as "
-                            + type.toCanonical() + ", which has none of them. Another release has written it");
+        if (type.isRecordType() && hasOtherFields(known, sent) && isDefault(value, type)) {
+            throw unknownFields(sent, type.toCanonical());
         }
+        requireKnownParts(sent, known, type);
         return value;
+    }
+
+    private static void requireKnownParts(JsonNode sent, JsonNode known, JavaType type) {
+        BiConsumer<JsonNode, JsonNode> check = (part, read) -> {
+            if (part.isObject() && !part.isEmpty() && hasOtherFields(read, part)
+                    && read.values().stream().map(JsonNode::toString).allMatch(ABSENT.asMatchPredicate())) {
+                throw unknownFields(part, "a part of " + type.toCanonical());
+            }
+            requireKnownParts(part, read, type);
+        };
+        sent.propertyNames().forEach(name -> check.accept(sent.path(name), known.path(name)));
+        IntStream.range(0, sent.isArray() ? sent.size() : 0).forEach(i -> check.accept(sent.path(i), known.path(i)));
+    }
+
+    private static boolean hasOtherFields(JsonNode known, JsonNode sent) {
+        return !known.isEmpty() && known.propertyNames().stream().noneMatch(sent::has);
+    }
+
+    private static IllegalArgumentException unknownFields(JsonNode sent, String type) {
+        return new IllegalArgumentException("a payload with the fields " + sent.propertyNames() + " cannot be read as "
+                + type + ", which has none of them. Another release has written it");
     }
 
     /** Otherwise an alias has matched. */

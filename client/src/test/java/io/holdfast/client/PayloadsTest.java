@@ -71,4 +71,18 @@ class PayloadsTest {
         assertThat(line("{\"item\": \"tea\", \"pieces\": 12.0, \"price\": 4.00, \"size\": \"SMALL\"}"))
                 .isEqualTo(new Line("tea", 12, new BigDecimal("4.00"), Size.SMALL));
     }
+
+    private record Item(int qty) {}
+
+    private record Basket(String id, List<Item> items) {}
+
+    @Test
+    void aNestedRecordWithoutAnyKnownFieldIsRefused() {
+        assertThatThrownBy(
+                () -> Payloads.read("{\"id\":\"a\",\"items\":[{\"quantity\":3}]}".getBytes(StandardCharsets.UTF_8),
+                        Payloads.type(Basket.class)))
+                .hasMessageContaining("[quantity]");
+        assertThat(Payloads.read("{\"id\":\"a\",\"items\":[{\"qty\":0,\"note\":1}]}".getBytes(StandardCharsets.UTF_8),
+                Payloads.type(Basket.class))).isEqualTo(new Basket("a", List.of(new Item(0))));
+    }
 }

@@ -179,7 +179,7 @@ final class ConnectedServices {
                     + (all.hasLiveInstance()
                             ? ": start one with the fence and database on which the branch began. Connected: "
                                     + all.describe()
-                            : ": start one, or look for its name in holdfast.server"));
+                            : ": start one, and check its setting holdfast.server"));
             return true;
         }
         if (fence != null) {
