@@ -32,19 +32,11 @@ record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
         List<AwaitedTask> tasks = new ArrayList<>(among(all, code, method));
         // At run time nothing relates the operators of a flow to their transaction.
         if (body.calls().stream().anyMatch(call -> call.methodName().equals("flowOn"))
-                || code.fieldsOf(method, Object.class).stream().anyMatch(AwaitedTask::isSharedDispatcher)) {
+                || code.fieldsOf(method, Object.class).stream().anyMatch(DispatcherFields::carriesNothing)) {
             all.stream().filter(lambdas -> lambdas.task().callee().name().startsWith("runBlocking")).forEach(
                     lambdas -> tasks.add(new AwaitedTask(lambdas.path(), Handoff.COROUTINE, lambdas.calls().get())));
         }
         return withoutUnknownBlocks(tasks, all);
-    }
-
-    /** An injected {@code Dispatchers.IO} or {@code Default} carries no transaction either. */
-    private static boolean isSharedDispatcher(ReachableCode.UsedField used) {
-        Object value = used.value();
-        return value != null
-                && value.getClass().getName()
-                        .matches("kotlinx\\.coroutines\\.(scheduling\\..*|.*\\.LimitedDispatcher)");
     }
 
     private static List<AwaitedTask> among(List<Lambdas> all, ReachableCode code, Method method) {

@@ -42,13 +42,13 @@ final class AwaitedTaskCheck {
     /** @throws WrongSetupException if a task of an operation or step writes */
     static void verifyOperation(ReachableCode code, Method operation) {
         for (AwaitedTask task : AwaitedTask.of(code, operation)) {
-            requireNoDetachedChange(task, code.regionOf(operation));
             for (Call call : task.calls()) {
                 if (writes(task, call)) {
                     throw refusal(task, call, "outside the database transaction of its branch, so the write would"
                             + " remain when the operation fails", "Write on the thread of the branch");
                 }
             }
+            requireNoDetachedChange(task, code.regionOf(operation));
         }
     }
 
@@ -59,9 +59,6 @@ final class AwaitedTaskCheck {
                 .anyMatch(call -> call.type().getName().equals("io.holdfast.spring.TransactionElement"));
         boolean carriesThreads = calls.stream().anyMatch(call -> call.type() == TransactionContext.class);
         for (AwaitedTask task : AwaitedTask.ofBody(code, method, body)) {
-            if (refusesWrites) {
-                requireNoDetachedChange(task, body);
-            }
             for (Call call : task.calls()) {
                 if (refusesWrites && writes(task, call)) {
                     throw refusal(task, call, "outside a branch, so the write would remain after a cancel",
@@ -77,6 +74,9 @@ final class AwaitedTaskCheck {
                         && mayReserve(call)) {
                     throw refusal(task, call, WITHOUT_TRANSACTION, "Wrap its task in TransactionContext.propagating");
                 }
+            }
+            if (refusesWrites) {
+                requireNoDetachedChange(task, body);
             }
         }
     }

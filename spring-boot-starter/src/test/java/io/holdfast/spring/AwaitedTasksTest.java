@@ -20,13 +20,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import javax.sql.DataSource;
 import kotlin.coroutines.Continuation;
 import kotlin.jvm.functions.Function2;
 import kotlinx.coroutines.BuildersKt;
+import kotlinx.coroutines.CoroutineDispatcher;
 import kotlinx.coroutines.CoroutineScope;
 import kotlinx.coroutines.Dispatchers;
+import kotlinx.coroutines.ExecutorsKt;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -314,6 +317,27 @@ class AwaitedTasksTest {
         }
     }
 
+    static class BodyWithAStaticDispatcher {
+        static final CoroutineDispatcher OWN = ExecutorsKt.from(Executors.newCachedThreadPool());
+        final RestClient bank = RestClient.create();
+
+        @GlobalTransaction
+        public Object order() throws InterruptedException {
+            return BuildersKt.runBlocking(OWN, (scope, next) -> bank.post());
+        }
+    }
+
+    static class BodyWithAPropagatingDispatcher {
+        static final CoroutineDispatcher OWN = ExecutorsKt
+                .from(TransactionContext.propagating(ForkJoinPool.commonPool()));
+        final RestClient bank = RestClient.create();
+
+        @GlobalTransaction
+        public Object order() throws InterruptedException {
+            return BuildersKt.runBlocking(OWN, (scope, next) -> bank.post());
+        }
+    }
+
     static class HarmlessBodies {
         final RestClient bank = RestClient.create();
         final JdbcTemplate db = new JdbcTemplate();
@@ -413,7 +437,8 @@ class AwaitedTasksTest {
             ChangesWhatAFutureHasLoaded.class, ChangesALoadedCollection.class, ChangesALoadedPart.class,
             WritesThroughAHelper.class, WritesBesideAnAuditLog.class,
             BodyWithAThread.class, BodyWithAnExecutor.class,
-            BodyWithACoroutine.class, BodyWithAnAdapter.class, WritesThroughTwoAdapters.class})
+            BodyWithACoroutine.class, BodyWithAStaticDispatcher.class, BodyWithAnAdapter.class,
+            WritesThroughTwoAdapters.class})
     void anAwaitedEffectIsRefused(Class<?> bean) {
         application(bean).run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T12]")
                 .hasStackTraceContaining(bean.getSimpleName()));
@@ -422,7 +447,8 @@ class AwaitedTasksTest {
 
     @ParameterizedTest
     @ValueSource(classes = {ComputesInParallel.class, DetachesAWrite.class, SavesWhatAFutureHasLoaded.class,
-            HarmlessBodies.class, HarmlessAdapters.class, CopiesALoadedCollection.class})
+            HarmlessBodies.class, BodyWithAPropagatingDispatcher.class, HarmlessAdapters.class,
+            CopiesALoadedCollection.class})
     void otherUsesOfThreadsAreAccepted(Class<?> bean) {
         application(bean).run(context -> assertThat(context).hasNotFailed());
     }
