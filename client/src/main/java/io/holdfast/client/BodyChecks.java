@@ -20,16 +20,40 @@ public final class BodyChecks {
          * @param payloads the objects that the body has passed to branches
          */
         void verify(List<Object> payloads);
+
+        /** Called when a block of {@link TransactionContext#independently} has ended. */
+        void afterIndependentBlock();
     }
+
+    private static final ThreadLocal<@Nullable BodyChecks> AROUND_BLOCK = new ThreadLocal<>();
 
     private final Map<Class<?>, Check> checks = new ConcurrentHashMap<>(0);
     private final Queue<Object> payloads = new ConcurrentLinkedQueue<>();
 
     /** The check of this type for the body on this thread; null outside a body. */
     public static <T extends Check> @Nullable T current(Class<T> type, Supplier<T> create) {
-        return Scope.current() instanceof BodyScope body
-                ? type.cast(body.transaction().checks().checks.computeIfAbsent(type, missing -> create.get()))
-                : null;
+        return Scope.current() instanceof BodyScope body ? body.transaction().checks().get(type, create) : null;
+    }
+
+    /** The same for the body whose independent block this thread runs. */
+    public static <T extends Check> @Nullable T aroundBlock(Class<T> type, Supplier<T> create) {
+        BodyChecks body = AROUND_BLOCK.get();
+        return body == null ? null : body.get(type, create);
+    }
+
+    private <T extends Check> T get(Class<T> type, Supplier<T> create) {
+        return type.cast(checks.computeIfAbsent(type, missing -> create.get()));
+    }
+
+    void runIndependentBlock(Runnable block) {
+        BodyChecks outer = AROUND_BLOCK.get();
+        AROUND_BLOCK.set(this);
+        try {
+            block.run();
+        } finally {
+            AROUND_BLOCK.set(outer);
+            checks.values().forEach(Check::afterIndependentBlock);
+        }
     }
 
     void passed(@Nullable Object payload) {

@@ -85,10 +85,13 @@ public interface TransactionContext {
             throw new IllegalStateException("branch " + branch.branch() + " cannot leave its transaction. Use"
                     + " REQUIRES_NEW, and name the fence in holdfast.branches.NAME.fence");
         }
+        Runnable block = () -> Scope.runIn(OutsideScope.INSTANCE, code);
         if (Scope.current() instanceof BodyScope body) {
             body.transaction().surroundings().beforeIndependentWrites();
+            body.transaction().checks().runIndependentBlock(block);
+        } else {
+            block.run();
         }
-        Scope.runIn(OutsideScope.INSTANCE, code);
     }
 
     /** Runs tasks in the transaction that is current when they are given. A task is detached from it when it has ended. */

@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.CurrentScope;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -25,6 +26,11 @@ final class EntitiesAfterCommit {
 
     static void onWrite(SharedSessionContractImplementor session) {
         if (!session.isTransactionInProgress() && TransactionSynchronizationManager.isActualTransactionActive()) {
+            if (CurrentScope.isActive() && !CurrentScope.isInBody()) {
+                throw new IllegalStateException(
+                        "a listener of a branch saves an entity after the end of its JPA transaction, which"
+                                + " never writes it. Use the phase BEFORE_COMMIT, or @Transactional(propagation = REQUIRES_NEW)");
+            }
             note(session, Effect.SAVE);
         }
     }

@@ -1,18 +1,17 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.BodyChecks;
+import io.holdfast.client.CurrentScope;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.function.Supplier;
 import org.hibernate.SessionFactory;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
-import org.hibernate.event.service.spi.EventListenerRegistry;
-import org.hibernate.event.spi.EventType;
-import org.hibernate.event.spi.PostLoadEvent;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +24,12 @@ final class EntitiesInBody implements BodyChecks.Check {
             .synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private final Map<Object, LoadedEntity> loaded = new IdentityHashMap<>();
+    /** Those of an independent block, which may save its own changes. They are watched from its end. */
+    private final Map<Object, Supplier<LoadedEntity>> ofBlock = new IdentityHashMap<>(0);
 
-    static void watch(SessionFactory sessions, EventListenerRegistry events) {
+    static EntityLoads.Observer observerOf(SessionFactory sessions) {
         WATCHED.add(sessions);
-        events.appendListeners(EventType.POST_LOAD,
-                (PostLoadEvent event) -> add(event.getEntity(), event.getPersister(), event.getSession()));
+        return EntitiesInBody::add;
     }
 
     /**
@@ -52,12 +52,31 @@ final class EntitiesInBody implements BodyChecks.Check {
     private static void add(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
         EntitiesInBody body = BodyChecks.current(EntitiesInBody.class, EntitiesInBody::new);
         if (body != null) {
-            synchronized (body) {
-                if (body.loaded.size() < LoadedEntity.MAX_WATCHED) {
-                    body.loaded.put(entity, new LoadedEntity(entity, persister, session));
-                }
+            body.watch(entity, () -> new LoadedEntity(entity, persister, session));
+        } else if (!CurrentScope.isActive()) {
+            EntitiesInBody around = BodyChecks.aroundBlock(EntitiesInBody.class, EntitiesInBody::new);
+            if (around != null) {
+                around.watchAfterBlock(entity, () -> new LoadedEntity(entity, persister, session));
             }
         }
+    }
+
+    private synchronized void watch(Object entity, Supplier<LoadedEntity> content) {
+        if (loaded.size() < LoadedEntity.MAX_WATCHED) {
+            loaded.put(entity, content.get());
+        }
+    }
+
+    private synchronized void watchAfterBlock(Object entity, Supplier<LoadedEntity> content) {
+        if (ofBlock.size() < LoadedEntity.MAX_WATCHED) {
+            ofBlock.put(entity, content);
+        }
+    }
+
+    @Override
+    public synchronized void afterIndependentBlock() {
+        ofBlock.forEach(this::watch);
+        ofBlock.clear();
     }
 
     /** A branch may save its payload in the Confirm. */

@@ -1,37 +1,22 @@
 package io.holdfast.spring;
 
-import java.lang.reflect.Method;
 import java.util.IdentityHashMap;
 import java.util.Map;
-import java.util.Objects;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
-import org.hibernate.event.service.spi.EventListenerRegistry;
-import org.hibernate.event.spi.EventType;
-import org.hibernate.event.spi.PostInsertEvent;
-import org.hibernate.event.spi.PostInsertEventListener;
-import org.hibernate.event.spi.PostLoadEvent;
-import org.hibernate.event.spi.PostLoadEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Fails an operation whose fence opens no transaction if JPA drops its changes: those to a detached entity, and those in a read-only
  * transaction. Under a fence with a transaction the same code would have saved them.
  */
-final class EntitiesWithoutTransaction implements PostLoadEventListener, PostInsertEventListener {
+final class EntitiesWithoutTransaction {
 
-    /** Its return type differs between Hibernate 6 and 7. */
-    private static final Method SESSION_OF_INSERT = ClassUtils.getMethod(PostInsertEvent.class, "getSession");
     static final OperationWatch<Map<Object, LoadedEntity>> OF_OPERATION = new OperationWatch<>(IdentityHashMap::new,
             EntitiesWithoutTransaction::requireSaved);
 
-    static void watch(EventListenerRegistry events) {
-        EntitiesWithoutTransaction listener = new EntitiesWithoutTransaction();
-        events.appendListeners(EventType.POST_LOAD, listener);
-        events.appendListeners(EventType.POST_INSERT, listener);
+    private EntitiesWithoutTransaction() {
     }
 
     /** Runs a listener of a global transaction, which finds the entities of its web request without loading them. */
@@ -62,26 +47,8 @@ final class EntitiesWithoutTransaction implements PostLoadEventListener, PostIns
                 && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
     }
 
-    @Override
-    public void onPostLoad(PostLoadEvent event) {
-        watch(event.getEntity(), event.getPersister(), event.getSession());
-    }
-
-    @Override
-    public void onPostInsert(PostInsertEvent event) {
-        if (OF_OPERATION.current() != null) {
-            watch(event.getEntity(), event.getPersister(), (SharedSessionContractImplementor) Objects
-                    .requireNonNull(ReflectionUtils.invokeMethod(SESSION_OF_INSERT, event)));
-        }
-    }
-
-    @Override
-    public boolean requiresPostCommitHandling(EntityPersister persister) {
-        return false;
-    }
-
     /** An entity of a writing transaction is watched from its commit. */
-    private static void watch(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
+    static void watch(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
         Map<Object, LoadedEntity> loaded = OF_OPERATION.current();
         if (loaded == null || loaded.size() >= LoadedEntity.MAX_WATCHED) {
             return;

@@ -45,16 +45,19 @@ final class EntityChecks implements BeanPostProcessor, SmartInitializingSingleto
         if (factory.getNativeEntityManagerFactory() instanceof SessionFactoryImplementor sessions) {
             EventListenerRegistry events = sessions.getServiceRegistry().requireService(EventListenerRegistry.class);
             EntitiesBetweenSteps.watch(events);
-            EntitiesWithoutTransaction.watch(events);
             EntitiesBesideTransaction.watch(events);
             new EntityWrites((entity, session) -> {
                 refuseReadOnly();
                 EntitiesWithoutTransaction.onWrite(entity);
                 EntitiesAfterCommit.onWrite(session);
             }).watch(events);
-            if (isOn.test(EntitiesInBody.CODE)) {
-                EntitiesInBody.watch(sessions, events);
-            }
+            EntityLoads.Observer inBody = isOn.test(EntitiesInBody.CODE) ? EntitiesInBody.observerOf(sessions) : null;
+            new EntityLoads((entity, persister, session) -> {
+                EntitiesWithoutTransaction.watch(entity, persister, session);
+                if (inBody != null) {
+                    inBody.see(entity, persister, session);
+                }
+            }).watch(events);
         }
     }
 

@@ -588,6 +588,44 @@ class JpaBranchesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, T16", "false, Confirmed"})
+    void alsoOneToWhatAnIndependentBlockHasSaved(boolean changesLater, String outcome) {
+        application(Voucher.class).withBean(Tickets.class).run(context -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            Voucher voucher = new Voucher();
+            assertThat(holdfast.tcc().run(() -> {
+                TransactionContext.independently(() -> transaction(context).executeWithoutResult(status -> {
+                    entities(context).persist(voucher);
+                    entities(context).flush();
+                    voucher.status = "pending";
+                }));
+                holdfast.branch(Ticket.class).hold("A1");
+                CompletableFuture
+                        .runAsync(() -> new JdbcTemplate(pool).update("update Voucher set status = 'reserved'")).join();
+                if (changesLater) {
+                    voucher.status = "paid";
+                }
+            })).asString().contains(outcome);
+        });
+    }
+
+    @Test
+    void aListenerOfAnOperationCannotSaveInItsEndedTransaction() {
+        application(Voucher.class).run(context -> {
+            CompletableFuture<Throwable> refusal = new CompletableFuture<>();
+            code = () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    refusal.complete(catchThrowable(() -> entities(context).merge(new Voucher())));
+                }
+            });
+
+            assertThat(deliver(context, Operation.ACTION)).isInstanceOf(Answer.Done.class);
+            assertThat(refusal.join()).hasMessageContaining("REQUIRES_NEW");
+        });
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aListenerCannotBothSendAndSaveInTheEndedTransaction(boolean savesFirst) {
         application(Voucher.class).run(context -> {
