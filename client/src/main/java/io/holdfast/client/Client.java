@@ -256,7 +256,11 @@ public final class Client implements Holdfast {
 
     @Override
     public Outcome<Void> ask(String id) {
-        return learned(query(existing(id)));
+        Outcome<Void> outcome = learned(query(existing(id)));
+        if (outcome instanceof Outcome.Pending) {
+            Workflow.waitBetweenSteps();
+        }
+        return outcome;
     }
 
     private Outcome<Void> query(String gid) {

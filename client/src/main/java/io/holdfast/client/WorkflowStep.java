@@ -89,7 +89,9 @@ final class WorkflowStep<T extends @Nullable Object> {
                 scope.runFinalChecks();
                 requireUnchanged(variables);
                 requireNoSkippedSaga();
-                steps.checks().verifyStep();
+                if (!steps.takesBack()) {
+                    steps.checks().verifyStep();
+                }
             }
             throw e;
         }
@@ -99,7 +101,7 @@ final class WorkflowStep<T extends @Nullable Object> {
         steps.flush();
         requireUnchanged(variables);
         requireNoSkippedSaga();
-        steps.checks().verifyStep();
+        verifyReads();
         try {
             // No text at all means a step without a result.
             return result == null && type != Void.class
@@ -107,6 +109,22 @@ final class WorkflowStep<T extends @Nullable Object> {
                     : new String(Payloads.snapshot(result, type).json(), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
             throw unreadable(e);
+        }
+    }
+
+    /**
+     * A compensation finishes an interrupted step. If that changes what the workflow reads, no replay would reach its undo, so the step is
+     * rolled back and cancelled like a waiting one. That is not possible if the undo needs its result or its Saga.
+     */
+    private void verifyReads() {
+        if (!steps.takesBack()) {
+            steps.checks().verifyStep();
+        } else if (type == Void.class && !scope.sagas().hasStarted()) {
+            try {
+                steps.checks().verifyStep();
+            } catch (IllegalStateException changed) {
+                throw new RecordedSteps.RepeatException(new OngoingException(steps.askAgain()));
+            }
         }
     }
 

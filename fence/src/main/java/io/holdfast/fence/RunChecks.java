@@ -53,15 +53,15 @@ public final class RunChecks {
         finalChecks.add(check);
     }
 
-    /** Watches a read during the later steps. A compensation watches none. */
+    /** Watches a read during the later steps. */
     public void watch(Supplier<Read> read) {
-        if (!takesBack && reads.size() < MAX_READS) {
+        if (reads.size() < MAX_READS) {
             reads.add(read.get());
         }
     }
 
     /**
-     * The values of the reads so far, by description, for comparison with another run.
+     * The values of the reads so far, by description, for comparison with another run. A compensation has none.
      *
      * @param withVerifiable whether to include those that {@link #verifyStep} checks
      */
@@ -69,7 +69,7 @@ public final class RunChecks {
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, Integer> occurrences = new HashMap<>();
         for (Read read : reads) {
-            if (withVerifiable || !read.isVerifiable()) {
+            if (!takesBack && (withVerifiable || !read.isVerifiable())) {
                 read.values(steps).forEach((description, value) -> {
                     int occurrence = occurrences.merge(description, 1, Integer::sum);
                     values.put(occurrence == 1 ? description : description + " (read " + occurrence + ")", value);

@@ -144,8 +144,12 @@ final class Banks {
 
     /** One delivery of the action, always of the same transaction. */
     static Answer deliverPayment(ApplicationContext context, int amount) {
+        return deliver(context, Operation.ACTION, amount);
+    }
+
+    static Answer deliver(ApplicationContext context, Operation operation, int amount) {
         return Objects.requireNonNull(context.getBean(Client.class).participant("payment")).call(new BranchRequest(
-                "order", "payment.1", Operation.ACTION, "branch:payment", BranchMethod.payload(amount),
+                "order", "payment.1", operation, "branch:payment", BranchMethod.payload(amount),
                 Duration.ofSeconds(20)));
     }
 }

@@ -4,9 +4,12 @@ import static io.holdfast.client.Workflow.step;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.OngoingException;
+import io.holdfast.api.Operation;
+import io.holdfast.client.link.Answer;
 import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.DataClassRowMapper;
@@ -78,5 +81,31 @@ class TemplatesBetweenStepsTest {
             assertThat(Banks.deliverPayment(context, read.ordinal() + 1)).asString().contains(response);
             assertThat(Banks.account(context)).isEqualTo(account);
         });
+    }
+
+    @Test
+    void aCancelDoesNotCommitTheRefusedStep() {
+        DataSource database = Banks.database();
+        Banks.withWorkflow(database).withBean(JdbcTemplate.class, database).withBean(Guarded.class).run(context -> {
+            assertThat(Banks.deliverPayment(context, 30)).asString().contains("P17]");
+
+            assertThat(Banks.deliver(context, Operation.COMPENSATE, 30)).isInstanceOf(Answer.Done.class);
+            assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
+        });
+    }
+
+    record Guarded(DataSource db, JdbcTemplate jdbc) implements Banks.Payment {
+        @Override
+        public void pay(int amount) {
+            if (jdbc.queryForList("select free from account where spent > 0").isEmpty()) {
+                step("pay", () -> Banks.move(db, "free", "spent", amount),
+                        () -> Banks.move(db, "spent", "free", amount));
+            }
+        }
+
+        @Override
+        public void refund(int amount) {
+            // The undo has done it.
+        }
     }
 }
