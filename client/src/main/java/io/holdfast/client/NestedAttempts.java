@@ -62,6 +62,10 @@ final class NestedAttempts {
         }
     }
 
+    boolean hasAny() {
+        return !awaited.isEmpty();
+    }
+
     boolean includes(String gid) {
         return awaited.contains(gid);
     }

@@ -46,6 +46,8 @@ final class Offer implements Participant {
     private final FenceAccess access;
     private final Link link;
     private final ExpiredActions expiredActions;
+    /** Null if the fence opens no transaction that a wait commits, or the participant may have effects outside it. */
+    private final @Nullable EmptyWaits emptyWaits;
     /** The mean time of the last Trys of callers in this process. */
     private volatile long usualNanos = Long.MAX_VALUE;
 
@@ -65,6 +67,9 @@ final class Offer implements Participant {
         this.deliveries = deliveries;
         this.link = link;
         this.expiredActions = new ExpiredActions(link, fence);
+        this.emptyWaits = fence.skipsUndoOfFailure() && !contract.isXa() && !advice.mayUseOtherSystems()
+                ? new EmptyWaits(fence)
+                : null;
     }
 
     @Override
@@ -219,9 +224,17 @@ final class Offer implements Participant {
                 undoing(request));
         BranchScope scope = new BranchScope(request, this);
         FencedInvocation.Attempt attempt = (Callable<@Nullable Object> method) -> access.onRoute(request, scope,
-                () -> fence.pass(delivery, () -> definite(scope, () -> runMethod(request, scope, method))));
+                () -> passFence(delivery, scope, () -> definite(scope, () -> runMethod(request, scope, method))));
         return access.inScope(scope, () -> deliveries.deliver(request,
                 () -> new FencedInvocation(branch(), request.operation(), attempt).run(gate -> invoke(request, gate))));
+    }
+
+    private Passage passFence(Delivery delivery, BranchScope scope, Callable<@Nullable Object> method)
+            throws Exception {
+        EmptyWaits waits = emptyWaits;
+        return waits == null || !scope.isForward()
+                ? fence.pass(delivery, method)
+                : EmptyWaits.deliver(() -> fence.pass(delivery, () -> waits.watch(scope, delivery.call(), method)));
     }
 
     /** Runs within the fence, so a result that Confirm could not receive rolls the Try back. */

@@ -53,4 +53,8 @@ public interface ParticipantAdvice {
         return false;
     }
 
+    /** Whether the application has declared that the participant uses more than the database of its fence. */
+    default boolean mayUseOtherSystems() {
+        return false;
+    }
 }

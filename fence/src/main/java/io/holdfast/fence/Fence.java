@@ -5,8 +5,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stands before the methods of a participant: idempotence, empty rollback and late Trys never reach them. Thread-safe. Only Holdfast
@@ -189,5 +191,14 @@ public interface Fence {
     /** Whether it relies on a rollback when a Try or action fails, and does not run the Cancel or Compensate of such a branch. */
     default boolean skipsUndoOfFailure() {
         return false;
+    }
+
+    /**
+     * Called within the method of a delivery. For Holdfast's own modules.
+     *
+     * @return whether the transaction of this fence is known to have written nothing since; null if it has none that a wait would commit
+     */
+    default @Nullable BooleanSupplier watchWrites(BranchCall call) throws Exception {
+        return null;
     }
 }

@@ -62,4 +62,9 @@ abstract class ForwardingTransactions implements Transactions {
     public final boolean hasCallbacksAfterCommit() {
         return delegate.hasCallbacksAfterCommit();
     }
+
+    @Override
+    public final boolean hasCallbacksBeforeCommit() {
+        return delegate.hasCallbacksBeforeCommit();
+    }
 }

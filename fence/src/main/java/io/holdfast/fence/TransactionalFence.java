@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +87,20 @@ final class TransactionalFence extends InDatabase<BranchRows> implements Fence, 
     @Override
     public @Nullable Routes routes() {
         return Routes.of(database, transactions);
+    }
+
+    @Override
+    public @Nullable BooleanSupplier watchWrites(BranchCall call) throws SQLException {
+        Connection connection = transactions.currentConnection();
+        if (connection == null) {
+            return null;
+        }
+        WriteCounter writes = new WriteCounter(connection, Dialect.of(connection), call);
+        return () -> {
+            transactions.flush();
+            return writes.progress() == StepProgress.UNCHANGED && !transactions.hasCallbacksBeforeCommit()
+                    && !transactions.hasCallbacksAfterCommit();
+        };
     }
 
     @Override

@@ -77,6 +77,11 @@ public interface Transactions {
         return false;
     }
 
+    /** The same for code that runs before the commit. */
+    default boolean hasCallbacksBeforeCommit() {
+        return false;
+    }
+
     /** The entity of the open transaction that has the id of this detached one; null if there is none, or no ORM knows its class. */
     default @Nullable Object stored(Object entity) {
         return null;

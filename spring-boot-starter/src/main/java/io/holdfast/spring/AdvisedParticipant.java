@@ -137,6 +137,11 @@ final class AdvisedParticipant implements ParticipantAdvice {
     }
 
     @Override
+    public boolean mayUseOtherSystems() {
+        return definition.isFenceNamed();
+    }
+
+    @Override
     public boolean isReadByUndo(Field field) {
         return undoReads.test(field);
     }

@@ -18,7 +18,7 @@ final class ApplicationCallbacks {
             "org.springframework.jdbc.",
             "org.springframework.orm.", "org.springframework.transaction.support.");
     private static final Set<Class<?>> OWN = Set.of(SpringCommits.class, SpringTransactions.class,
-            MyBatisCaches.class,
+            MyBatisBatches.class, MyBatisCaches.class,
             OtherDatabases.class, VerifiedTransactions.class, VersionConflicts.class);
 
     private ApplicationCallbacks() {
@@ -32,6 +32,13 @@ final class ApplicationCallbacks {
         }
         Method method = ReflectionUtils.findMethod(type, name, parameters);
         return method != null && method.getDeclaringClass() != TransactionSynchronization.class;
+    }
+
+    /** Listeners of any phase count. */
+    static boolean hasAnyBeforeCommit() {
+        return TransactionSynchronizationManager.getSynchronizations().stream().anyMatch(
+                callback -> overrides(callback, "beforeCommit", boolean.class)
+                        || overrides(callback, "beforeCompletion"));
     }
 
     /** Describes one that runs when the transaction of this thread has ended; null if there is none. */

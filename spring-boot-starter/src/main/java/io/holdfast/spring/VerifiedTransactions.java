@@ -181,6 +181,11 @@ final class VerifiedTransactions implements Transactions {
     }
 
     @Override
+    public boolean hasCallbacksBeforeCommit() {
+        return TransactionSynchronizationManager.isSynchronizationActive() && ApplicationCallbacks.hasAnyBeforeCommit();
+    }
+
+    @Override
     public boolean hasCallbacksAfterCommit() {
         return TransactionSynchronizationManager.isSynchronizationActive()
                 && ApplicationCallbacks.firstAfterCommit() != null;
