@@ -51,7 +51,7 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
         changeSql = "update " + table + " set " + change;
         intentSql = "update " + table + " set met = " + MET_OF_INTENT + ", " + change;
         endIntentSql = "update " + table + " set met = 1, " + change;
-        leftSql = "select changed_at_millis - " + nowSql + " from " + table + KEY;
+        leftSql = "select changed_at_millis - " + nowSql + " from " + table + KEY + " for update";
         stateSql = "select state from " + table + KEY;
         updateSql = "update " + table + " set state = ?, changed_at_millis = ?" + KEY;
         completeSql = updateSql + " and state = '" + BranchState.RUNNING.column() + "'";
@@ -208,7 +208,10 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
         }
     }
 
-    /** How far {@code changed_at_millis} of an existing row is in the future, by the clock of the database. */
+    /**
+     * How far {@code changed_at_millis} of a locked row is in the future, by the clock of the database. A locking read, because a plain one
+     * would begin the InnoDB snapshot before the method has acquired its own locks.
+     */
     final long leftMillis(Connection connection, BranchCall call) throws SQLException {
         try (PreparedStatement select = connection.prepareStatement(leftSql)) {
             select.setString(1, column(call.gid()));
