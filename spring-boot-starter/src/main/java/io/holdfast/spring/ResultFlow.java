@@ -34,8 +34,8 @@ final class ResultFlow extends MethodVisitor {
     private final int line;
     private final VariableScopes scopes;
     private final Set<ResultUse> uses;
-    /** The local variables that have taken the result. */
-    private final Set<Integer> holders = new HashSet<>();
+    /** The local variables that have taken the result, with the place where they did. */
+    private final Map<Integer, Integer> holders = new HashMap<>();
     /** Those of them that no other path can have assigned since. */
     private final Set<Integer> current = new HashSet<>();
     /** The labels so far. Their number is the place in the method. */
@@ -61,7 +61,8 @@ final class ResultFlow extends MethodVisitor {
     @Override
     public void visitLabel(Label label) {
         places.put(label, places.size() + 1);
-        holders.removeIf(variable -> scopes.ends(variable, places.size()));
+        holders.entrySet().removeIf(holder -> scopes.ends(holder.getKey(), places.size())
+                || scopes.replacesUnnamed(holder.getKey(), holder.getValue(), places.size()));
     }
 
     @Override
@@ -117,11 +118,11 @@ final class ResultFlow extends MethodVisitor {
         compute();
         if (opcode < Opcodes.ISTORE) {
             lastLoaded = variable;
-            position = holders.contains(variable) ? Position.ON_STACK : position;
+            position = holders.containsKey(variable) ? Position.ON_STACK : position;
             return;
         }
         if (position == Position.ON_STACK) {
-            holders.add(variable);
+            holders.put(variable, places.size());
             current.add(variable);
             Stream.ofNullable(tests.get(variable)).forEach(earlierTests::add);
             use(ResultUse.STORED);

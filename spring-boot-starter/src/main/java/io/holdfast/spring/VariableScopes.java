@@ -11,7 +11,7 @@ import org.springframework.asm.SpringAsmInfo;
 /** Reads where the local variables of one method end, after which others reuse their slots. A place is the number of labels up to it. */
 final class VariableScopes extends MethodVisitor {
 
-    private record Range(int slot, String name, int end) {}
+    private record Range(int slot, String name, int start, int end) {}
 
     private final Map<Label, Integer> places = new HashMap<>();
     private final List<Range> ranges = new ArrayList<>();
@@ -27,7 +27,7 @@ final class VariableScopes extends MethodVisitor {
 
     @Override
     public void visitLocalVariable(String name, String descriptor, String generics, Label start, Label end, int slot) {
-        ranges.add(new Range(slot, name, places.getOrDefault(end, Integer.MAX_VALUE)));
+        ranges.add(new Range(slot, name, places.getOrDefault(start, 0), places.getOrDefault(end, Integer.MAX_VALUE)));
     }
 
     /** A variable that several branches assign has several ranges. Always false without debug information. */
@@ -35,5 +35,12 @@ final class VariableScopes extends MethodVisitor {
         return ranges.stream().filter(range -> range.slot() == slot && range.end() == place)
                 .anyMatch(range -> ranges.stream().noneMatch(
                         later -> later.slot() == slot && later.name().equals(range.name()) && later.end() > place));
+    }
+
+    /** Whether a variable begins in a slot that was assigned outside any range: a variable that is declared last in its block has none. */
+    boolean replacesUnnamed(int slot, int assignedAt, int place) {
+        List<Range> ofSlot = ranges.stream().filter(range -> range.slot() == slot).toList();
+        return ofSlot.stream().anyMatch(range -> range.start() == place)
+                && ofSlot.stream().noneMatch(range -> range.start() <= assignedAt + 1 && assignedAt < range.end());
     }
 }

@@ -128,6 +128,27 @@ class ResultUseTest {
         })).isTrue();
     }
 
+    @Test
+    @SuppressWarnings("UnusedVariable")
+    void soIsOneAfterAnUnusedVariableAtTheEndOfABlock() {
+        assertThat(examines(() -> {
+            if (sent.size() < 100) {
+                int rows = update.getAsInt();
+            }
+            int size = sent.size();
+            return size == 0 ? "none" : "some";
+        })).isFalse();
+        assertThat(examines(() -> {
+            int rows;
+            try {
+                rows = update.getAsInt();
+            } catch (IllegalStateException e) {
+                rows = 0;
+            }
+            return rows == 0 ? "none" : "some";
+        })).isTrue();
+    }
+
     private Boolean save() {
         return update.getAsInt() > 0;
     }
