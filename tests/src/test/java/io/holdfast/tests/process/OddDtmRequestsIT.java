@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -55,6 +56,9 @@ class OddDtmRequestsIT {
     private final AtomicLong refused = new AtomicLong();
     private final AtomicLong accepted = new AtomicLong();
 
+    /** {@code resetNextCronTime} makes the coordinator call the client of a message or workflow, whose response may decide it. */
+    private final Set<String> retried = ConcurrentHashMap.newKeySet();
+
     private static ObjectNode valid(String endpoint, String gid, String url) {
         String type = List.of("tcc", "msg", "saga", "xa", "workflow").get(Math.abs(gid.hashCode()) % 5);
         ObjectNode body = DtmWire.transaction(gid, type).put("timeout_to_fail", TIMEOUT_SECONDS);
@@ -94,8 +98,12 @@ class OddDtmRequestsIT {
     }
 
     /** What a refused request must not change: an undecided transaction, and its branches. */
-    private static String undecided(DtmWire wire, String gid) throws Exception {
+    private String undecided(DtmWire wire, String gid) throws Exception {
         JsonNode found = wire.query(gid);
+        if (retried.contains(gid)
+                && Set.of("msg", "workflow").contains(found.path("transaction").path("trans_type").asText())) {
+            return "";
+        }
         // Others may end by themselves meanwhile.
         return found.path("transaction").path("status").asText().equals("prepared")
                 && found.path("transaction").path("timeout_to_fail").asInt() == TIMEOUT_SECONDS ? found.toString() : "";
@@ -118,6 +126,9 @@ class OddDtmRequestsIT {
         check(endpoint + " " + body, answer);
         if (answer.status() == 200) {
             accepted.incrementAndGet();
+            if (endpoint.equals("resetNextCronTime")) {
+                retried.add(gid);
+            }
         } else {
             refused.incrementAndGet();
             if (!before.isEmpty()) {
