@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class LegacyTransactions {
 
     private static final String LABEL = "holdfast.derived";
-    /** The coordinator accepts 16 labels, and a TCC adds one more. */
-    private static final int MAX_OTHER_LABELS = 14;
 
     /** What an earlier version has started under a gid, in the current phase. */
     private enum Match {
@@ -35,14 +33,7 @@ final class LegacyTransactions {
 
     /** Labels a new transaction with a derived gid, which may have the legacy form. */
     static void distinguish(Map<String, String> labels, String input) {
-        addIfPossible(labels, LABEL, input);
-    }
-
-    /** Adds a label of the library, unless the application has used the room for it. */
-    static void addIfPossible(Map<String, String> labels, String name, String value) {
-        if (labels.size() <= MAX_OTHER_LABELS) {
-            labels.put(name, value);
-        }
+        LibraryLabels.addIfPossible(labels, LABEL, input);
     }
 
     /** Whether an existing transaction with a derived gid is known to have had another input. */

@@ -31,8 +31,6 @@ final class OpenTransaction {
 
     /** Tells the attempts under one gid from each other. */
     private static final String ATTEMPT = "attempt";
-    /** More than this the coordinator refuses. */
-    private static final int MAX_LABELS = 16;
     /** Requests of the process that holds have smaller numbers. */
     private static final int FIRST_CALL_OF_HELD = 100_000;
     /** A branch without calls. {@link Tcc#hold} registers it when every Try has succeeded. */
@@ -209,7 +207,7 @@ final class OpenTransaction {
     private boolean begin(List<NewBranch> branches) {
         Map<String, String> labels = terms.labels();
         String attempt = "";
-        if (terms.isNamed() && labels.size() < MAX_LABELS && !labels.containsKey(ATTEMPT)) {
+        if (terms.isNamed() && labels.size() < LibraryLabels.MAX_LABELS && !labels.containsKey(ATTEMPT)) {
             attempt = UUID.randomUUID().toString();
             labels = new HashMap<>(labels);
             labels.put(ATTEMPT, attempt);

@@ -82,7 +82,7 @@ final class SagaPlan extends CallPlan<Saga> implements Saga {
             branch.sagas().requireSomethingToUndo(client.link());
             String reads = RecordedReads.labelFor(branch, client.link(), id);
             if (reads != null) {
-                LegacyTransactions.addIfPossible(labels, RecordedReads.LABEL, reads);
+                LibraryLabels.addIfPossible(labels, RecordedReads.LABEL, reads);
             }
             branch.startingSaga(id, () -> client.ask(id));
         }
