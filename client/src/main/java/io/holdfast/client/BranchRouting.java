@@ -186,12 +186,7 @@ final class BranchRouting {
                 }
             }
         }
-        route = routes.current();
-        if (route == null) {
-            throw new IllegalStateException("the routing data source has no target for this call. Select one with an"
-                    + " annotation on the participant, or with TenantSource.callAs");
-        }
-        return route;
+        return routes.required();
     }
 
     /** Returns the route that counts: an earlier attempt may have recorded another one. */

@@ -75,7 +75,7 @@ final class WorkflowStep<T extends @Nullable Object> {
             result = callWork();
         } catch (RejectedException recorded) {
             requireUnchanged(threadLocals);
-            requireUnchanged(variables);
+            requireUnchanged(variables, "step");
             requireNoHiddenWait();
             requireNoSaga(recorded);
             requireNoSkippedSaga();
@@ -87,7 +87,7 @@ final class WorkflowStep<T extends @Nullable Object> {
             }
             if (e instanceof OngoingException) {
                 scope.runFinalChecks();
-                requireUnchanged(variables);
+                requireUnchanged(variables, "step");
                 requireNoSkippedSaga();
                 if (!steps.takesBack()) {
                     steps.checks().verifyStep();
@@ -99,7 +99,7 @@ final class WorkflowStep<T extends @Nullable Object> {
         requireNoHiddenWait();
         scope.runFinalChecks();
         steps.flush();
-        requireUnchanged(variables);
+        requireUnchanged(variables, "step");
         requireNoSkippedSaga();
         verifyReads();
         try {
@@ -128,11 +128,10 @@ final class WorkflowStep<T extends @Nullable Object> {
         }
     }
 
-    private void requireUnchanged(CapturedState variables) {
+    private void requireUnchanged(CapturedState variables, String subject) {
         Object changed = variables.changed();
         if (changed != null) {
-            throw new IllegalStateException("step \"" + name
-                    + "\" or its undo changes a variable or object of its workflow ("
+            throw new IllegalStateException(subject + " \"" + name + "\" changes a variable or object of its workflow ("
                     + simpleName(changed)
                     + "). A later run skips the step, and would not see the"
                     + " change. Load or create the object in the step, and return what later steps need");
@@ -233,6 +232,19 @@ final class WorkflowStep<T extends @Nullable Object> {
                 cause);
     }
 
+    private void accept(Consumer<? super T> undo, T result) {
+        try {
+            undo.accept(result);
+        } catch (NullPointerException e) {
+            throw result != null || type == Void.class
+                    ? e
+                    : new IllegalStateException(
+                            "step \"" + name + "\" has returned null, which its undo does not accept."
+                                    + " Deploy an undo that does",
+                            e);
+        }
+    }
+
     private RecordedSteps.Undo undoneBy(Consumer<? super T> undo, Input input) {
         BranchScope ofUndo = workflow.undo(number);
         Tenants.Restorer tenant = Tenants.current();
@@ -268,12 +280,12 @@ final class WorkflowStep<T extends @Nullable Object> {
                 Scope.call(undoScope, () -> {
                     CapturedState variables = new CapturedState(undo, workflow.participant(), steps);
                     T argument = read(result);
-                    undo.accept(argument);
+                    accept(undo, argument);
                     undoScope.runFinalChecks();
                     undoScope.sagas().requireNoUndecided();
                     new DetachedResult(name, argument, () -> read(result), true).requireSaved(steps);
                     hasChangedEntity = takesEntity() && !PayloadComparison.isExact(read(result), argument);
-                    requireUnchanged(variables);
+                    requireUnchanged(variables, "the undo of step");
                     return number;
                 });
             }

@@ -69,9 +69,21 @@ public final class Routes {
      * @return null if the data source has no target for this thread
      */
     public @Nullable String current() throws SQLException {
+        try {
+            return required();
+        } catch (MissingTargetException e) {
+            return null;
+        }
+    }
+
+    /** As {@link #current}. Throws an {@link IllegalStateException} if the data source has no target for this thread. */
+    public String required() throws SQLException {
         if (router != null) {
             DataSource target = router.currentRoutingTarget();
-            return target == null ? null : route(target);
+            if (target == null) {
+                throw new MissingTargetException(null);
+            }
+            return route(target);
         }
         Connection open = transactions.currentConnection();
         if (open != null) {
@@ -83,10 +95,7 @@ public final class Routes {
             transactions.rowTenant();
             location = session().run(Location::of);
         } catch (RuntimeException e) {
-            if (FenceDatabase.isMissingTarget(e)) {
-                return null;
-            }
-            throw e;
+            throw FenceDatabase.isMissingTarget(e) ? new MissingTargetException(e) : e;
         }
         String id = locatedIds.get(location);
         return id != null

@@ -66,10 +66,11 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
             if (!mistakes.isEmpty()) {
                 String code = mistakes.get(0).replaceFirst("^\\[holdfast (\\w+)].*", "$1");
                 // A contract that breaks its rules cannot run.
-                throw new WrongSetupException(String.join("\n", mistakes), "Each line says what to write."
-                        + (code.startsWith("C")
-                                ? ""
-                                : " If it is meant so, switch the check off:\n\n" + SETTING + "=" + code));
+                throw new WrongSetupException(String.join("\n", mistakes),
+                        "Correct the declarations that are listed above."
+                                + (code.startsWith("C")
+                                        ? ""
+                                        : " If it is meant so, switch the check off:\n\n" + SETTING + "=" + code));
             }
         }
         return true;
