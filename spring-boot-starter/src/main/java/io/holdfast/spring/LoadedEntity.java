@@ -2,11 +2,8 @@ package io.holdfast.spring;
 
 import java.time.temporal.Temporal;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.Date;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,13 +17,11 @@ import java.util.stream.Stream;
 import org.hibernate.CacheMode;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
-import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.spi.PostLoadEvent;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.CollectionType;
-import org.hibernate.type.EntityType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -40,32 +35,31 @@ final class LoadedEntity {
     private final EntityPersister persister;
     private final SharedSessionContractImplementor session;
     private final List<Object> original;
-    /** By their roles. The application may replace them. */
-    private final Map<String, PersistentCollection<?>> collections = new HashMap<>(0);
+    /** By the numbers of their attributes. */
+    private final Map<Integer, LoadedCollection> collections = new HashMap<>(0);
 
     LoadedEntity(PostLoadEvent event) {
         this(event.getEntity(), event.getPersister(), event.getSession());
     }
 
     LoadedEntity(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
-        this(entity, persister, session, i -> persister.getValue(entity, i));
+        this(entity, persister, session, i -> persister.getValue(entity, i), true);
     }
 
     /** With the content that its session has last loaded or flushed. */
     LoadedEntity(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
-        this(entity, entry.getPersister(), session, i -> entry.getLoadedState()[i]);
+        this(entity, entry.getPersister(), session, i -> entry.getLoadedState()[i], false);
     }
 
     private LoadedEntity(Object entity, EntityPersister persister, SharedSessionContractImplementor session,
-            IntFunction<@Nullable Object> values) {
+            IntFunction<@Nullable Object> values, boolean acceptsUnsaved) {
         this.entity = entity;
         this.persister = persister;
         this.session = session;
         original = IntStream.range(0, persister.getPropertyTypes().length).mapToObj(i -> content(i, values)).toList();
         for (int i = 0; i < original.size(); i++) {
-            if (persister.getPropertyTypes()[i] instanceof CollectionType type
-                    && persister.getValue(entity, i) instanceof PersistentCollection<?> collection) {
-                collections.put(type.getRole(), collection);
+            if (persister.getPropertyTypes()[i] instanceof CollectionType type) {
+                collections.put(i, new LoadedCollection(type, persister.getValue(entity, i), session, acceptsUnsaved));
             }
         }
     }
@@ -145,10 +139,10 @@ final class LoadedEntity {
     }
 
     private boolean isOverwritten(int attribute, Object stored) {
-        if (persister.getPropertyTypes()[attribute] instanceof CollectionType type) {
-            Object own = persister.getValue(entity, attribute);
-            return own != null && Hibernate.isInitialized(own) && !isChanged(type, own)
-                    && !hasSameElements(type, own, persister.getValue(stored, attribute));
+        LoadedCollection collection = collections.get(attribute);
+        if (collection != null) {
+            return collection.isOverwritten(persister.getValue(entity, attribute),
+                    persister.getValue(stored, attribute));
         }
         return content(entity, attribute).equals(original.get(attribute))
                 && !content(stored, attribute).equals(original.get(attribute));
@@ -166,14 +160,12 @@ final class LoadedEntity {
     }
 
     private boolean isLost(int attribute, Function<Object, @Nullable Object> rows, boolean needsSameValue) {
-        if (persister.getPropertyTypes()[attribute] instanceof CollectionType collection) {
-            Object value = persister.getValue(entity, attribute);
-            if (value instanceof PersistentCollection<?> lazy && lazy.hasQueuedOperations()) {
-                // Hibernate notes an addition without loading the collection, until its session is flushed.
-                return true;
-            }
-            Object stored = isChanged(collection, value) ? rows.apply(entity) : null;
-            return stored != null && !hasSameElements(collection, value, persister.getValue(stored, attribute));
+        LoadedCollection collection = collections.get(attribute);
+        if (collection != null) {
+            return collection.isLost(persister.getValue(entity, attribute), () -> {
+                Object stored = rows.apply(entity);
+                return stored == null ? null : persister.getValue(stored, attribute);
+            });
         }
         Object changed = content(entity, attribute);
         Object stored = changed.equals(original.get(attribute)) ? null : rows.apply(entity);
@@ -182,58 +174,5 @@ final class LoadedEntity {
         }
         Object inRow = content(stored, attribute);
         return needsSameValue ? !inRow.equals(changed) : inRow.equals(original.get(attribute));
-    }
-
-    /** Hibernate wraps every collection that it has loaded or saved. */
-    private boolean isChanged(CollectionType type, @Nullable Object collection) {
-        if (!(collection instanceof PersistentCollection<?> tracked)) {
-            return collection != null;
-        }
-        return tracked.wasInitialized() && (tracked.isDirty() || hasChangedElement(type, tracked));
-    }
-
-    /** A change in place does not mark the collection, and Hibernate's own comparison needs an open session. */
-    private boolean hasChangedElement(CollectionType type, PersistentCollection<?> collection) {
-        Object snapshot = collection.getStoredSnapshot();
-        if (collection instanceof Set && snapshot instanceof Map<?, ?> copies) {
-            snapshot = copies.keySet();
-        }
-        return snapshot != null && type.getElementType(session.getFactory()).isComponentType()
-                && !hasSameElements(type, collection, snapshot);
-    }
-
-    /** The order of a bag is not stored. */
-    private boolean hasSameElements(CollectionType type, Object collection, @Nullable Object stored) {
-        Hibernate.initialize(stored);
-        if (!(AttributeContent.of(type, collection, session) instanceof Collection<?> items
-                && AttributeContent.of(type, stored, session) instanceof Collection<?> saved)) {
-            return true;
-        }
-        // A merge gives the id of a new entity only to its copy. Until then the content of an entity is the entity itself.
-        Class<?> entities = type.getElementType(session.getFactory()) instanceof EntityType element
-                ? element.getReturnedClass()
-                : Void.class;
-        Set<Object> unmatched = new HashSet<>(saved);
-        if (items.size() != saved.size()
-                || !items.stream().allMatch(item -> isNew(item, entities) || unmatched.contains(item))) {
-            return false;
-        }
-        unmatched.removeAll(new HashSet<>(items));
-        return Collections.disjoint(unmatched, formerElements(type));
-    }
-
-    private static boolean isNew(Object item, Class<?> entities) {
-        return entities.isInstance(item) || item instanceof List<?> entry && !entry.isEmpty()
-                && entities.isInstance(entry.get(entry.size() - 1));
-    }
-
-    /** The ids of the entities that a collection had when it was loaded, if it was. */
-    private Collection<?> formerElements(CollectionType type) {
-        PersistentCollection<?> loaded = collections.get(type.getRole());
-        Object snapshot = loaded == null || !type.getElementType(session.getFactory()).isEntityType()
-                ? null
-                : loaded.getStoredSnapshot();
-        Object elements = snapshot instanceof Map<?, ?> copies && !(loaded instanceof Map) ? copies.keySet() : snapshot;
-        return AttributeContent.of(type, elements, session) instanceof Collection<?> ids ? ids : List.of();
     }
 }

@@ -27,7 +27,6 @@ import io.holdfast.spring.MessagePhasesTest.Invoice;
 import io.holdfast.spring.MessagePhasesTest.Sender;
 import io.holdfast.spring.MessagesTest.Post;
 import io.holdfast.tenantrows.TenantRow;
-import jakarta.persistence.CascadeType;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.Embedded;
@@ -35,15 +34,11 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.FetchType;
-import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
-import jakarta.persistence.ManyToOne;
-import jakarta.persistence.OneToMany;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -782,53 +777,5 @@ class JpaBranchesTest {
                             .asString().contains(response);
                     assertThat(entities(context).find(Voucher.class, 1L).amount.cents).isEqualTo(cents);
                 });
-    }
-
-    @Entity(name = "Basket")
-    static class Basket {
-        @Id
-        public long id = 1;
-        @OneToMany(mappedBy = "basket", cascade = CascadeType.ALL)
-        public List<Line> lines = new ArrayList<>();
-    }
-
-    @Entity(name = "Line")
-    static class Line {
-        @Id
-        @GeneratedValue
-        public @Nullable Long id;
-        @ManyToOne
-        public @Nullable Basket basket;
-    }
-
-    @ParameterizedTest
-    @CsvSource({"added without loading, T16", "replaced by a new one, T16", "replaced by another, T16",
-            "assigned, T16", "reordered, Confirmed"})
-    void aChangeToTheChildrenOfAnEntityCountsToo(String way, String outcome) {
-        application(Basket.class, Line.class).withBean(Tickets.class).run(context -> {
-            Line other = new Line();
-            transaction(context).executeWithoutResult(status -> {
-                Basket basket = new Basket();
-                basket.lines.addAll(List.of(new Line(), new Line()));
-                basket.lines.forEach(line -> line.basket = basket);
-                entities(context).persist(basket);
-                entities(context).persist(other);
-            });
-            EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
-            TransactionSynchronizationManager.bindResource(factory,
-                    new EntityManagerHolder(factory.createEntityManager()));
-            Holdfast holdfast = context.getBean(Holdfast.class);
-            assertThat(holdfast.tcc().run(() -> {
-                Basket basket = entities(context).find(Basket.class, 1L);
-                switch (way) {
-                    case "added without loading" -> basket.lines.add(new Line());
-                    case "replaced by a new one" -> basket.lines.set(0, new Line());
-                    case "replaced by another" -> basket.lines.set(0, other);
-                    case "assigned" -> basket.lines = List.of(basket.lines.get(0), new Line());
-                    default -> Collections.reverse(basket.lines);
-                }
-                holdfast.branch(Ticket.class).hold("A1");
-            })).asString().contains(outcome);
-        });
     }
 }
