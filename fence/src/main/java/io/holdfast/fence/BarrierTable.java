@@ -158,6 +158,12 @@ final class BarrierTable implements BranchRows {
         execute(connection, reasonSql, running, call.gid(), call.branchId(), origin(call).wireName());
     }
 
+    @Override
+    public void rewrite(Connection connection, BranchCall call) throws SQLException {
+        execute(connection, "update " + table + " set update_time = update_time + interval '1' second" + KEY + FIRST,
+                call.gid(), call.branchId());
+    }
+
     /** It has to read all rows of the branch. */
     @Override
     public boolean beginConfirm(Connection connection, BranchCall call) {

@@ -42,6 +42,12 @@ interface BranchRows extends OwnTable {
     boolean complete(Connection connection, BranchCall call, BranchState next, long nowMillis) throws SQLException;
 
     /**
+     * Writes the existing row of a branch without changing its state. A commit that was never acknowledged is visible before a synchronous
+     * standby has it, so a read does not prove that it survives a failover. The commit of this write waits for the standby.
+     */
+    void rewrite(Connection connection, BranchCall call) throws SQLException;
+
+    /**
      * Finds the state of a branch before a call, and locks its row. Creates the row, unless the operation needs an earlier one.
      *
      * @param met whether the row is known to exist; see {@link #insert}
@@ -94,6 +100,8 @@ interface BranchRows extends OwnTable {
                 requireNoIntent(connection, call);
             }
             markRunning(connection, call, nowMillis);
+        } else if (found != null && transition.result().isSuccess()) {
+            rewrite(connection, call);
         }
         return transition;
     }

@@ -152,6 +152,17 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
         return update(connection, completeSql, call, next, nowMillis);
     }
 
+    /** MariaDB does not replicate an update that changes nothing. */
+    @Override
+    public final void rewrite(Connection connection, BranchCall call) throws SQLException {
+        try (PreparedStatement update = connection
+                .prepareStatement("update " + table + " set changed_at_millis = changed_at_millis + 1" + KEY)) {
+            update.setString(1, column(call.gid()));
+            update.setString(2, column(call.branchId()));
+            update.executeUpdate();
+        }
+    }
+
     private boolean update(Connection connection, String sql, BranchCall call, BranchState next, long nowMillis)
             throws SQLException {
         try (PreparedStatement update = connection.prepareStatement(sql)) {

@@ -44,12 +44,19 @@ final class StepFence extends InDatabase<StepTable> implements Fence, Routed {
                 }
                 return now;
             }));
+        } else if (state == StepState.ENDED) {
+            awaitStandby(log);
         }
         return new Passage(switch (state) {
             case RUNNING -> FenceResult.RAN;
             case ENDED -> FenceResult.ALREADY_DONE;
             default -> FenceResult.REFUSED;
         }, null);
+    }
+
+    /** Commits a write, for the reason of {@link BranchRows#rewrite}. */
+    private static void awaitStandby(StepLog log) throws Exception {
+        log.change(BUSY, (connection, now) -> now);
     }
 
     /** A process with another coordinator takes an open Saga for finished, and may have deleted its steps. */
@@ -69,6 +76,7 @@ final class StepFence extends InDatabase<StepTable> implements Fence, Routed {
             return new Passage(FenceResult.EMPTY, null);
         }
         if (found.get(0).state() == StepState.CANCELLED) {
+            awaitStandby(log);
             return new Passage(FenceResult.ALREADY_DONE, null);
         }
         log.change(BUSY, (connection, now) -> {

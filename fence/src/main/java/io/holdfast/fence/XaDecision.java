@@ -16,8 +16,18 @@ record XaDecision(XaDatabase xa, Xid xid, FenceTable rows, BranchCall call) {
     private static final Duration LOCK_WAIT = Duration.ofSeconds(1);
 
     FenceResult apply(DecisionConnections connections) throws SQLException {
-        return connections.decide(xid, this::end,
-                call.operation() == Operation.CONFIRM ? this::verifyCommit : this::verifyRollback);
+        return connections.decide(xid, this::end, this::verify);
+    }
+
+    private FenceResult verify(Connection connection, boolean wasPrepared) throws SQLException {
+        FenceResult result = call.operation() == Operation.CONFIRM
+                ? verifyCommit(connection, wasPrepared)
+                : verifyRollback(connection, wasPrepared);
+        if (!wasPrepared && result.isSuccess()) {
+            // Without a timeout: PostgreSQL reports success if one interrupts the wait for its standby.
+            rows.rewrite(connection, call);
+        }
+        return result;
     }
 
     /** Ends the transaction if that is possible without the pool, and verifies nothing. */
