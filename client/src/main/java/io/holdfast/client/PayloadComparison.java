@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -46,6 +47,8 @@ final class PayloadComparison {
             .compile(
                     "(kotlinx?|io\\.vavr|com\\.(google|alibaba)|cn\\.hutool|org\\.(apache|eclipse|hibernate|springframework))\\..*");
     private static final Difference CHANGED = new Difference("", "is lost or changed");
+    private static final Difference CASE_SENSITIVE = new Difference("",
+            "ignores the case of its keys, and its copy would not");
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
@@ -178,6 +181,9 @@ final class PayloadComparison {
                 return found.under("[" + entry.getKey() + "]");
             }
         }
+        if (losesCaseInsensitivity(map.keySet(), copy.keySet())) {
+            return CASE_SENSITIVE;
+        }
         if (map instanceof SortedMap) {
             // The copy has no comparator.
             return compareCollections(new ArrayList<>(map.keySet()), new ArrayList<>(copy.keySet()));
@@ -185,9 +191,27 @@ final class PayloadComparison {
         return map.size() == copy.size() ? null : CHANGED;
     }
 
+    /** The rows of {@code JdbcTemplate.queryForMap} are such maps. */
+    private static boolean losesCaseInsensitivity(Set<?> keys, Collection<?> copy) {
+        for (Object key : keys) {
+            if (!(key instanceof String text)) {
+                return false;
+            }
+            String upper = text.toUpperCase(Locale.ROOT);
+            String other = upper.equals(text) ? text.toLowerCase(Locale.ROOT) : upper;
+            if (!other.equals(text)) {
+                return keys.contains(other) && !copy.contains(other);
+            }
+        }
+        return false;
+    }
+
     private @Nullable Difference compareCollections(Collection<?> items, Collection<?> copy) {
         if (items.size() != copy.size()) {
             return CHANGED;
+        }
+        if (items instanceof Set<?> keys && losesCaseInsensitivity(keys, copy)) {
+            return CASE_SENSITIVE;
         }
         if (copy instanceof Set<?> set && !(items instanceof SortedSet)) {
             return compareUnordered(items, set);

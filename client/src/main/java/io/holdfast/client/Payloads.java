@@ -119,8 +119,9 @@ final class Payloads {
         if (difference != null) {
             throw new IllegalArgumentException("a payload does not survive serialization to JSON: "
                     + type.getRawClass().getSimpleName() + difference.path() + " " + difference.problem()
-                    + ". Pass a record that declares the exact type of each field, without @JsonIgnore or read-only"
-                    + " properties" + (difference.path().matches(".*\\.is[A-Z]\\w*")
+                    + ". Pass a record that declares the exact type of each field, without @JsonIgnore, read-only"
+                    + " properties, comparators or a @JsonFormat that drops digits"
+                    + (difference.path().matches(".*\\.is[A-Z]\\w*")
                             ? ". With Lombok, do not begin the name of a boolean field with \"is\"; in Kotlin, use @JvmRecord"
                             : ""));
         }

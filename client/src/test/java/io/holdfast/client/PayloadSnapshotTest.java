@@ -2,6 +2,7 @@ package io.holdfast.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -229,5 +231,22 @@ class PayloadSnapshotTest {
     void theCanonicalFormIgnoresTheOrderOfKeys() {
         assertThat(Payloads.canonical("{\"b\":1.50,\"a\":{\"d\":1,\"c\":2}}".getBytes(StandardCharsets.UTF_8)))
                 .asString(StandardCharsets.UTF_8).isEqualTo("{\"a\":{\"c\":2,\"d\":1},\"b\":1.50}");
+    }
+
+    record Prices(Map<String, Integer> byName, Set<String> codes) {}
+
+    @Test
+    void aMapOrSetThatIgnoresCaseIsRefused() {
+        Map<String, Integer> row = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        row.put("couponoff", 30);
+        Set<String> codes = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        codes.add("SAVE");
+
+        assertThatThrownBy(() -> Payloads.snapshot(new Prices(row, Set.of()), Prices.class))
+                .hasMessageContaining("Prices.byName ignores the case of its keys");
+        assertThatThrownBy(() -> Payloads.snapshot(new Prices(Map.of(), codes), Prices.class))
+                .hasMessageContaining("Prices.codes ignores the case of its keys");
+        Prices bothCases = new Prices(Map.of("a", 1, "A", 2), Set.of("b", "B"));
+        assertThat(Payloads.snapshot(bothCases, Prices.class).value()).isEqualTo(bothCases);
     }
 }
