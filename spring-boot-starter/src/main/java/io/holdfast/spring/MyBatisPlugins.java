@@ -18,7 +18,7 @@ final class MyBatisPlugins implements BeanPostProcessor {
             Environment environment = sessions.getConfiguration().getEnvironment();
             if (environment != null) {
                 sessions.getConfiguration().addInterceptor(
-                        new QueriesBetweenSteps(sessions, TargetRouter.of(environment.getDataSource()) != null));
+                        new QueriesBetweenSteps(TargetRouter.of(environment.getDataSource()) != null));
             }
         } else if (bean instanceof SqlSessionTemplate template && template.getExecutorType() == ExecutorType.BATCH
                 && template.getConfiguration().getDefaultExecutorType() != ExecutorType.BATCH) {
