@@ -60,12 +60,16 @@ final class UpdateCountPlugin implements Interceptor {
         if (conflicts == null) {
             return rows;
         }
-        if (rows == BatchExecutor.BATCH_UPDATE_RETURN_VALUE) {
+        boolean isQueued = rows == BatchExecutor.BATCH_UPDATE_RETURN_VALUE;
+        if (isQueued) {
             conflicts.queued(invocation.getTarget());
         }
+        String statement = ((MappedStatement) invocation.getArgs()[0]).getId();
         if (entity == null) {
-            if (rows == 0 && update.hasVersionInWrapper()) {
-                conflicts.missedWithoutEntity(((MappedStatement) invocation.getArgs()[0]).getId());
+            if (isQueued && update.hasVersionInWrapper()) {
+                conflicts.queuedByWrapper(update, statement);
+            } else if (rows == 0 && update.hasVersionInWrapper()) {
+                conflicts.missedWithoutEntity(statement);
             }
             return rows;
         }
@@ -73,7 +77,9 @@ final class UpdateCountPlugin implements Interceptor {
         if (beforeRetry != null && !beforeRetry.equals(condition == null ? version : condition)) {
             conflicts.markStale(entity, beforeRetry);
         }
-        if (update.hasWrapper() && condition != null) {
+        if (update.hasWrapper() && condition != null && isQueued) {
+            conflicts.queuedByWrapper(update, statement);
+        } else if (update.hasWrapper() && condition != null) {
             conflicts.countedByWrapper(entity, condition, rows);
         }
         conflicts.counted(update, rows, true);
@@ -106,7 +112,7 @@ final class UpdateCountPlugin implements Interceptor {
         for (BatchResult batch : batches) {
             int[] counts = batch.getUpdateCounts();
             for (int i = 0; i < Math.min(counts.length, batch.getParameterObjects().size()); i++) {
-                conflicts.counted(new VersionedUpdate(batch.getParameterObjects().get(i)), counts[i], false);
+                conflicts.countedInBatch(new VersionedUpdate(batch.getParameterObjects().get(i)), counts[i]);
             }
         }
         return batches;

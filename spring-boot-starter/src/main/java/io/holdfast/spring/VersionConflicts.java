@@ -70,6 +70,8 @@ final class VersionConflicts implements TransactionSynchronization {
     private boolean hasBatched;
     /** The executors that have queued a write. */
     private final Set<Object> unflushed = Collections.newSetFromMap(new IdentityHashMap<>(0));
+    /** The queued updates that have their version in a wrapper, by their parameters. */
+    private final Map<@Nullable Object, Target> queuedByWrapper = new IdentityHashMap<>(0);
     private boolean lacksCounts;
     private boolean isCommitting;
 
@@ -203,6 +205,28 @@ final class VersionConflicts implements TransactionSynchronization {
         }
         if (rows == 0) {
             markStale(entity, version);
+        }
+        if (isCommitting) {
+            requireNoneLost();
+        }
+    }
+
+    void queuedByWrapper(VersionedUpdate update, String statement) {
+        Object entity = update.entity();
+        queuedByWrapper.put(update.parameter(), entity == null ? new RowsOfStatement(statement) : new Row(entity));
+        hasBatched = true;
+    }
+
+    /** The application does not get this count. */
+    void countedInBatch(VersionedUpdate update, int rows) {
+        Target target = queuedByWrapper.remove(update.parameter());
+        if (target == null) {
+            counted(update, rows, false);
+            return;
+        }
+        lacksCounts |= rows == Statement.SUCCESS_NO_INFO;
+        if (rows == 0) {
+            ignored.add(target);
         }
         if (isCommitting) {
             requireNoneLost();

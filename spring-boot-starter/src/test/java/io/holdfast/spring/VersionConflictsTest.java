@@ -194,11 +194,10 @@ class VersionConflictsTest {
             }
             assertThatThrownBy(Banks.hold(context, NEVER_FLUSHES)::get).hasStackTraceContaining("nothing has flushed");
             assertThatThrownBy(Banks.hold(context, ROLLS_BACK)::get).hasStackTraceContaining("SqlSession.rollback()");
+            assertThatThrownBy(Banks.hold(context, BY_A_WRAPPER)::get).hasStackTraceContaining("another @Version");
+            assertThatThrownBy(Banks.hold(context, WITHOUT_AN_ENTITY)::get).hasStackTraceContaining("another @Version");
             if (executor == ExecutorType.SIMPLE) {
-                assertThatThrownBy(Banks.hold(context, BY_A_WRAPPER)::get).hasStackTraceContaining("another @Version");
                 assertThatThrownBy(Banks.hold(context, REPEATS_A_WRAPPER)::get)
-                        .hasStackTraceContaining("another @Version");
-                assertThatThrownBy(Banks.hold(context, WITHOUT_AN_ENTITY)::get)
                         .hasStackTraceContaining("another @Version");
                 Banks.hold(context, TESTS_A_WRAPPER).get();
                 Banks.hold(context, RETRIES).get();
