@@ -5,6 +5,7 @@ import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.HoldfastException;
 import io.holdfast.api.UnavailableException;
+import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.TryCall.Held;
 import io.holdfast.client.TryCall.Planned;
 import io.holdfast.client.link.Choice;
@@ -261,13 +262,22 @@ final class OpenTransaction {
         }
     }
 
-    /** Whether the existing transaction has these branches. A repeated begin only compares them. */
+    /**
+     * Whether the existing transaction has these branches. A repeated begin only compares them.
+     *
+     * @throws UnknownOutcomeException if the coordinator does not tell
+     */
     private boolean includes(List<NewBranch> branches) {
         try {
             client.link().begin(new NewTransaction(gid, false, terms.deadline(), Map.of(), branches, terms.limit()));
             return true;
-        } catch (RefusedException | NoAnswerException e) {
+        } catch (RefusedException e) {
             return false;
+        } catch (NoAnswerException e) {
+            throw new UnknownOutcomeException(gid,
+                    "it is not known whether an earlier attempt has made the same calls: "
+                            + e.asUnavailable().getMessage(),
+                    e);
         }
     }
 

@@ -135,6 +135,17 @@ class CallerTest {
         assertThat(warehouse.amounts()).isEqualTo("3 free, 0 held, 2 sold");
     }
 
+    @Test
+    void aRepetitionThatCannotBeComparedHasAnUnknownOutcome(Holdfast holdfast) {
+        String gid = holdfast.tcc().and(stock::reserve, "tea").hold();
+        checkOut(holdfast, gid, "sugar").get();
+        Client cutOff = watching(holdfast, "begin", arguments -> {
+            throw new NoAnswerException(false, "connection refused", null);
+        });
+
+        assertThatThrownBy(() -> checkOut(cutOff, gid, "sugar").get()).isInstanceOf(UnknownOutcomeException.class);
+    }
+
     private Outcome<Void> checkOut(Holdfast holdfast, String gid, String... items) {
         List<String> cart = List.of(items);
         return holdfast.held(gid).run(() -> cart.forEach(stock::reserve));
