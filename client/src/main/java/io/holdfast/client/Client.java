@@ -294,6 +294,7 @@ public final class Client implements Holdfast {
             branch.sagas().asked(outcome);
         }
         if (!(outcome instanceof Outcome.Pending)) {
+            awaitBranches(outcome);
             surroundings.afterBranches();
         }
         return outcome;
@@ -326,19 +327,21 @@ public final class Client implements Holdfast {
         if (outcome instanceof Outcome.Confirmed) {
             surroundings.afterBranches();
         } else if (outcome instanceof Outcome.Cancelled) {
-            if (!outcome.gid().isEmpty() && surroundings.cachesRows()) {
-                awaitUndone(outcome.gid());
-            }
+            awaitBranches(outcome);
             surroundings.afterCancel();
         }
         return outcome;
     }
 
-    /** A reload before the Cancels or compensations would cache the very values that they revert. */
-    private void awaitUndone(String gid) {
+    /** A reload before phase 2 has ended would cache the very values that it changes. */
+    private void awaitBranches(Outcome<?> outcome) {
+        if (outcome.gid().isEmpty() || outcome instanceof Outcome.Confirmed<?> confirmed && confirmed.done()
+                || !surroundings.cachesRows()) {
+            return;
+        }
         try {
             surroundings.beforeWaiting();
-            link.await(gid, Link.Until.FINISHED, settings.waiting());
+            link.await(outcome.gid(), Link.Until.FINISHED, settings.waiting());
         } catch (RefusedException | NoAnswerException e) {
             // The outcome is known. A transaction without branches has not even begun.
         }

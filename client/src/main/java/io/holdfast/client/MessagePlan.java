@@ -70,7 +70,7 @@ final class MessagePlan extends CallList<Message> implements Message {
     private static void requireNoBody() {
         if (Scope.current() instanceof BodyScope body) {
             throw new IllegalStateException("a message cannot join transaction " + body.gid()
-                    + ", which is undecided. Make the calls in it, or send after that is decided");
+                    + ", which is undecided. Make the calls in it, or send from a Confirm instead of the body or its listeners");
         }
     }
 

@@ -109,6 +109,9 @@ final class StaleEntities {
             if (hasChanges && !keepsChanges) {
                 // After the reload, because the request may still merge these entities.
                 manager.clear();
+                LOG.error(
+                        "A global transaction was cancelled while this request had unsaved entity changes. Its entities"
+                                + " are detached, as after a rollback: those changes and later ones need a save");
             }
         } catch (RuntimeException e) {
             // The outcome is final, and has to reach the caller.

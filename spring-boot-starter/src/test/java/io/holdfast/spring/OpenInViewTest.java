@@ -186,6 +186,16 @@ class OpenInViewTest {
     }
 
     @Test
+    void aRequestThatCancelsWaitsForTheCancelsBeforeItReloads() {
+        assertThat(afterRequest((context, shelf) -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            String gid = holdfast.tcc().and(context.getBean(Stock.class)::reserve, "tea").hold();
+            holdfast.cancel(gid);
+            assertThat(shelf.amounts.held).isZero();
+        })).isEqualTo("5 0 1");
+    }
+
+    @Test
     void aRequestThatPollsForTheOutcomeReloadsItsEntitiesToo() {
         assertThat(afterRequest((context, shelf) -> {
             Holdfast holdfast = context.getBean(Holdfast.class);
