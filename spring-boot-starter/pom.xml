@@ -166,6 +166,7 @@
       <id>kotlin</id>
       <dependencies>
         <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-reflect</artifactId><version>2.3.21</version><scope>test</scope></dependency>
+        <dependency><groupId>org.jetbrains.kotlinx</groupId><artifactId>kotlinx-coroutines-reactor</artifactId><version>1.10.2</version><scope>test</scope></dependency>
       </dependencies>
       <build>
         <plugins>

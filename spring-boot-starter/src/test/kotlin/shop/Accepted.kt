@@ -10,6 +10,7 @@ import kotlinx.coroutines.NonCancellable
 import kotlinx.coroutines.async
 import kotlinx.coroutines.awaitAll
 import kotlinx.coroutines.launch
+import kotlinx.coroutines.reactor.mono
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withContext
 import org.springframework.beans.factory.BeanFactory
@@ -133,3 +134,10 @@ class PlainRefills : Refills {
 class DelegatesItsOperations :
     Refills by PlainRefills(),
     Accepted
+
+@Service
+class RequestInACarryingMono :
+    Caller(),
+    Accepted {
+    @GlobalTransaction fun order() = mono(TransactionElement.current()) { bank.pay() }.block()
+}

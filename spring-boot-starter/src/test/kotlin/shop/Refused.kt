@@ -13,6 +13,8 @@ import kotlinx.coroutines.flow.flow
 import kotlinx.coroutines.flow.flowOn
 import kotlinx.coroutines.flow.retry
 import kotlinx.coroutines.launch
+import kotlinx.coroutines.reactor.asFlux
+import kotlinx.coroutines.reactor.mono
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.supervisorScope
 import kotlinx.coroutines.withContext
@@ -455,4 +457,20 @@ class RequestInAFlowOnAnyDispatcher :
     Refused {
     @GlobalTransaction
     fun order(threads: CoroutineDispatcher) = runBlocking { flow { emit(bank.pay()) }.flowOn(threads).collect() }
+}
+
+@Service
+@RefusedBy("T12")
+class RequestInAMono :
+    Caller(),
+    Refused {
+    @GlobalTransaction fun order() = mono { bank.pay() }.block()
+}
+
+@Service
+@RefusedBy("T12")
+class RequestInAFlux :
+    Caller(),
+    Refused {
+    @GlobalTransaction fun order() = flow { emit(bank.pay()) }.asFlux().blockLast()
 }

@@ -68,7 +68,8 @@ final class AwaitedTaskCheck {
                     throw refusal(task, call, WITHOUT_TRANSACTION, "Write runBlocking(TransactionElement.current())");
                 }
                 if (task.handoff() == Handoff.COROUTINE_IN_OTHER_SCOPE && mayReserve(call)) {
-                    throw refusal(task, call, WITHOUT_TRANSACTION, "Write async(TransactionElement.current())");
+                    throw refusal(task, call, WITHOUT_TRANSACTION,
+                            "Pass TransactionElement.current() to its builder, such as async or mono");
                 }
                 if ((task.handoff() == Handoff.THREAD || task.handoff() == Handoff.UNTRACED_TASK) && !carriesThreads
                         && mayReserve(call)) {

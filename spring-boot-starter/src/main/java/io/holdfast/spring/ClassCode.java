@@ -94,6 +94,13 @@ final class ClassCode {
      */
     record Task(Member callee, @Nullable Handoff handoff, Body entry, @Nullable String label) {
 
+        /** The lambdas of a Kotlin flow run where that is collected. */
+        Task inFlow(Handoff collector) {
+            return handoff == null && callee.owner().startsWith("kotlinx.coroutines.flow.")
+                    ? new Task(callee, collector, entry, label)
+                    : this;
+        }
+
         /** Whether the lambdas are not written at the call. */
         boolean isUnknown() {
             return entry.calls().isEmpty() && entry.created().isEmpty();
@@ -349,6 +356,8 @@ final class ClassCode {
                 if (Handoff.takesFunction(descriptor) || handoff == Handoff.THREAD) {
                     body.tasks().add(new Task(callee, handoff, pending, label));
                     pending = Body.empty("");
+                } else if (handoff != null && callee.name().matches("as(Flux|Publisher).*")) {
+                    body.tasks().replaceAll(task -> task.inFlow(handoff));
                 }
                 // A bound method reference checks its receiver.
                 label = name.equals("requireNonNull") ? label : null;

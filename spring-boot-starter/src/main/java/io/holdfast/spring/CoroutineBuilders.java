@@ -60,6 +60,11 @@ final class CoroutineBuilders {
                                 ? Handoff.CARRYING_COROUTINE_IN_OTHER_SCOPE
                                 : Handoff.COROUTINE_IN_OTHER_SCOPE);
             }
+            case "mono", "flux", "publish", "asFlux", "asPublisher" -> {
+                return built(hasCallersContext
+                        ? Handoff.CARRYING_COROUTINE_IN_OTHER_SCOPE
+                        : Handoff.COROUTINE_IN_OTHER_SCOPE);
+            }
             default -> {
             }
         }

@@ -57,7 +57,10 @@ enum Handoff {
 
     private static boolean isWait(ClassCode.Member call) {
         if (call.owner().startsWith("kotlinx.coroutines.")) {
-            return call.name().matches("(await|join)(All)?");
+            return call.name().matches("(await|join)(All)?|await(Single|First|Last)(OrNull)?");
+        }
+        if (call.owner().startsWith("reactor.core.publisher.")) {
+            return call.name().matches("block(Optional|First|Last)?");
         }
         return (call.owner().matches("java\\.util\\.concurrent\\.\\w*(Future|Task|Latch|Executor\\w*)")
                 || call.owner().equals("java.lang.Thread"))

@@ -4,6 +4,7 @@ import io.holdfast.client.TransactionContext;
 import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +33,10 @@ final class UnjoinedClientCheck {
     /** The types of fields that may hold a client, besides the interfaces of the application. */
     private static final Pattern HOLDER = Pattern
             .compile("org\\.springframework\\.web\\..*|kotlin\\.Lazy|java\\.util\\..*Map");
+    /** The generic types of fields that give a client which start-up may not have seen. */
+    private static final Pattern SUPPLIER = Pattern
+            .compile("(kotlin\\.jvm\\.functions|java\\.util\\.(function|concurrent\\.atomic))"
+                    + "\\..*org\\.springframework\\.web\\.[\\w.]*(Client|Template)>");
     private static final Set<String> CARRYING = Set.of("send", "headers");
 
     private UnjoinedClientCheck() {
@@ -54,7 +59,7 @@ final class UnjoinedClientCheck {
                             + " sends a request with a client that does not carry the transaction ("
                             + use.get().replace('#', '.')
                             + "). The called service would keep its effect after a cancel.",
-                    "Make a client of Spring a bean, or build it from an injected builder; one that is static or"
+                    "Make a client of Spring a bean, or build it from an injected builder; one that is static, replaced or"
                             + " lazily created does not join by itself. Add interceptors instead of replacing them."
                             + " With other clients, use"
                             + " TransactionContext.current().send. If the effect is meant to remain, run it in"
@@ -74,9 +79,13 @@ final class UnjoinedClientCheck {
                 .filter(owner -> !isHeldByBean(owner, code, body))
                 .map(owner -> code.regionOf(owner, signature -> signature.startsWith("<")));
         Stream<CodeRegion> assignedLater = code.fieldsOf(method, Object.class).stream()
-                .filter(used -> used.owner() != null && mayHoldClient(used.field()) && used.value() == null)
+                .filter(used -> used.owner() != null && mayHoldClient(used.field())
+                        && (used.value() == null || Modifier.isVolatile(used.field().getModifiers())))
                 .map(used -> code.regionOf(used.field().getDeclaringClass(), signature -> !signature.startsWith("<")));
-        return Stream.of(Stream.of(body), initializers, assignedLater).flatMap(regions -> regions)
+        Stream<CodeRegion> suppliers = body.fields().flatMap(member -> code.field(member).stream())
+                .filter(field -> SUPPLIER.matcher(field.getGenericType().getTypeName()).matches())
+                .map(field -> code.regionOf(field.getDeclaringClass(), signature -> true));
+        return Stream.of(Stream.of(body), initializers, assignedLater, suppliers).flatMap(regions -> regions)
                 .flatMap(region -> find(region, NEW_SPRING_CLIENT).stream()).findFirst();
     }
 

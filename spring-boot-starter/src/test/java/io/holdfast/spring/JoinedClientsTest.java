@@ -28,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import kotlin.Pair;
 import kotlin.collections.MapsKt;
 import org.junit.jupiter.api.AfterEach;
@@ -119,6 +120,28 @@ class JoinedClientsTest {
         @GlobalTransaction
         public void order() {
             Http.CLIENT.method(HttpMethod.POST).retrieve().toBodilessEntity();
+        }
+    }
+
+    static class PostsWithAReplacedClient {
+        private volatile RestClient client = RestClient.create();
+
+        public void rotateKey() {
+            client = RestClient.create();
+        }
+
+        @GlobalTransaction
+        public void order() {
+            client.post().retrieve().toBodilessEntity();
+        }
+    }
+
+    static class PostsWithASuppliedClient {
+        private final Supplier<RestClient> clients = RestClient::create;
+
+        @GlobalTransaction
+        public void order() {
+            clients.get().post().retrieve().toBodilessEntity();
         }
     }
 
@@ -319,7 +342,8 @@ class JoinedClientsTest {
         var application = Applications.with(HoldfastAutoConfiguration.class, JoiningAutoConfiguration.class)
                 .withPropertyValues("holdfast.server=test");
         for (Class<?> caller : List.of(PostsWithANewClient.class, PostsWithTheJdk.class, PostsWithAStaticClient.class,
-                PostsWithANewHelper.class, PostsBesideIndependentCode.class, PostsInAPlan.class)) {
+                PostsWithANewHelper.class, PostsBesideIndependentCode.class, PostsInAPlan.class,
+                PostsWithAReplacedClient.class, PostsWithASuppliedClient.class)) {
             application.withBean(caller)
                     .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T15]"));
             application.withBean(caller).withPropertyValues("holdfast.checks=T15")
