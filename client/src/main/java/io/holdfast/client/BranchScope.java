@@ -129,9 +129,13 @@ final class BranchScope extends Scope {
     }
 
     /** The same for a message with this content. */
-    DerivedGid nextMessageGid(String digest) {
-        return derived(positions.ofMessage(digest));
+    MessageGid nextMessageGid(String digest) {
+        Positions.Position position = positions.ofMessage(digest);
+        return new MessageGid(derived(position), () -> positions.release(digest, position));
     }
+
+    /** @param release makes it available again, for the retry of a transaction that has failed */
+    record MessageGid(DerivedGid derived, Runnable release) {}
 
     /** Called when an earlier version has sent that message. */
     void foundLegacyMessage() {

@@ -40,6 +40,9 @@ public interface Commits {
         /** After a rollback: submits the message if a statement such as {@code truncate} has committed its marker before. */
         void submitIfCommitted(Connection connection) throws SQLException;
 
+        /** Called when the marker was rolled back, or its commit has failed, so that the application may send the message again. */
+        void failed();
+
         /** Called when the transaction has ended, however it has. */
         void ended();
     }

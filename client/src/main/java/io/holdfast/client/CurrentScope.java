@@ -111,6 +111,16 @@ public final class CurrentScope {
         }
     }
 
+    /** Called before advice inside the fence repeats the operation of this thread, which then derives the same gids as after a redelivery. */
+    public static void beforeRetry(@Nullable Exception failure) {
+        if (Scope.current() instanceof BranchScope branch) {
+            if (failure != null) {
+                branch.attempts().supersede(failure);
+            }
+            branch.restart();
+        }
+    }
+
     /** Whether no Cancel or Compensate would run if the Try or action of this thread failed. */
     public static boolean skipsUndoOfFailure() {
         return Scope.current() instanceof BranchScope branch && branch.skipsUndoOfFailure();

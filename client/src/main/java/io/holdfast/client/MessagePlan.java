@@ -128,7 +128,17 @@ final class MessagePlan extends CallList<Message> implements Message {
             return withFirstUsableGid(gidFor(null), transaction);
         }
         String digest = digest();
-        DerivedGid derived = branch.nextMessageGid(digest);
+        BranchScope.MessageGid next = branch.nextMessageGid(digest);
+        try {
+            return withDerivedGid(branch, next.derived(), digest, transaction, phase).releasing(next.release());
+        } catch (SQLException | RuntimeException e) {
+            next.release().run();
+            throw e;
+        }
+    }
+
+    private OutgoingMessage withDerivedGid(BranchScope branch, DerivedGid derived, String digest,
+            Connection transaction, Phase phase) throws SQLException {
         String legacy = phase == Phase.BODY
                 ? new LegacyTransactions(client).findMessage(branch, derived, stages)
                 : null;

@@ -19,6 +19,7 @@ final class OutgoingMessage implements Commits.Part {
     private @Nullable NewTransaction unsubmitted;
     private boolean isOpen;
     private boolean hasOwnMarker;
+    private @Nullable Runnable release;
 
     /** @param saga null if the message was submitted before */
     OutgoingMessage(Client client, CommitCheck check, String gid, @Nullable NewTransaction saga) {
@@ -33,6 +34,21 @@ final class OutgoingMessage implements Commits.Part {
         OutgoingMessage message = new OutgoingMessage(client, check, gid, saga);
         message.hasOwnMarker = true;
         return message;
+    }
+
+    /** @param position releases the position that it has in its operation */
+    OutgoingMessage releasing(Runnable position) {
+        release = position;
+        return this;
+    }
+
+    @Override
+    public void failed() {
+        Runnable position = release;
+        release = null;
+        if (position != null) {
+            position.run();
+        }
     }
 
     @Override
@@ -59,6 +75,7 @@ final class OutgoingMessage implements Commits.Part {
         try {
             client.watchers().during(gid, Mode.SAGA, () -> begin(saga));
         } catch (RuntimeException | Error e) {
+            failed();
             ended();
             throw e;
         }

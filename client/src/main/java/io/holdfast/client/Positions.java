@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -12,7 +13,8 @@ final class Positions {
     /** @param legacy the position that an earlier version has used */
     record Position(int number, int legacy) {}
 
-    private final Map<String, Integer> messages = new HashMap<>(0);
+    /** By digest, the numbers that messages with that content have taken. */
+    private final Map<String, BitSet> messages = new HashMap<>(0);
     private int transactions;
     private int all;
 
@@ -27,7 +29,18 @@ final class Positions {
 
     /** @param digest identifies its content */
     synchronized Position ofMessage(String digest) {
-        return new Position(messages.merge(digest, 1, Integer::sum), ++all);
+        BitSet taken = messages.computeIfAbsent(digest, content -> new BitSet());
+        int number = taken.nextClearBit(1);
+        taken.set(number);
+        return new Position(number, ++all);
+    }
+
+    /** The transaction of a message has failed. Its retry takes the same position, as a redelivery would without that failure. */
+    synchronized void release(String digest, Position position) {
+        BitSet taken = messages.get(digest);
+        if (taken != null) {
+            taken.clear(position.number());
+        }
     }
 
     /** A message of an earlier version has the gid of the next position. */

@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import io.holdfast.api.RejectedException;
+import io.holdfast.client.CurrentScope;
 import io.holdfast.client.ParticipantAdvice.Gate;
 import io.holdfast.spring.AdviceChain.Link;
 import java.lang.reflect.Method;
@@ -193,6 +194,8 @@ final class AdvisedOperation {
                         isRetriedInside = true;
                         throw new IllegalStateException(name() + " is retried in a new transaction");
                     }
+                } else if (hasReachedMethod && definition.style() != FenceStyle.STEPS) {
+                    CurrentScope.beforeRetry(failure);
                 }
                 hasReachedMethod = true;
                 Object result = proceed(invocation);

@@ -62,6 +62,14 @@ final class MyBatisCaches implements TransactionSynchronization {
         return HIGHEST_PRECEDENCE;
     }
 
+    /** A session would still return the rows that it has read since the savepoint. */
+    @Override
+    public void savepointRollback(Object savepoint) {
+        if (Library.MYBATIS_SPRING.isPresent()) {
+            clearSessions();
+        }
+    }
+
     @Override
     public void beforeCommit(boolean isReadOnly) {
         // The collection also has placeholders for ambiguous short names.

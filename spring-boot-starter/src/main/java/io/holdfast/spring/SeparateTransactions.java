@@ -44,6 +44,12 @@ final class SeparateTransactions {
             holder = holderOn(jdbc.getDataSource());
         }
         if (holder != null) {
+            if (manager instanceof DataSourceTransactionManager) {
+                FailedCommits.register(holder.getConnection());
+            }
+            if (CurrentScope.isActive()) {
+                FailedCommits.arm();
+            }
             holder.requested();
             BoundConnections.replace(holder, AbortedTransactions.observed(holder.getConnection()));
         }

@@ -26,13 +26,19 @@ final class SessionRollbacks implements Interceptor {
         if (hasWritten && TransactionSynchronizationManager.isActualTransactionActive()
                 && ((Executor) invocation.getTarget()).getTransaction() instanceof SpringManagedTransaction
                 && isCalledByApplication()) {
-            CurrentScope.checkAtEnd(() -> {
-                throw new IllegalStateException("the method has continued after SqlSession.rollback(), which reverts"
-                        + " nothing in a transaction of Spring. Let the exception propagate, or use the propagation NESTED"
-                        + " without that call");
-            });
+            if (TransactionProgress.ofCurrentThread() != TransactionProgress.RUNNING) {
+                // No later check follows a listener.
+                refuse();
+            }
+            CurrentScope.checkAtEnd(SessionRollbacks::refuse);
         }
         return invocation.proceed();
+    }
+
+    private static void refuse() {
+        throw new IllegalStateException("the method has continued after SqlSession.rollback(), which reverts"
+                + " nothing in a transaction of Spring. Let the exception propagate, or use the propagation NESTED"
+                + " without that call");
     }
 
     /** A library, such as the batch helper of MyBatis-Plus, rethrows the failure. */

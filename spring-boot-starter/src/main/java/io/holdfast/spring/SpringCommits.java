@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -91,6 +92,15 @@ final class SpringCommits implements Commits {
         if (TransactionSynchronizationManager.isSynchronizationActive() && !markers().isEmpty()) {
             transaction.flush();
             markers().forEach(Marker::requireAtomic);
+        }
+    }
+
+    /** Spring tests that mark before the listeners. If one of them sets it, Spring commits and then reports a rollback. */
+    static void requireNotRollbackOnly(TransactionExecution transaction) {
+        if (TransactionSynchronizationManager.isSynchronizationActive() && transaction.isRollbackOnly()
+                && !markers().isEmpty()) {
+            throw new IllegalStateException("a listener has marked the transaction of a message as rollback-only,"
+                    + " or has caught the exception of a @Transactional method");
         }
     }
 
@@ -187,6 +197,7 @@ final class SpringCommits implements Commits {
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             TransactionSynchronizationManager.registerSynchronization(new Submission(message, connection));
             MyBatisCaches.register(false);
+            FailedCommits.arm();
         } else {
             message.ended();
         }
@@ -242,6 +253,7 @@ final class SpringCommits implements Commits {
     }
 
     private static String commitAtOnce(Sender sender, Connection connection) throws SQLException {
+        VersionConflicts.sending();
         boolean autoCommit = connection.getAutoCommit();
         connection.setAutoCommit(false);
         try {
@@ -281,7 +293,10 @@ final class SpringCommits implements Commits {
 
         @Override
         public void savepointRollback(Object savepoint) {
-            isRolledBack |= !later.contains(savepoint);
+            if (!later.contains(savepoint)) {
+                isRolledBack = true;
+                message.failed();
+            }
         }
 
         @Override
@@ -295,6 +310,9 @@ final class SpringCommits implements Commits {
 
         @Override
         public void afterCompletion(int status) {
+            if (status != STATUS_COMMITTED) {
+                message.failed();
+            }
             try {
                 if (status == STATUS_ROLLED_BACK && !connection.isClosed()) {
                     message.submitIfCommitted(connection);

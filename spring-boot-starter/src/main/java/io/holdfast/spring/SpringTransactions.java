@@ -115,6 +115,10 @@ final class SpringTransactions implements Transactions {
             MyBatisBatches.register();
             VersionConflicts.register();
             Connection connection = DataSourceUtils.getConnection(database);
+            if (chosen instanceof DataSourceTransactionManager) {
+                FailedCommits.register(connection);
+                FailedCommits.arm();
+            }
             T result;
             try {
                 result = body.run(connection);
@@ -151,6 +155,16 @@ final class SpringTransactions implements Transactions {
         AtomicBoolean isCommitted = new AtomicBoolean();
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                /** Spring tests that mark before the listeners. If one of them sets it, Spring commits and then reports a rollback. */
+                @Override
+                public void beforeCommit(boolean isReadOnly) {
+                    if (transaction.isRollbackOnly()) {
+                        throw new IllegalStateException(
+                                "a listener has marked the transaction of the operation as rollback-only,"
+                                        + " or has caught the exception of a @Transactional method");
+                    }
+                }
+
                 @Override
                 public void afterCompletion(int status) {
                     isCommitted.set(status == STATUS_COMMITTED);

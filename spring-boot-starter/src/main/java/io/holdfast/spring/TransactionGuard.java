@@ -71,6 +71,7 @@ final class TransactionGuard implements BeanPostProcessor {
                 SpringCommits.requireAtomic(status);
             }
             if (Library.JDBC.isPresent() && transaction.isNewTransaction() && !transaction.isReadOnly()) {
+                SpringCommits.requireNotRollbackOnly(transaction);
                 SeparateTransactions.requireCommittable(manager);
             }
             if (transaction.isNewTransaction()) {

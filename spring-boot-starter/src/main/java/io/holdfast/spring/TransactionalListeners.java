@@ -99,7 +99,7 @@ final class TransactionalListeners implements BeanDefinitionRegistryPostProcesso
 
         @Override
         public void processEvent(ApplicationEvent event) {
-            WritesAfterMessages.inListener(() -> super.processEvent(event));
+            WritesAfterMessages.inListener(() -> VersionConflicts.inListener(() -> super.processEvent(event)));
             if (Library.HIBERNATE.isPresent() && getTransactionPhase() != TransactionPhase.BEFORE_COMMIT
                     && TransactionSynchronizationManager.isActualTransactionActive()) {
                 EntitiesAfterCommit.afterListener();

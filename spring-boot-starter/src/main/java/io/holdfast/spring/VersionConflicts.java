@@ -23,6 +23,9 @@ final class VersionConflicts implements TransactionSynchronization {
     static final OperationWatch<VersionConflicts> OF_OPERATION = new OperationWatch<>(
             () -> new VersionConflicts(Owner.OPERATION), VersionConflicts::requireComplete);
 
+    /** For the statements of a listener that belong to no transaction. */
+    private static final ThreadLocal<@Nullable VersionConflicts> OF_LISTENER = new ThreadLocal<>();
+
     /** What an update was meant to change. */
     private sealed interface Target {
         String description();
@@ -83,6 +86,16 @@ final class VersionConflicts implements TransactionSynchronization {
     static void register() {
         if (VersionedUpdate.IS_POSSIBLE && TransactionSynchronizationManager.isSynchronizationActive()) {
             TransactionSynchronizationManager.registerSynchronization(new VersionConflicts(Owner.OPERATION));
+        }
+    }
+
+    static void inListener(Runnable listener) {
+        VersionConflicts outer = OF_LISTENER.get();
+        OF_LISTENER.set(VersionedUpdate.IS_POSSIBLE ? new VersionConflicts(Owner.APPLICATION) : null);
+        try {
+            listener.run();
+        } finally {
+            OF_LISTENER.set(outer);
         }
     }
 
@@ -162,10 +175,11 @@ final class VersionConflicts implements TransactionSynchronization {
     /** Null if nothing is watched. */
     static @Nullable VersionConflicts current() {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
-            return OF_OPERATION.current();
+            VersionConflicts ofOperation = OF_OPERATION.current();
+            return ofOperation == null ? OF_LISTENER.get() : ofOperation;
         }
         return !TransactionSynchronizationManager.isSynchronizationActive()
-                ? null
+                ? OF_LISTENER.get()
                 : TransactionSynchronizationManager.getSynchronizations().stream()
                         .filter(VersionConflicts.class::isInstance).map(VersionConflicts.class::cast).findFirst()
                         .orElse(null);

@@ -1,0 +1,56 @@
+package io.holdfast.spring;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Rolls back a JDBC transaction whose commit has failed. Spring does not if a listener has thrown a {@code TransactionException}, and then
+ * commits the writes by restoring auto-commit mode. Belongs to one transaction.
+ */
+final class FailedCommits implements TransactionSynchronization {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FailedCommits.class);
+
+    private final Connection connection;
+    private boolean isArmed;
+
+    private FailedCommits(Connection connection) {
+        this.connection = connection;
+    }
+
+    /** Called when a {@code DataSourceTransactionManager} has begun a transaction on the connection. It has no effect until {@link #arm}. */
+    static void register(Connection connection) {
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            TransactionSynchronizationManager.registerSynchronization(new FailedCommits(connection));
+        }
+    }
+
+    /** The transaction of this thread belongs to an operation, or sends a message. */
+    static void arm() {
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            TransactionSynchronizationManager.getSynchronizations().stream().filter(FailedCommits.class::isInstance)
+                    .forEach(callback -> ((FailedCommits) callback).isArmed = true);
+        }
+    }
+
+    /** Before other callbacks can use the connection. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+        try {
+            if (isArmed && status != STATUS_COMMITTED && !connection.isClosed() && !connection.getAutoCommit()) {
+                connection.rollback();
+            }
+        } catch (SQLException e) {
+            LOG.debug("The connection of a failed transaction is lost", e);
+        }
+    }
+}

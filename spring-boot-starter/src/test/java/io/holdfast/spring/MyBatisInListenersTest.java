@@ -1,0 +1,108 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.baomidou.mybatisplus.core.MybatisConfiguration;
+import com.baomidou.mybatisplus.core.MybatisSqlSessionFactoryBuilder;
+import com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor;
+import com.baomidou.mybatisplus.extension.plugins.inner.OptimisticLockerInnerInterceptor;
+import io.holdfast.client.Messages;
+import io.holdfast.spring.VersionConflictsTest.Purse;
+import io.holdfast.spring.VersionConflictsTest.Purses;
+import java.util.concurrent.CompletableFuture;
+import javax.sql.DataSource;
+import org.apache.ibatis.mapping.Environment;
+import org.apache.ibatis.session.SqlSession;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.junit.jupiter.api.Test;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** The safeguards for MyBatis after the method has returned, and after a savepoint. */
+class MyBatisInListenersTest {
+
+    private final DataSource database = Banks.database();
+    private final SqlSessionFactory sessions = sessions();
+    private final Purses purses = new SqlSessionTemplate(sessions).getMapper(Purses.class);
+
+    private SqlSessionFactory sessions() {
+        new JdbcTemplate(database)
+                .execute("create table purse (id bigint, held int, version int); insert into purse values (1, 0, 7)");
+        MybatisPlusInterceptor plugins = new MybatisPlusInterceptor();
+        plugins.addInnerInterceptor(new OptimisticLockerInnerInterceptor());
+        MybatisConfiguration configuration = new MybatisConfiguration(
+                new Environment("test", new SpringManagedTransactionFactory(), database));
+        configuration.addInterceptor(plugins);
+        configuration.addMapper(Purses.class);
+        SqlSessionFactory built = new MybatisSqlSessionFactoryBuilder().build(configuration);
+        new MyBatisPlugins().postProcessAfterInitialization(built, "sessions");
+        return built;
+    }
+
+    private ApplicationContextRunner withTry(Runnable code) {
+        return Banks.on(database).withBean(Banks.Bank.class, () -> new Banks.Bank(database) {
+            @Override
+            public void hold(int amount) {
+                code.run();
+            }
+        });
+    }
+
+    @Test
+    void aListenerCannotRollBackItsSession() {
+        withTry(() -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean isReadOnly) {
+                try (SqlSession session = sessions.openSession()) {
+                    session.getMapper(Purses.class).updateById(new Purse(7));
+                    session.rollback();
+                }
+            }
+        })).run(context -> assertThatThrownBy(Banks.hold(context, 1)::get)
+                .hasStackTraceContaining("SqlSession.rollback()"));
+    }
+
+    @Test
+    void aSessionForgetsWhatItHasReadAfterASavepoint() {
+        TransactionTemplate nested = new TransactionTemplate(new DataSourceTransactionManager(database));
+        nested.setPropagationBehavior(TransactionTemplate.PROPAGATION_NESTED);
+        withTry(() -> {
+            nested.executeWithoutResult(status -> {
+                purses.updateById(new Purse(7));
+                assertThat(purses.selectMaps(null).get(0)).containsValue(30);
+                status.setRollbackOnly();
+            });
+            assertThat(purses.selectMaps(null).get(0)).doesNotContainValue(30);
+        }).run(context -> assertThat(Banks.hold(context, 1).get()).isNull());
+    }
+
+    static class Listener {
+        @TransactionalEventListener
+        public void afterCommit(Runnable code) {
+            code.run();
+        }
+    }
+
+    @Test
+    void aListenerAfterTheCommitCannotSendAfterAConflict() {
+        Banks.on(database, Banks.Till.class, Listener.class).run(context -> {
+            CompletableFuture<Throwable> refusal = new CompletableFuture<>();
+            Runnable event = () -> {
+                purses.updateById(new Purse(1));
+                refusal.complete(catchThrowable(
+                        context.getBean(Messages.class).then(context.getBean(Banks.Payment.class)::pay, 30)::send));
+            };
+            context.getBean(TransactionTemplate.class).executeWithoutResult(status -> context.publishEvent(event));
+            assertThat(refusal.getNow(null)).hasMessageContaining("another @Version");
+        });
+    }
+}
