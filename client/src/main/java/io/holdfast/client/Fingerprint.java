@@ -71,6 +71,11 @@ public final class Fingerprint {
         }
     }
 
+    /** For values of a class without {@code equals}. */
+    public static boolean hasSameFields(Object one, Object other) {
+        return PayloadComparison.isExact(one, other);
+    }
+
     static String of(Object input) {
         return UUID.nameUUIDFromBytes(describe(input, 0).getBytes(StandardCharsets.UTF_8)).toString();
     }
@@ -188,7 +193,7 @@ public final class Fingerprint {
     }
 
     /** Proxies declare it too, and stand for services. */
-    private static boolean hasEquals(Class<?> type) {
+    public static boolean hasEquals(Class<?> type) {
         return !Proxies.isProxy(type) && hierarchy(type)
                 .flatMap(level -> Stream.of(level.getDeclaredMethods()))
                 .anyMatch(method -> method.getName().equals("equals"));

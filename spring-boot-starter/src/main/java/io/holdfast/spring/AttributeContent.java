@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.client.Fingerprint;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -28,12 +29,13 @@ final class AttributeContent {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof Basic basic && type.isEqual(value, basic.value);
+            return other instanceof Basic basic && (type.isEqual(value, basic.value)
+                    || !Fingerprint.hasEquals(value.getClass()) && Fingerprint.hasSameFields(value, basic.value));
         }
 
         @Override
         public int hashCode() {
-            return type.getHashCode(value);
+            return Fingerprint.hasEquals(value.getClass()) ? type.getHashCode(value) : 0;
         }
     }
 

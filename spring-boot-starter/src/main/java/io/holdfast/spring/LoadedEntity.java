@@ -126,6 +126,11 @@ final class LoadedEntity {
         }
     }
 
+    /** The name of an attribute other than a collection that has changed. */
+    Optional<String> changedAttribute() {
+        return attribute(i -> !content(entity, i).equals(original.get(i)));
+    }
+
     /** Whether it has one of these attributes. */
     boolean hasAny(Set<String> attributes) {
         return Stream.of(persister.getPropertyNames()).anyMatch(attributes::contains);

@@ -132,14 +132,14 @@ final class StaleEntities {
                 if (copy == null || !isSame(one.entity(), copy, persister, session)) {
                     stale.add(one.entity());
                 }
-            } else if (copy != null && !merge(one.entity(), one.entry(), copy, session, changes)) {
+            } else if (copy == null || !merge(one.entity(), one.entry(), copy, session, changes)) {
                 changes.refuseFlushIf(one.entry().getEntityName(),
                         () -> manager.contains(one.entity()) && isChanged(one.entity(), one.entry(), session));
             }
         }
         if (!stale.isEmpty()) {
             loaded.forEach(one -> replaced.note(one.entity(), one.entry().getPersister()));
-            stale.forEach(entity -> refresh(entity, manager));
+            stale.forEach(entity -> refresh(entity, manager, session));
             replaced.watch();
         }
     }
@@ -182,12 +182,13 @@ final class StaleEntities {
         return entry.getPersister().findDirty(values, entry.getLoadedState(), entity, session) != null;
     }
 
-    private static void refresh(Object entity, EntityManager manager) {
+    private static void refresh(Object entity, EntityManager manager, SharedSessionContractImplementor session) {
         try {
             if (manager.contains(entity)) {
                 manager.refresh(entity);
             }
         } catch (EntityNotFoundException deleted) {
+            HiddenEntities.detaching(entity, session);
             manager.detach(entity);
         }
     }

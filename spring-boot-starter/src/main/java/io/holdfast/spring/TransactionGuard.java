@@ -77,6 +77,9 @@ final class TransactionGuard implements BeanPostProcessor {
             if (transaction.isNewTransaction()) {
                 GeneratedIdCheck.beforeCommit();
             }
+            if (Library.HIBERNATE.isPresent() && transaction.isNewTransaction() && !transaction.isReadOnly()) {
+                HiddenEntities.requireUnchanged();
+            }
             // The transactions of templates have no name, and cannot be told apart.
             if (!transaction.getTransactionName().isEmpty()) {
                 SilentRollbacks.committed(transaction.getTransactionName());

@@ -1,14 +1,12 @@
 package io.holdfast.spring;
 
+import static io.holdfast.spring.WebRequest.order;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.Holdfast;
-import io.holdfast.client.Outcome;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.Entity;
-import jakarta.persistence.EntityManager;
-import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
 import jakarta.persistence.ManyToOne;
@@ -16,26 +14,13 @@ import jakarta.persistence.OneToMany;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.orm.jpa.JpaTransactionManager;
-import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
-import org.springframework.orm.jpa.SharedEntityManagerCreator;
-import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
-import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
-import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /** The children of an entity that a web request changes before, in and after a global transaction. */
 class EntityCollectionsTest {
@@ -66,65 +51,30 @@ class EntityCollectionsTest {
         public @Nullable Basket basket;
     }
 
-    private final DataSource db = Databases.fresh();
-    private final JdbcTemplate jdbc = new JdbcTemplate(db);
-    private final EntityManagerFactory factory = factory();
-    private final EntityManager entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
-    private final JpaTransactionManager manager = new JpaTransactionManager(factory);
+    private final WebRequest web = new WebRequest(Basket.class, Line.class);
     private final Line other = new Line();
 
-    private EntityManagerFactory factory() {
-        LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
-        jpa.setDataSource(db);
-        jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-        jpa.setManagedTypes(PersistenceManagedTypes.of(Basket.class.getName(), Line.class.getName()));
-        jpa.setJpaPropertyMap(
-                Map.of("hibernate.hbm2ddl.auto", "create", "jakarta.persistence.validation.mode", "none"));
-        jpa.afterPropertiesSet();
-        new EntityChecks(check -> true).postProcessAfterInitialization(jpa, "entities");
-        return Objects.requireNonNull(jpa.getObject());
-    }
-
-    /** With open-in-view, and a basket of two lines. */
+    /** With a basket of two lines. */
     private void request(Consumer<Holdfast> handler) {
-        new TransactionTemplate(manager).executeWithoutResult(status -> {
-            Basket basket = new Basket();
-            basket.lines.addAll(List.of(basket.line("tea"), basket.line("milk")));
-            entities.persist(basket);
-            entities.persist(other);
-        });
-        Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=embedded")
-                .withBean(DataSource.class, () -> db).withBean(PlatformTransactionManager.class, () -> manager)
-                .withBean(Tickets.class).run(context -> {
-                    try (EntityManager session = factory.createEntityManager()) {
-                        TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(session));
-                        handler.accept(context.getBean(Holdfast.class));
-                    } finally {
-                        TransactionSynchronizationManager.unbindResource(factory);
-                    }
-                });
+        Basket basket = new Basket();
+        basket.lines.addAll(List.of(basket.line("tea"), basket.line("milk")));
+        web.persist(basket, other);
+        web.run(handler);
     }
 
     private Basket basket() {
-        return entities.find(Basket.class, 1L);
-    }
-
-    private static Outcome<?> order(Holdfast holdfast, Runnable body) {
-        return holdfast.tcc().run(() -> {
-            body.run();
-            holdfast.branch(Ticket.class).hold("A1");
-        });
+        return web.entities.find(Basket.class, 1L);
     }
 
     private void addElsewhere(String item) {
         CompletableFuture
-                .runAsync(() -> jdbc.update("insert into Line (id, item, basket_id) values (1000, ?, 1)", item))
+                .runAsync(() -> web.jdbc.update("insert into Line (id, item, basket_id) values (1000, ?, 1)", item))
                 .join();
     }
 
     private List<String> save() {
-        new TransactionTemplate(manager).executeWithoutResult(status -> entities.flush());
-        return jdbc.queryForList("select item from Line where basket_id = 1 order by item", String.class);
+        web.commit();
+        return web.jdbc.queryForList("select item from Line where basket_id = 1 order by item", String.class);
     }
 
     @ParameterizedTest

@@ -29,6 +29,7 @@ class MyBatisPlusBetweenStepsTest {
     private static final int NARROWS_THE_WRAPPER = 1;
     private static final int TURNS_THE_PAGE = 2;
     private static final int CHANGES_THE_TOTAL = 3;
+    private static final int CHANGES_A_PROPERTY = 4;
 
     @TableName("parcel")
     static class Parcel {
@@ -49,6 +50,13 @@ class MyBatisPlusBetweenStepsTest {
 
         @Override
         public void pay(int way) {
+            if (way == CHANGES_A_PROPERTY) {
+                Parcel parcel = parcels.selectById(1L);
+                if (parcel.weight == 5) {
+                    step("repack", () -> new JdbcTemplate(db).execute("update parcel set weight = 6"));
+                }
+                return;
+            }
             QueryWrapper<Parcel> query = new QueryWrapper<Parcel>().ge("id", 1).orderByAsc("id");
             Page<Parcel> page = parcels.selectPage(new Page<>(1, 1), query);
             if (way == NARROWS_THE_WRAPPER) {
@@ -69,7 +77,8 @@ class MyBatisPlusBetweenStepsTest {
     @ParameterizedTest
     @CsvSource({NARROWS_THE_WRAPPER + ", SIMPLE, Done, 98/0/2", TURNS_THE_PAGE + ", SIMPLE, Done, 98/0/2",
             TURNS_THE_PAGE + ", BATCH, Done, 98/0/2", CHANGES_THE_TOTAL + ", SIMPLE, P17] the result, 100/0/0",
-            CHANGES_THE_TOTAL + ", BATCH, P17] the result, 100/0/0"})
+            CHANGES_THE_TOTAL + ", BATCH, P17] the result, 100/0/0",
+            CHANGES_A_PROPERTY + ", SIMPLE, P17] the property weight, 100/0/0"})
     void onlyAChangeOfTheRowsCounts(int way, ExecutorType executor, String response, String account) {
         DataSource database = Banks.database();
         new JdbcTemplate(database)
