@@ -381,7 +381,10 @@ final class ClassCode {
                             target.getTag() == Opcodes.H_INVOKESTATIC);
                     body.calls().add(lambda);
                     section.onCall(lambda);
-                    pending.calls().add(lambda);
+                    // The method references in a wrapper of MyBatis-Plus only name columns, and no later call takes them.
+                    if (!descriptor.endsWith("/SFunction;")) {
+                        pending.calls().add(lambda);
+                    }
                 }
             }
         }

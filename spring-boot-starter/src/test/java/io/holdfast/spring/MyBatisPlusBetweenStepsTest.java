@@ -8,8 +8,10 @@ import com.baomidou.mybatisplus.annotation.TableId;
 import com.baomidou.mybatisplus.annotation.TableName;
 import com.baomidou.mybatisplus.core.MybatisConfiguration;
 import com.baomidou.mybatisplus.core.MybatisSqlSessionFactoryBuilder;
+import com.baomidou.mybatisplus.core.conditions.query.LambdaQueryWrapper;
 import com.baomidou.mybatisplus.core.conditions.query.QueryWrapper;
 import com.baomidou.mybatisplus.core.mapper.BaseMapper;
+import com.baomidou.mybatisplus.extension.activerecord.Model;
 import com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.inner.PaginationInnerInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.pagination.Page;
@@ -32,10 +34,15 @@ class MyBatisPlusBetweenStepsTest {
     private static final int CHANGES_A_PROPERTY = 4;
 
     @TableName("parcel")
-    static class Parcel {
+    @SuppressWarnings("serial") // never serialized
+    static class Parcel extends Model<Parcel> {
         @TableId
         public Long id = 3L;
         public Integer weight = 1;
+
+        public Integer getWeight() {
+            return weight;
+        }
     }
 
     interface Parcels extends BaseMapper<Parcel> {}
@@ -51,8 +58,9 @@ class MyBatisPlusBetweenStepsTest {
         @Override
         public void pay(int way) {
             if (way == CHANGES_A_PROPERTY) {
-                Parcel parcel = parcels.selectById(1L);
-                if (parcel.weight == 5) {
+                Parcel parcel = new Parcel().selectById(1L);
+                if (parcel.getWeight() == 5
+                        && !parcels.exists(new LambdaQueryWrapper<Parcel>().gt(Parcel::getWeight, 50))) {
                     step("repack", () -> new JdbcTemplate(db).execute("update parcel set weight = 6"));
                 }
                 return;
