@@ -24,7 +24,7 @@ final class Generator {
     private final int troublePercent;
     private Script.Fault restart;
     private int lastId;
-    /** Whether a Cancel, Compensate or undo starts the transaction that is being generated. A rejection would leave it pending. */
+    /** Whether a Cancel, Compensate or undo starts the transaction that is being generated, or one around it. A rejection would leave it pending. */
     private boolean isRefund;
 
     private Generator(long seed) {
@@ -157,7 +157,7 @@ final class Generator {
             style = Transaction.Style.MESSAGE;
         }
         boolean wasRefund = isRefund;
-        isRefund = operation == Operation.CANCEL || operation == Operation.COMPENSATE;
+        isRefund = wasRefund || operation == Operation.CANCEL || operation == Operation.COMPENSATE;
         Transaction nested = new Transaction(++lastId, style, Transaction.Ending.RETURNS, percent(30), false,
                 calls(style, depth));
         isRefund = wasRefund;
