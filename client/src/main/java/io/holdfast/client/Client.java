@@ -269,7 +269,7 @@ public final class Client implements Holdfast {
         } catch (RefusedException e) {
             return untold(gid, e, false);
         } catch (NoAnswerException e) {
-            return new Outcomes.Pending<>(gid, "the coordinator does not answer");
+            return unanswered(gid);
         }
     }
 
@@ -285,8 +285,15 @@ public final class Client implements Holdfast {
             TransactionStatus now = e.transaction();
             return now == null ? untold(gid, e, true) : Outcomes.of(now);
         } catch (NoAnswerException e) {
-            return new Outcomes.Pending<>(gid, "the coordinator does not answer");
+            return unanswered(gid);
         }
+    }
+
+    private static Outcome<Void> unanswered(String gid) {
+        return new Outcomes.Pending<>(gid,
+                Thread.currentThread().isInterrupted()
+                        ? "the thread was interrupted"
+                        : "the coordinator does not answer");
     }
 
     private Outcome<Void> learned(Outcome<Void> outcome) {
@@ -355,7 +362,7 @@ public final class Client implements Holdfast {
         } catch (RefusedException e) {
             return untold(gid, e, false);
         } catch (NoAnswerException e) {
-            return new Outcomes.Pending<>(gid, "the coordinator does not answer");
+            return unanswered(gid);
         }
     }
 

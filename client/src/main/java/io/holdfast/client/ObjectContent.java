@@ -51,6 +51,9 @@ final class ObjectContent {
     /** Containers of the JDK whose text shows their content. */
     private static final Pattern DESCRIBED = Pattern.compile("java\\.(nio\\.\\w+Buffer|io\\.(String|CharArray)Writer"
             + "|io\\.ByteArrayOutputStream|util\\.(BitSet|StringJoiner|\\w+Statistics|concurrent\\.atomic\\.\\w+))");
+    /** They keep their entries in transient fields, and are neither a map nor a collection. */
+    private static final ClassValue<Boolean> IS_MULTIMAP = matching(Pattern.compile(
+            "com\\.google\\.common\\.collect\\.[\\w$]*Multimap|org\\.apache\\.commons\\.collections4\\.multimap\\.\\w*Valued\\w*Map"));
     private static final ClassValue<Boolean> IS_OPAQUE = matching(INFRASTRUCTURE);
     private static final ClassValue<Boolean> IS_COROUTINE = matching(COROUTINE);
 
@@ -95,8 +98,24 @@ final class ObjectContent {
         List<@Nullable Object> content = new ArrayList<>(Fingerprint.fields(value, ObjectContent::isContent));
         if (value instanceof AbstractMap || value instanceof AbstractCollection) {
             content.addAll(ofPlatformObject(value));
+        } else if (IS_MULTIMAP.get(type)) {
+            content.addAll(ofMultimap(value));
         }
         return content;
+    }
+
+    private static List<@Nullable Object> ofMultimap(Object multimap) {
+        try {
+            List<@Nullable Object> content = new ArrayList<>();
+            for (String view : List.of("keys", "values")) {
+                Method getter = multimap.getClass().getMethod(view);
+                getter.trySetAccessible();
+                content.addAll(ofPlatformObject(getter.invoke(multimap)));
+            }
+            return content;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("the entries of " + multimap.getClass().getName() + " cannot be read", e);
+        }
     }
 
     /** A step that launches a coroutine in the scope of its workflow is recorded before that has run. */

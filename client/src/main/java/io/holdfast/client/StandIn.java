@@ -80,11 +80,11 @@ final class StandIn implements InvocationHandler {
             waiting.abort(lost);
             throw lost;
         }
-        String where = scope instanceof BranchScope branch
+        String problem = scope instanceof BranchScope branch
                 ? "in the " + name(branch.operation()) + " of branch " + branch.branch()
-                : "outside a transaction";
-        throw new NoTransactionException("", "branch " + contract.name() + " was called " + where
-                + ". Mark the method that calls it with @GlobalTransaction, or use holdfast.tcc()", null);
+                        + ". Call both branches from the body, or use holdfast.tcc() under the fence intent"
+                : "outside a transaction. Mark the method that calls it with @GlobalTransaction, or use holdfast.tcc()";
+        throw new NoTransactionException("", "branch " + contract.name() + " was called " + problem, null);
     }
 
     private static String name(Operation operation) {
