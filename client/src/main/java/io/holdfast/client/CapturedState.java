@@ -102,6 +102,10 @@ final class CapturedState {
         if (isSameContent(before, after)) {
             return false;
         }
+        if (ObjectContent.isOfWrapper(object.getClass())) {
+            // An added condition excludes rows.
+            return true;
+        }
         if (object instanceof Set<?> set && object.getClass().getName().startsWith("java.")) {
             return !set.containsAll(before);
         }

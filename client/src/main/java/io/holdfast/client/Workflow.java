@@ -101,7 +101,7 @@ public final class Workflow {
         RecordedSteps steps = RecordedSteps.current();
         if (steps == null || !(Scope.current() instanceof BranchScope workflow)) {
             throw new IllegalStateException(
-                    "step \"" + name + "\" is called outside a workflow, or on another thread than"
+                    "step \"" + name + "\" is called outside a workflow, in an undo, or on another thread than"
                             + " its action. A workflow is the action of a branch with the fence Fence.steps"
                             + " (holdfast.branches.NAME.fence=steps)");
         }

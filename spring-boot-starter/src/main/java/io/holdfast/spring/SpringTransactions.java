@@ -160,7 +160,7 @@ final class SpringTransactions implements Transactions {
                 public void beforeCommit(boolean isReadOnly) {
                     if (transaction.isRollbackOnly()) {
                         throw new IllegalStateException(
-                                "a listener has marked the transaction of the operation as rollback-only,"
+                                "the operation or a listener has marked its transaction as rollback-only,"
                                         + " or has caught the exception of a @Transactional method");
                     }
                 }

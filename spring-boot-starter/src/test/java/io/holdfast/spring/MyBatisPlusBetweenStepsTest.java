@@ -15,14 +15,17 @@ import com.baomidou.mybatisplus.extension.activerecord.Model;
 import com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.inner.PaginationInnerInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.pagination.Page;
+import io.holdfast.api.Operation;
 import javax.sql.DataSource;
 import org.apache.ibatis.mapping.Environment;
 import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSessionFactory;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Check P17 repeats a query as it was sent, whatever the workflow has done to its wrapper and page since. */
@@ -32,6 +35,7 @@ class MyBatisPlusBetweenStepsTest {
     private static final int TURNS_THE_PAGE = 2;
     private static final int CHANGES_THE_TOTAL = 3;
     private static final int CHANGES_A_PROPERTY = 4;
+    private static final int NARROWS_AN_UNDO = 5;
 
     @TableName("parcel")
     @SuppressWarnings("serial") // never serialized
@@ -65,6 +69,13 @@ class MyBatisPlusBetweenStepsTest {
                 }
                 return;
             }
+            if (way == NARROWS_AN_UNDO) {
+                QueryWrapper<Parcel> packed = new QueryWrapper<Parcel>().eq("id", 3);
+                step("pack", () -> parcels.insert(new Parcel()), () -> parcels.delete(packed));
+                packed.eq("weight", 7);
+                step("count", Long.class, () -> parcels.selectCount(packed));
+                return;
+            }
             QueryWrapper<Parcel> query = new QueryWrapper<Parcel>().ge("id", 1).orderByAsc("id");
             Page<Parcel> page = parcels.selectPage(new Page<>(1, 1), query);
             if (way == NARROWS_THE_WRAPPER) {
@@ -88,6 +99,22 @@ class MyBatisPlusBetweenStepsTest {
             CHANGES_THE_TOTAL + ", BATCH, P17] the result, 100/0/0",
             CHANGES_A_PROPERTY + ", SIMPLE, P17] the property weight, 100/0/0"})
     void onlyAChangeOfTheRowsCounts(int way, ExecutorType executor, String response, String account) {
+        application(executor).run(context -> {
+            assertThat(Banks.deliverPayment(context, way)).asString().contains(response);
+            assertThat(Banks.account(context)).isEqualTo(account);
+        });
+    }
+
+    @Test
+    void anUndoDoesNotRunWithANarrowedWrapper() {
+        application(ExecutorType.SIMPLE).run(context -> {
+            Banks.deliverPayment(context, NARROWS_AN_UNDO);
+            assertThat(Banks.deliver(context, Operation.COMPENSATE, NARROWS_AN_UNDO)).asString()
+                    .contains("a wrapper of MyBatis-Plus");
+        });
+    }
+
+    private static ApplicationContextRunner application(ExecutorType executor) {
         DataSource database = Banks.database();
         new JdbcTemplate(database)
                 .execute("create table parcel (id bigint, weight int); insert into parcel values (1, 5), (2, 7)");
@@ -101,9 +128,6 @@ class MyBatisPlusBetweenStepsTest {
         new MyBatisPlugins().postProcessAfterInitialization(sessions, "sessions");
         Parcels parcels = new SqlSessionTemplate(sessions, executor).getMapper(Parcels.class);
 
-        Banks.withWorkflow(database).withBean(Shipping.class, () -> new Shipping(database, parcels)).run(context -> {
-            assertThat(Banks.deliverPayment(context, way)).asString().contains(response);
-            assertThat(Banks.account(context)).isEqualTo(account);
-        });
+        return Banks.withWorkflow(database).withBean(Shipping.class, () -> new Shipping(database, parcels));
     }
 }
