@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Rows in a {@link FenceTable}; each step is a transaction. Thread-safe. */
 final class SqlIntentRows extends InDatabase<FenceTable> implements IntentRows, Routed {
+    /** An existing row takes a second attempt, also for a Try that begins just before its deadline. */
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
 
     private final Transactions transactions;
 
@@ -63,7 +65,8 @@ final class SqlIntentRows extends InDatabase<FenceTable> implements IntentRows, 
     }
 
     private <T> T transaction(Delivery delivery, Attempts.Body<T> body) throws Exception {
-        return Attempts.run(transactions, delivery.timeout(), () -> false, body);
+        Duration timeout = delivery.timeout().compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : delivery.timeout();
+        return Attempts.run(transactions, timeout, () -> false, body);
     }
 
     @Override
