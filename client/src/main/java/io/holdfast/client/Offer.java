@@ -158,7 +158,7 @@ final class Offer implements Participant {
                     .addKeyValue("operation", operation.wireName()).setCause(e)
                     .log("a participant has failed: {} of branch {} in transaction {}", operation.wireName(),
                             request.branchId(), request.gid());
-            return new Answer.Failed(e.toString());
+            return new Answer.Failed(Reasons.withDatabaseError(e));
         }
     }
 

@@ -2,6 +2,7 @@ package io.holdfast.client;
 
 import io.holdfast.api.RejectedException;
 import io.holdfast.client.link.Answer;
+import java.sql.SQLException;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,6 +41,13 @@ final class Reasons {
         }
         boolean splitsPair = Character.isHighSurrogate(reason.charAt(MAX_CHARS - 1));
         return reason.substring(0, splitsPair ? MAX_CHARS - 1 : MAX_CHARS);
+    }
+
+    /** A failure with the error of the database behind it, which a message such as "JDBC commit failed" omits. */
+    static String withDatabaseError(Throwable failure) {
+        String text = failure.toString();
+        return causes(failure, SQLException.class).flatMap(cause -> Stream.ofNullable(cause.getMessage())).findFirst()
+                .filter(error -> !text.contains(error)).map(error -> text + ": " + error).orElse(text);
     }
 
     /** The failure and its causes that have a type. */

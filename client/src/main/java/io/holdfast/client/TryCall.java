@@ -89,7 +89,9 @@ final class TryCall {
             throw e;
         } catch (Exception e) {
             throw new CancelledException(gid, "the Try of branch " + planned.contract().name() + " has failed: "
-                    + (e instanceof UndeclaredThrowableException ? e.getCause() : e), e);
+                    + Reasons.withDatabaseError(
+                            e instanceof UndeclaredThrowableException && e.getCause() != null ? e.getCause() : e),
+                    e);
         }
         boolean returnsHold = planned.contract().returnsHold();
         if (passage.result() == FenceResult.RAN) {
