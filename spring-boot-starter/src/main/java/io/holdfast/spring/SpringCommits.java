@@ -95,13 +95,9 @@ final class SpringCommits implements Commits {
         }
     }
 
-    /** Spring tests that mark before the listeners. If one of them sets it, Spring commits and then reports a rollback. */
     static void requireNotRollbackOnly(TransactionExecution transaction) {
-        if (TransactionSynchronizationManager.isSynchronizationActive() && transaction.isRollbackOnly()
-                && !markers().isEmpty()) {
-            throw new IllegalStateException("a listener has marked the transaction of a message as rollback-only,"
-                    + " or has caught the exception of a @Transactional method");
-        }
+        SpringTransactions.refuseRollbackOnly(TransactionSynchronizationManager.isSynchronizationActive()
+                && transaction.isRollbackOnly() && !markers().isEmpty(), "a message");
     }
 
     /** A listener that runs after the submission of a message may still abort the transaction. */

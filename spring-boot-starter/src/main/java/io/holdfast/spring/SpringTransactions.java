@@ -155,14 +155,9 @@ final class SpringTransactions implements Transactions {
         AtomicBoolean isCommitted = new AtomicBoolean();
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                /** Spring tests that mark before the listeners. If one of them sets it, Spring commits and then reports a rollback. */
                 @Override
                 public void beforeCommit(boolean isReadOnly) {
-                    if (transaction.isRollbackOnly()) {
-                        throw new IllegalStateException(
-                                "the operation or a listener has marked its transaction as rollback-only,"
-                                        + " or has caught the exception of a @Transactional method");
-                    }
+                    refuseRollbackOnly(transaction.isRollbackOnly(), "an operation");
                 }
 
                 @Override
@@ -184,6 +179,14 @@ final class SpringTransactions implements Transactions {
                 throw e;
             }
             LOG.error("A callback failed after the transaction of a branch had committed. It is not retried", e);
+        }
+    }
+
+    /** Spring tests that mark before the listeners. If one of them sets it, Spring commits and then reports a rollback. */
+    static void refuseRollbackOnly(boolean isMarked, String owner) {
+        if (isMarked) {
+            throw new IllegalStateException("the method or a listener has marked the transaction of " + owner
+                    + " as rollback-only, or has caught the exception of a @Transactional method");
         }
     }
 

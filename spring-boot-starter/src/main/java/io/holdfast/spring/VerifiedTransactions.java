@@ -114,7 +114,7 @@ final class VerifiedTransactions implements Transactions {
                         .anyMatch(callback -> ApplicationCallbacks.overrides(callback, "beforeCompletion"))
                         && TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder) {
                     TransactionSynchronizationManager
-                            .registerSynchronization(new LateVerification(last, holder.getConnection(), lateFailure));
+                            .registerSynchronization(new LateVerification(last, holder, lateFailure));
                     return;
                 }
                 try {
@@ -127,16 +127,17 @@ final class VerifiedTransactions implements Transactions {
     }
 
     /** Follows the application's {@code beforeCompletion} callbacks. No exception stops the commit then, but a closed connection does. */
-    private record LateVerification(LastStatement last, Connection connection,
+    private record LateVerification(LastStatement last, ConnectionHolder holder,
             AtomicReference<@Nullable Exception> failure) implements TransactionSynchronization {
 
         @Override
         public void beforeCompletion() {
             try {
+                SpringTransactions.refuseRollbackOnly(holder.isRollbackOnly(), "an operation");
                 last.run();
             } catch (SQLException | RuntimeException e) {
                 failure.set(e);
-                try (connection) {
+                try (Connection connection = holder.getConnection()) {
                     connection.rollback();
                 } catch (SQLException later) {
                     e.addSuppressed(later);

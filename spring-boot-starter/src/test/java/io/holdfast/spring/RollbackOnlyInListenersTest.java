@@ -49,6 +49,37 @@ class RollbackOnlyInListenersTest {
         });
     }
 
+    static class LateBank extends Banks.Bank {
+        private final TransactionTemplate transaction;
+
+        LateBank(DataSource db, TransactionTemplate transaction) {
+            super(db);
+            this.transaction = transaction;
+        }
+
+        @Override
+        public void hold(int amount) {
+            super.hold(amount);
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void beforeCompletion() {
+                    transaction.executeWithoutResult(status -> {
+                        Banks.move(db, "free", "spent", 3);
+                        status.setRollbackOnly();
+                    });
+                }
+            });
+        }
+    }
+
+    @Test
+    void alsoIfTheMarkComesFromTheLastCallback() {
+        Banks.with(LateBank.class).run(context -> {
+            assertThatThrownBy(Banks.hold(context, 30)::get).hasStackTraceContaining("rollback-only");
+            assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
+        });
+    }
+
     @Test
     void soIsASender() {
         Banks.with(Banks.Till.class).run(context -> {
