@@ -127,6 +127,13 @@ final class ClassCode {
         }
     }
 
+    /**
+     * A call in a method.
+     *
+     * @param line negative if the class has no line numbers
+     */
+    record Position(Class<?> type, String signature, int line, String callee) {}
+
     private final @Nullable ClassLoader loader;
     private final Predicate<Member> excludesLambdas;
     private final Map<Class<?>, Map<String, Body>> classes = new HashMap<>();
@@ -171,6 +178,22 @@ final class ClassCode {
     /** The methods that a class declares, by signature. */
     Map<String, Body> methods(Class<?> type) {
         return classes.computeIfAbsent(type, this::parse);
+    }
+
+    /** The part of a method that follows a call. Without line numbers, that is all of it. */
+    static Body after(Position position) {
+        Body rest = Body.empty("");
+        read(position.type(), ClassReader.SKIP_FRAMES, new ClassVisitor(SpringAsmInfo.ASM_VERSION) {
+            @Override
+            public @Nullable MethodVisitor visitMethod(int access, String name, String descriptor, String generics,
+                    String[] exceptions) {
+                return position.signature().equals(name + descriptor)
+                        ? new InstructionsAfter(position,
+                                new Instructions(rest, new CriticalSection(access, rest.locked())))
+                        : null;
+            }
+        });
+        return rest;
     }
 
     /** Whether a call may have an instance of this class, or the class itself, as its receiver. */

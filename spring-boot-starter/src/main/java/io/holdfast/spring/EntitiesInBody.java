@@ -27,6 +27,9 @@ final class EntitiesInBody implements BodyChecks.Check {
     /** Those of an independent block, which may save its own changes. They are watched from its end. */
     private final Map<Object, Supplier<LoadedEntity>> ofBlock = new IdentityHashMap<>(0);
 
+    /** Those that the body has received, with the callers that may save them. */
+    private final Map<Object, LaterWrites> arguments = new IdentityHashMap<>(0);
+
     static EntityLoads.Observer observerOf(SessionFactory sessions) {
         WATCHED.add(sessions);
         return EntitiesInBody::add;
@@ -37,16 +40,21 @@ final class EntitiesInBody implements BodyChecks.Check {
      *
      * @param input the body or its arguments. A caller that passes an entity may save it afterwards
      */
-    static void beforeBody(@Nullable Object input) {
+    static void beforeBody(@Nullable Object input, LaterWrites callers) {
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             Map<Object, EntityEntry> entities = StaleEntities.loadedBy(session);
             if (!entities.isEmpty() && WATCHED.contains(session.getFactory())) {
-                if (input != null) {
-                    HeldObjects.all(input).forEach(entities::remove);
-                }
                 entities.forEach((entity, entry) -> add(entity, entry.getPersister(), session));
+                EntitiesInBody body = BodyChecks.current(EntitiesInBody.class, EntitiesInBody::new);
+                if (input != null && body != null) {
+                    body.passedBy(callers, HeldObjects.all(input).stream().filter(entities::containsKey).toList());
+                }
             }
         }
+    }
+
+    private synchronized void passedBy(LaterWrites callers, List<Object> entities) {
+        entities.forEach(entity -> arguments.put(entity, callers));
     }
 
     private static void add(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
@@ -83,7 +91,9 @@ final class EntitiesInBody implements BodyChecks.Check {
     @Override
     public synchronized void verify(List<Object> payloads) {
         HeldObjects.inPayload(payloads).forEach(loaded::remove);
-        loaded.values().stream().flatMap(entity -> entity.unsavedAttribute().stream()).findFirst()
+        arguments.entrySet().stream().findAny().filter(any -> any.getValue().arePossible(any.getKey()))
+                .ifPresent(any -> arguments.keySet().forEach(loaded::remove));
+        loaded.values().stream().flatMap(entity -> entity.lostAttribute().stream()).findFirst()
                 .ifPresent(attribute -> {
                     throw new IllegalStateException("[holdfast " + CODE + "] " + attribute + " was changed in a global"
                             + " transaction, which is no database transaction and does not save it. Change it in a"

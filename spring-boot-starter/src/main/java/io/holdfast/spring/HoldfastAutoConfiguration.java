@@ -12,6 +12,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -39,9 +40,10 @@ import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
 public class HoldfastAutoConfiguration {
 
     /** An application that only calls branches may have no database, and then no transactions of Spring. */
-    private static Surroundings surroundings(ObjectProvider<TenantSource> tenants) {
+    private static Surroundings surroundings(ObjectProvider<TenantSource> tenants,
+            ConfigurableListableBeanFactory beans) {
         return Library.TRANSACTIONS.isPresent()
-                ? new SpringSurroundings(tenants)
+                ? new SpringSurroundings(tenants, beans)
                 : new Surroundings() {
                     @Override
                     public @Nullable String tenant() {
@@ -67,12 +69,13 @@ public class HoldfastAutoConfiguration {
 
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean(Holdfast.class)
-    Client holdfast(HoldfastSettings settings, ListableBeanFactory beans, ObjectProvider<TenantSource> tenants) {
+    Client holdfast(HoldfastSettings settings, ConfigurableListableBeanFactory beans,
+            ObjectProvider<TenantSource> tenants) {
         Map<String, String> known = settings.forClient();
         if (Library.hasClass("org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider")) {
             ConnectionPools.slots(beans).ifPresent(slots -> known.putIfAbsent("holdfast.slots", String.valueOf(slots)));
         }
-        return Client.connect(known, surroundings(tenants));
+        return Client.connect(known, surroundings(tenants, beans));
     }
 
     @Bean

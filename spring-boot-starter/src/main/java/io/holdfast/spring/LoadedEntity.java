@@ -94,18 +94,9 @@ final class LoadedEntity {
         return inSession(() -> ((Session) session).sessionWithOptions().connection().openSession(), i -> false);
     }
 
-    /** As {@link #lostAttribute}, but a number counts only if its row has the original: a branch may compute it anew. */
-    Optional<String> unsavedAttribute() {
-        return inOwnSession(i -> !isTime(i) && !(persister.getValue(entity, i) instanceof Number));
-    }
-
     /** The name of an attribute that has changed, while the database has another value. */
     Optional<String> lostAttribute() {
-        return inOwnSession(i -> !isTime(i));
-    }
-
-    private Optional<String> inOwnSession(IntPredicate needsSameValue) {
-        return inSession(session.getFactory()::openSession, needsSameValue);
+        return inSession(session.getFactory()::openSession, i -> !isTime(i));
     }
 
     /** Opens the other session only if something has changed. */

@@ -166,7 +166,15 @@ final class ReachableCode {
 
     /** The code that the methods, constructors and static initializer of a class reach, if their signatures are selected. */
     CodeRegion regionOf(Class<?> type, Predicate<String> isSelected) {
-        List<ClassCode.Body> own = code.closure(type, code.methods(type).keySet().stream().filter(isSelected).toList());
+        return regionIn(type, code.closure(type, code.methods(type).keySet().stream().filter(isSelected).toList()));
+    }
+
+    /** The code that a method reaches after a call. */
+    CodeRegion regionAfter(ClassCode.Position position) {
+        return regionIn(position.type(), code.closure(position.type(), ClassCode.after(position)));
+    }
+
+    private CodeRegion regionIn(Class<?> type, List<ClassCode.Body> own) {
         return region(own, follow(callsIn(own, own, new Call("", type, null, "<clinit>()V"))));
     }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -21,8 +22,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class SpringSurroundings implements Surroundings {
 
     private final ObjectProvider<TenantSource> tenants;
+    private final LaterWrites callers;
 
-    SpringSurroundings(ObjectProvider<TenantSource> tenants) {
+    SpringSurroundings(ObjectProvider<TenantSource> tenants, ConfigurableListableBeanFactory beans) {
+        this.callers = new LaterWrites(beans);
         this.tenants = tenants;
     }
 
@@ -123,7 +126,7 @@ final class SpringSurroundings implements Surroundings {
     @Override
     public void beforeBody(@Nullable Object input) {
         if (Library.HIBERNATE.isPresent()) {
-            EntitiesInBody.beforeBody(input);
+            EntitiesInBody.beforeBody(input, callers);
         }
     }
 
