@@ -45,6 +45,14 @@ public final class Fingerprint {
         }
     };
 
+    private static final ClassValue<Boolean> HAS_EQUALS = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return !Proxies.isProxy(type) && hierarchy(type).flatMap(level -> Stream.of(level.getDeclaredMethods()))
+                    .anyMatch(method -> method.getName().equals("equals"));
+        }
+    };
+
     private static final ClassValue<Boolean> IS_DATA = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
@@ -194,9 +202,7 @@ public final class Fingerprint {
 
     /** Proxies declare it too, and stand for services. */
     public static boolean hasEquals(Class<?> type) {
-        return !Proxies.isProxy(type) && hierarchy(type)
-                .flatMap(level -> Stream.of(level.getDeclaredMethods()))
-                .anyMatch(method -> method.getName().equals("equals"));
+        return HAS_EQUALS.get(type);
     }
 
     /** Whether it has no collaborators. */
