@@ -1,7 +1,9 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Operation;
+import io.holdfast.api.RejectedException;
 import io.holdfast.client.link.BranchRequest;
+import io.holdfast.fence.DatabaseFault;
 import io.holdfast.fence.Fence;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +38,8 @@ final class BranchScope extends Scope {
     private final Queue<Runnable> finalChecks = new ConcurrentLinkedQueue<>();
     private @Nullable StepInputs stepInputs;
     private volatile boolean hasGivenKey;
+    private volatile @Nullable DatabaseFault fault;
+    private volatile Object run = new Object();
     /** The only thread that may write; null if any may. */
     private volatile @Nullable Thread writer;
 
@@ -206,8 +210,15 @@ final class BranchScope extends Scope {
                 || part == Part.METHOD && (operation() == Operation.TRY || operation() == Operation.ACTION);
     }
 
+    /** Identifies the current attempt of the method. */
+    Object run() {
+        return run;
+    }
+
     /** Called before each attempt of the method, so that a retry by advice derives the same gids. */
     void restart() {
+        run = new Object();
+        fault = null;
         positions.restart();
         stepInputs = null;
         sagas.forgetAsked();
@@ -227,6 +238,18 @@ final class BranchScope extends Scope {
 
     void checkAtEnd(Runnable check) {
         finalChecks.add(check);
+    }
+
+    void failedInDatabase(DatabaseFault found) {
+        fault = found;
+    }
+
+    /** Called when its code has rejected. */
+    void requireNoFaultBefore(RejectedException rejection) {
+        DatabaseFault found = fault;
+        if (found != null) {
+            found.refuse(rejection);
+        }
     }
 
     /** Called when its code has returned. */

@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import io.holdfast.fence.DatabaseFault;
+import java.sql.Connection;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -111,6 +113,13 @@ public final class CurrentScope {
         }
     }
 
+    /** Called before a transaction of this thread is rolled back. After a fault in it, the operation or step cannot reject. */
+    public static void beforeRollback(Connection transaction) {
+        if (Scope.current() instanceof BranchScope branch) {
+            DatabaseFault.of(transaction).ifPresent(branch::failedInDatabase);
+        }
+    }
+
     /** Called before advice inside the fence repeats the operation of this thread, which then derives the same gids as after a redelivery. */
     public static void beforeRetry(@Nullable Exception failure) {
         if (Scope.current() instanceof BranchScope branch) {
@@ -119,6 +128,18 @@ public final class CurrentScope {
             }
             branch.restart();
         }
+    }
+
+    /**
+     * Identifies the run of the operation on this thread. A retry by advice is another run.
+     *
+     * @throws IllegalStateException outside an operation
+     */
+    public static Object run() {
+        if (Scope.current() instanceof BranchScope branch) {
+            return branch.run();
+        }
+        throw new IllegalStateException("no operation of a branch runs on this thread");
     }
 
     /** Whether no Cancel or Compensate would run if the Try or action of this thread failed. */

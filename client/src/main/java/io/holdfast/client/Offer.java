@@ -248,6 +248,7 @@ final class Offer implements Participant {
             scope.runFinalChecks();
             throw commits;
         } catch (RejectedException rejection) {
+            scope.requireNoFaultBefore(rejection);
             scope.attempts().requireAllReached();
             throw rejection;
         }

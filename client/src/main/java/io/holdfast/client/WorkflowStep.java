@@ -66,6 +66,14 @@ final class WorkflowStep<T extends @Nullable Object> {
         }
     }
 
+    /** The step runs again, so a key or Saga that it has used keeps its position. */
+    private void requireNoFaultBefore(RejectedException rejection) {
+        if (scope.hasGivenKey() || scope.sagas().hasStarted()) {
+            steps.keepPosition();
+        }
+        scope.requireNoFaultBefore(rejection);
+    }
+
     /** Returns the result as JSON. A result that a later run could not restore is refused in this one. */
     private String run() throws Exception {
         CapturedState variables = new CapturedState(work, workflow.participant(), steps);
@@ -75,6 +83,7 @@ final class WorkflowStep<T extends @Nullable Object> {
             result = callWork();
         } catch (RejectedException recorded) {
             requireUnchanged(threadLocals);
+            requireNoFaultBefore(recorded);
             requireUnchanged(variables, "step");
             requireNoHiddenWait();
             requireNoSaga(recorded);

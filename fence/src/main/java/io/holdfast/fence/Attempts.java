@@ -1,5 +1,6 @@
 package io.holdfast.fence;
 
+import io.holdfast.api.RejectedException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -30,8 +31,14 @@ final class Attempts {
         for (int attempt = 1;; attempt++) {
             boolean known = met;
             try {
-                return transactions.run(left,
-                        connection -> body.run(TimedConnection.of(connection, deadlineNanos), known));
+                return transactions.run(left, connection -> {
+                    try {
+                        return body.run(TimedConnection.of(connection, deadlineNanos), known);
+                    } catch (RejectedException rejection) {
+                        DatabaseFault.of(connection).ifPresent(fault -> fault.refuse(rejection));
+                        throw rejection;
+                    }
+                });
             } catch (SQLException e) {
                 boolean duplicate = SqlErrors.isDuplicate(e);
                 left = Duration.ofNanos(deadlineNanos - System.nanoTime());

@@ -131,6 +131,10 @@ public final class MessageMarkers {
                 return;
             }
         } catch (SQLException e) {
+            if (SqlErrors.isSessionLost(e)) {
+                throw new IllegalStateException("message " + gid + " is not sent, because its transaction has lost its"
+                        + " connection to the database", e);
+            }
             failure = e;
         }
         throw new IllegalStateException("the database has rolled back message " + gid + " with the writes before it."

@@ -74,7 +74,7 @@ public final class ShardedConnections {
         Collection<Map.Entry<String, Connection>> physical = localConnections(driver, subject);
         if (physical.size() > 1) {
             for (Map.Entry<String, Connection> entry : physical) {
-                if (mayHaveWritten(entry.getValue())) {
+                if (!isUnused(entry.getValue()) && mayHaveWritten(entry.getValue())) {
                     written.add(entry.getKey());
                 }
             }
@@ -93,7 +93,8 @@ public final class ShardedConnections {
     /** The connections that a transaction has used so far: itself, unless it is sharded. None in a distributed transaction. */
     static List<Connection> physical(Connection transaction, String subject) throws SQLException {
         return DRIVER != null && isSharded(transaction)
-                ? localConnections(transaction.unwrap(DRIVER), subject).stream().map(Map.Entry::getValue).toList()
+                ? localConnections(transaction.unwrap(DRIVER), subject).stream().map(Map.Entry::getValue)
+                        .filter(physical -> !isUnused(physical)).toList()
                 : List.of(transaction);
     }
 
@@ -116,7 +117,6 @@ public final class ShardedConnections {
     }
 
     /** By the names of their data sources; none in a distributed transaction. ShardingSphere has no public accessor for them. */
-    @SuppressWarnings("unchecked")
     private static Collection<Map.Entry<String, Connection>> localConnections(Object driver, String subject) {
         try {
             Object connections = call(driver, "getDatabaseConnectionManager");
@@ -125,17 +125,32 @@ public final class ShardedConnections {
                         + " ShardingSphere rolls back instead of committing, even after a savepoint. Let the exception"
                         + " propagate, or avoid it with \"on conflict\"");
             }
-            if (!isLocalOf(connections)) {
-                return List.of();
-            }
-            Field cached = connections.getClass().getDeclaredField("cachedConnections");
-            cached.setAccessible(true);
-            return (Collection<Map.Entry<String, Connection>>) cached.getType().getMethod("entries")
-                    .invoke(cached.get(connections));
+            return isLocalOf(connections) ? cachedBy(connections) : List.of();
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this version of ShardingSphere does not show which databases a transaction"
                     + " uses; allowed: 5.4 and 5.5, or the fence intent", e);
         }
+    }
+
+    /** As {@link #physical}, also after a failed statement and in a distributed transaction. */
+    static List<Connection> opened(Connection transaction) throws SQLException {
+        try {
+            return DRIVER != null && !transaction.isClosed() && isSharded(transaction)
+                    ? cachedBy(call(transaction.unwrap(DRIVER), "getDatabaseConnectionManager")).stream()
+                            .map(Map.Entry::getValue).toList()
+                    : List.of(transaction);
+        } catch (ReflectiveOperationException unknownVersion) {
+            return List.of(transaction);
+        }
+    }
+
+    @SuppressWarnings("unchecked")
+    private static Collection<Map.Entry<String, Connection>> cachedBy(Object connections)
+            throws ReflectiveOperationException {
+        Field cached = connections.getClass().getDeclaredField("cachedConnections");
+        cached.setAccessible(true);
+        return (Collection<Map.Entry<String, Connection>>) cached.getType().getMethod("entries")
+                .invoke(cached.get(connections));
     }
 
     private static boolean isRollbackOnly(Object connections) throws ReflectiveOperationException {
@@ -157,6 +172,11 @@ public final class ShardedConnections {
 
     private static Object call(Object target, String method) throws ReflectiveOperationException {
         return target.getClass().getMethod(method).invoke(target);
+    }
+
+    /** ShardingSphere takes any connection for metadata, also one to a standby, which refuses every serializable statement. */
+    private static boolean isUnused(Connection physical) {
+        return DriverState.of(physical) == DriverState.IDLE;
     }
 
     /** MariaDB and MySQL only tell whether a table was used. */

@@ -45,6 +45,17 @@ final class SqlErrors {
         return isRetryable(error) && !isLockTimeout(error) || isSessionLost(error);
     }
 
+    /** PostgreSQL refuses a statement after an earlier one has failed. */
+    static boolean isAborted(SQLException error) {
+        return "25P02".equals(error.getSQLState());
+    }
+
+    /** Whether the session or the server has failed, whatever the data is: for lack of resources, or by a shutdown, failover or migration. */
+    static boolean isFault(SQLException error) {
+        return isSessionLost(error)
+                || String.valueOf(error.getSQLState()).matches("(0A|26|34|53|58|72|XX)...|57P..|25006");
+    }
+
     /** A driver for failover continues in a new session after this. */
     static boolean isSessionLost(SQLException error) {
         return error instanceof SQLTransientConnectionException

@@ -50,8 +50,8 @@ public final class RedisFence implements Fence, AutoCloseable {
     private final Accounts accounts;
     private final Fence branches;
     private final Duration actionRetention;
-    /** What each running method has named. */
-    private final Map<TransactionContext, Set<String>> named = Collections.synchronizedMap(new WeakHashMap<>());
+    /** What each run of a method has named. */
+    private final Map<Object, Set<String>> named = Collections.synchronizedMap(new WeakHashMap<>());
     /** For each running method, the calls that failed without a response from Redis and have not succeeded since. */
     private final Map<TransactionContext, Map<String, RuntimeException>> unresolved = Collections
             .synchronizedMap(new WeakHashMap<>());
@@ -228,8 +228,7 @@ public final class RedisFence implements Fence, AutoCloseable {
 
     /** A second call in the same method would change nothing, which nobody expects who writes it. */
     private long once(Accounts.Move move, ToLongFunction<Accounts.Reply> result) {
-        Set<String> before = named.computeIfAbsent(TransactionContext.current(),
-                context -> ConcurrentHashMap.newKeySet());
+        Set<String> before = named.computeIfAbsent(CurrentScope.run(), run -> ConcurrentHashMap.newKeySet());
         String name = nameOf(move);
         if (!before.add(name)) {
             throw new IllegalStateException(name + " is called twice in one method of a branch, where only one call"

@@ -12,6 +12,7 @@ import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
+import io.holdfast.client.CurrentScope;
 import io.holdfast.client.link.Answer;
 import io.holdfast.components.FreePort;
 import io.holdfast.fence.Delivery;
@@ -217,6 +218,21 @@ class RedisFenceIT {
             assertThat(twice.deliver(gid, TRY, ONE)).asString().contains("called twice");
             assertThat(twice.deliver(gid, CANCEL, ONE)).isInstanceOf(Answer.Done.class);
             assertThat(amounts()).containsExactly("5", "0");
+        }
+    }
+
+    @Test
+    void aRetryByAdviceMayNameItAgain() {
+        try (Shelf retried = new Shelf(fence, new Stocked() {
+            @Override
+            public void reserve(Wish wish) {
+                fence.hold("tea", 1);
+                CurrentScope.beforeRetry(null);
+                fence.hold("tea", 1);
+            }
+        })) {
+            assertThat(retried.deliver(gid, TRY, ONE)).isInstanceOf(Answer.Done.class);
+            assertThat(amounts()).containsExactly("4", "1");
         }
     }
 

@@ -201,7 +201,8 @@ final class AdvisedOperation {
                 Object result = proceed(invocation);
                 if (isTransactional && DeclaredTransaction.isRollbackOnly()) {
                     throw new IllegalStateException(name() + " returned normally, but its transaction is marked"
-                            + " rollback-only. Throw RejectedException to reject the call");
+                            + " rollback-only: it has called setRollbackOnly(), or caught the exception of a @Transactional method."
+                            + " Throw RejectedException to reject the call");
                 }
                 failure = null;
                 hasReturned = true;

@@ -68,6 +68,13 @@ final class SeparateTransactions {
         }
     }
 
+    static void beforeRollback(TransactionManager manager) {
+        ConnectionHolder holder = CurrentScope.isActive() ? holderOn(TransactionGuard.databaseOf(manager)) : null;
+        if (holder != null) {
+            CurrentScope.beforeRollback(holder.getConnection());
+        }
+    }
+
     /** Spring would report a rollback by the database as a commit, and a listener may then send a message or start a Saga. */
     private static void requireCommitBeforeListeners(TransactionManager manager) {
         String listener = TransactionSynchronizationManager.isSynchronizationActive()

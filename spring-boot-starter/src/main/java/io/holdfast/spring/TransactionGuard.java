@@ -100,6 +100,9 @@ final class TransactionGuard implements BeanPostProcessor {
 
         @Override
         public void beforeRollback(TransactionExecution transaction) {
+            if (Library.JDBC.isPresent() && transaction.isNewTransaction()) {
+                SeparateTransactions.beforeRollback(manager);
+            }
             if (transaction.isNewTransaction() && !transaction.isReadOnly()
                     && transaction instanceof AbstractTransactionStatus status && status.isLocalRollbackOnly()) {
                 SilentRollbacks.rolledBack(transaction.getTransactionName());
