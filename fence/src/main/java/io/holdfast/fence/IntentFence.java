@@ -28,6 +28,8 @@ final class IntentFence implements Fence, Routed {
     private static final int TIMEOUTS = 2;
     private static final int MAX_UNDO_ATTEMPTS = 5;
     private static final Duration MAX_OUTAGE = Duration.ofMinutes(10);
+    /** A closed pool stays closed, as after a shutdown of the application, unless a router replaces it. */
+    private static final Duration MAX_POOL_CHANGE = Duration.ofSeconds(3);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
     /** For each operation the state that is stored before its method runs, or instead of that, by the state found. */
     private static final Map<Operation, Map<String, String>> BEGINNINGS = new EnumMap<>(Operation.class);
@@ -137,7 +139,8 @@ final class IntentFence implements Fence, Routed {
                 if (endedNanos - overdueNanos < 0) {
                     throw e;
                 }
-                if (System.nanoTime() - endedNanos > MAX_OUTAGE.toNanos() || Thread.currentThread().isInterrupted()) {
+                Duration limit = SqlErrors.isPoolClosed(e) ? MAX_POOL_CHANGE : MAX_OUTAGE;
+                if (System.nanoTime() - endedNanos > limit.toNanos() || Thread.currentThread().isInterrupted()) {
                     throw new IllegalStateException(delivery.call() + " ended after its timeout, and its fence cannot"
                             + " be reached. If the branch was cancelled, release by hand what it holds", e);
                 }

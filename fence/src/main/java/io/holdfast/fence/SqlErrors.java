@@ -56,6 +56,13 @@ final class SqlErrors {
                 || String.valueOf(error.getSQLState()).matches("(0A|26|34|53|58|72|XX)...|57P..|25006");
     }
 
+    /** The pools report that without an SQL state, and Spring wraps their exception once. */
+    static boolean isPoolClosed(Exception failure) {
+        return (failure instanceof SQLException ? failure : failure.getCause()) instanceof SQLException error
+                && error.getSQLState() == null
+                && String.valueOf(error.getMessage()).matches("(?i).*(data ?source|pool).* (been|already|is) closed.*");
+    }
+
     /** A driver for failover continues in a new session after this. */
     static boolean isSessionLost(SQLException error) {
         return error instanceof SQLTransientConnectionException
