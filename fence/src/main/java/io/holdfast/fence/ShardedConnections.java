@@ -82,7 +82,7 @@ public final class ShardedConnections {
         if (written.size() > 1) {
             throw new IllegalStateException(subject + " uses the databases " + written
                     + ", which ShardingSphere commits one after the other: a failure in between would lose or repeat"
-                    + " it. On MariaDB and MySQL a read counts too, as does a statement that is sent to all shards."
+                    + " it. On MariaDB and MySQL a read counts too, as does a statement that is sent to all shards (see sql-show)."
                     + " Keep its data and the fence table in one database, use ShardingSphere's XA transactions,"
                     + " or give a branch that is no workflow the fence intent and idempotent methods. Read/write splitting needs"
                     + " transactionalReadQueryStrategy: PRIMARY. If a database is named twice, set"

@@ -32,7 +32,7 @@ import org.springframework.util.ReflectionUtils;
  *
  * @param between the fields that the code between the steps uses
  * @param byStep  by the name of a step, the fields that it uses of classes which it neither loads nor creates itself
- * @param throughInterfaces by the class of an object, the fields behind the interfaces by which the code between the steps may call it
+ * @param throughInterfaces by the class of an object, the fields behind the interfaces by which the code between the steps may call it; all fields if the class files do not show the steps
  * @param copies  whether the code between the steps calls a library that copies properties by their names
  */
 record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep,
@@ -59,6 +59,9 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep,
         boolean copies = false;
         try {
             for (Method action : definition.operations().stream().filter(ParticipantDefinition::isAction).toList()) {
+                if (code.hidesSteps(action)) {
+                    return new DecidingReads(Set.of(), Map.of(), DecidingReads::allFields, false);
+                }
                 CodeRegion region = outside.regionOf(action);
                 fields(outside, region).forEach(between::add);
                 region.calls().stream().map(Call::type)
@@ -80,6 +83,14 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep,
             LOG.debug("The reads of branch {} cannot be checked", definition.branch(), e);
             return NONE;
         }
+    }
+
+    private static Set<Field> allFields(Class<?> type) {
+        Set<Field> fields = new HashSet<>();
+        ReflectionUtils.doWithFields(type, fields::add,
+                field -> !Modifier.isStatic(field.getModifiers())
+                        && !ReachableCode.isLibrary(field.getDeclaringClass()));
+        return fields;
     }
 
     /** The class files do not show which class an interface stands for, so each of its methods counts. */

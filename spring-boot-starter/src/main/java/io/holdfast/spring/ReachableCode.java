@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.Client;
+import io.holdfast.client.Workflow;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -331,12 +332,35 @@ final class ReachableCode {
     private List<Call> callsOf(Call caller) {
         Object self = self(caller);
         if (self != null && self.getClass().isHidden() && !caller.type().isInterface()) {
-            // A lambda has no class file. It may use whatever it has captured.
-            return Stream.of(self.getClass().getDeclaredFields()).flatMap(field -> values(field, self))
-                    .map(value -> callOn(pathThrough(caller), value, caller.signature())).toList();
+            return callsOfLambda(self, caller);
         }
         List<ClassCode.Body> bodies = code.closure(caller.type(), List.of(caller.signature()));
         return callsIn(bodies, bodies, caller);
+    }
+
+    /** A lambda has no class file. It may also use whatever it has captured. */
+    private List<Call> callsOfLambda(Object lambda, Call caller) {
+        String path = pathThrough(caller);
+        List<Object> captured = Stream.of(lambda.getClass().getDeclaredFields()).flatMap(field -> values(field, lambda))
+                .toList();
+        List<Call> calls = new ArrayList<>();
+        captured.forEach(value -> calls.add(callOn(path, value, caller.signature())));
+        for (ClassCode.Member target : StoredLambdas.targetsOf(lambda.getClass(), code)) {
+            Class<?> owner = code.load(target.owner());
+            if (owner != null && !Client.isContract(owner)) {
+                List<Call> onValues = captured.stream().filter(owner::isInstance)
+                        .map(value -> callOn(path, value, target.signature())).toList();
+                calls.addAll(onValues.isEmpty() ? callsOnBeans(path, owner, target) : onValues);
+            }
+        }
+        return calls;
+    }
+
+    /** Whether the class file of a workflow shows none of its steps, which it may reach by reflection or an event. */
+    boolean hidesSteps(Method action) {
+        List<ClassCode.Body> bodies = regionOf(action).bodies();
+        return !bodies.isEmpty() && bodies.stream().flatMap(body -> body.calls().stream())
+                .noneMatch(call -> call.owner().equals(Workflow.class.getName()));
     }
 
     /** @param context the code whose fields may hold the receivers */

@@ -20,10 +20,12 @@ import org.springframework.asm.Type;
  *
  * @param savesObjects whether an undo writes, or filters by, a whole entity that it has not loaded itself
  * @param parameters   the classes of the objects that such an undo passes to a statement of a mapper, which may read any of their fields
+ * @param isUnknown    whether the class files do not show the steps, so that every field counts
  */
-record UndoReads(Set<Property> properties, boolean savesObjects, Set<String> parameters) implements Predicate<Field> {
+record UndoReads(Set<Property> properties, boolean savesObjects, Set<String> parameters,
+        boolean isUnknown) implements Predicate<Field> {
 
-    static final UndoReads NONE = new UndoReads(Set.of(), false, Set.of());
+    static final UndoReads NONE = new UndoReads(Set.of(), false, Set.of(), false);
 
     private static final Logger LOG = LoggerFactory.getLogger(UndoReads.class);
     private static final Pattern WITH_UNDO = Pattern.compile("step\\(.*(Runnable;Ljava/lang/Runnable|Consumer);\\).*");
@@ -50,7 +52,9 @@ record UndoReads(Set<Property> properties, boolean savesObjects, Set<String> par
                             .collect(Collectors.toUnmodifiableSet()),
                     withoutLoading.stream().anyMatch(call -> SAVES.matcher(call.signature()).matches()),
                     withoutLoading.stream().filter(WritingCalls::includes).flatMap(UndoReads::parameters)
-                            .collect(Collectors.toUnmodifiableSet()));
+                            .collect(Collectors.toUnmodifiableSet()),
+                    definition.operations().stream().filter(ParticipantDefinition::isAction)
+                            .anyMatch(code::hidesSteps));
         } catch (LinkageError | TypeNotPresentException e) {
             LOG.debug("The undos of branch {} cannot be checked", definition.branch(), e);
             return NONE;
@@ -76,7 +80,7 @@ record UndoReads(Set<Property> properties, boolean savesObjects, Set<String> par
     @Override
     public boolean test(Field field) {
         String name = field.getName().toLowerCase(Locale.ROOT);
-        return parameters.contains(field.getDeclaringClass().getName())
+        return isUnknown || parameters.contains(field.getDeclaringClass().getName())
                 || savesObjects && Fingerprint.isEntity(field.getDeclaringClass()) || properties.stream().anyMatch(
                         property -> property.name().equals(name)
                                 && field.getDeclaringClass().isAssignableFrom(property.type()));

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntConsumer;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.apache.ibatis.annotations.Select;
@@ -40,6 +41,7 @@ import org.springframework.data.repository.CrudRepository;
 import org.springframework.data.repository.CrudRepositoryExtensionsKt;
 import org.springframework.data.repository.Repository;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /** A step must not change what its workflow reads with MyBatis and uses between steps. */
 class QueriesBetweenStepsTest {
@@ -221,6 +223,54 @@ class QueriesBetweenStepsTest {
                     }
                 }).run(context -> assertThat(Banks.deliverPayment(context, 30)).asString()
                         .contains("P17] the property spent"));
+    }
+
+    static class Dispatcher extends Banks.Till {
+        private final Accounts accounts;
+        private final Map<String, IntConsumer> byType = Map.of("payout", this::payout, "gift", amount -> gift(amount));
+
+        Dispatcher(DataSource db, Accounts accounts) {
+            super(db);
+            this.accounts = accounts;
+        }
+
+        @Override
+        public void pay(int amount) {
+            Objects.requireNonNull(byType.get(amount == 1 ? "gift" : "payout")).accept(amount);
+        }
+
+        private void gift(int amount) {
+            Account account = accounts.find();
+            step("pay", () -> Banks.move(db, "free", "spent", amount));
+            step("note", () -> Banks.move(db, "free", "spent", account.held));
+        }
+
+        void payout(int amount) {
+            Funds funds = accounts.funds();
+            step("empty", () -> Banks.move(db, "free", "held", amount));
+            step("credit", () -> Banks.move(db, "held", "spent", funds.free));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, P17] the property free", "1, Done"})
+    void stepsBehindAStoredMethodReferenceAreFound(int amount, String response) {
+        DataSource database = Banks.database();
+        Accounts accounts = accounts(database, List.of());
+        Banks.withWorkflow(database).withBean(Dispatcher.class, () -> new Dispatcher(database, accounts))
+                .run(context -> assertThat(Banks.deliverPayment(context, amount)).asString().contains(response));
+    }
+
+    @Test
+    void everyFieldCountsIfTheStepsAreReachedByReflection() {
+        DataSource database = Banks.database();
+        Object steps = new Dispatcher(database, accounts(database, List.of()));
+        Banks.withWorkflow(database).withBean(Banks.Till.class, () -> new Banks.Till(database) {
+            @Override
+            public void pay(int amount) {
+                ReflectionTestUtils.invokeMethod(steps, "payout", amount);
+            }
+        }).run(context -> assertThat(Banks.deliverPayment(context, 30)).asString().contains("P17] the property free"));
     }
 
     interface Purses extends CrudRepository<Copy, Long> {}
