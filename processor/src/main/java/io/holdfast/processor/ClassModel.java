@@ -134,6 +134,8 @@ final class ClassModel {
         answers.put("getEnclosedElements", none -> methods(type.getDeclaredMethods()));
         answers.put("getTypeParameters", none -> List.of(type.getTypeParameters()));
         answers.put("getInterfaces", none -> mirrors(type.getGenericInterfaces(), Map.of()));
+        answers.put("getPermittedSubclasses",
+                none -> type.isSealed() ? mirrors(type.getPermittedSubclasses(), Map.of()) : List.of());
         answers.put("getSuperclass", none -> type.getGenericSuperclass() == null
                 ? nothing()
                 : mirror(type.getGenericSuperclass(), Map.of()));

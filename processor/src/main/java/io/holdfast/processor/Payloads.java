@@ -88,10 +88,21 @@ final class Payloads {
             report.at(value.place, Message.D05, TypeText.of(type));
         } else if (element.getKind() == ElementKind.RECORD) {
             checkRecord(value, type, element, seen);
+        } else if (element.getKind() == ElementKind.INTERFACE && !element.getPermittedSubclasses().isEmpty()
+                && Annotations.has(element, "com.fasterxml.jackson.annotation.JsonTypeInfo")) {
+            element.getPermittedSubclasses().stream().filter(subtype -> !isKotlinObject(subtype))
+                    .forEach(subtype -> check(value, subtype, seen));
         } else {
             report.at(value.place, Annotations.has(element, "kotlin.Metadata") ? Message.D01_KOTLIN : Message.D01,
                     value.subject, TypeText.of(type));
         }
+    }
+
+    /** It has no properties. */
+    private static boolean isKotlinObject(TypeMirror type) {
+        return type instanceof DeclaredType declared && Annotations.has(declared.asElement(), "kotlin.Metadata")
+                && ElementFilter.methodsIn(declared.asElement().getEnclosedElements()).stream()
+                        .noneMatch(method -> method.getSimpleName().toString().matches("(get|is)[A-Z].*"));
     }
 
     private void checkContainer(Value value, DeclaredType type, TypeElement element, boolean isMap, Set<String> seen) {
