@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -56,7 +57,7 @@ final class PayloadComparison {
             for (Class<?> owner = type; owner != null && !isPlatformClass(owner); owner = owner.getSuperclass()) {
                 for (Field field : owner.getDeclaredFields()) {
                     // Compilers and bytecode enhancers use a dollar sign for their own fields.
-                    if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
+                    if (!Modifier.isStatic(field.getModifiers()) && (!isTransient(field) || isSent(field))
                             && (field.getName().indexOf('$') < 0 || field.getName().endsWith(DELEGATE))) {
                         fields.add(field);
                     }
@@ -286,21 +287,39 @@ final class PayloadComparison {
         }
     }
 
-    /** A delegate may compute its value on demand, so only the getter tells it. */
+    private static boolean isTransient(Field field) {
+        return Modifier.isTransient(field.getModifiers());
+    }
+
+    /** Jackson writes a transient field through its getter, but may be unable to set it. */
+    private static boolean isSent(Field field) {
+        Method getter = getterOf(field);
+        return getter != null && Modifier.isPublic(getter.getModifiers())
+                && !getter.isAnnotationPresent(JsonIgnore.class)
+                && !field.isAnnotationPresent(JsonIgnore.class)
+                && !LIBRARY.matcher(field.getDeclaringClass().getName()).matches();
+    }
+
+    /** A delegate or transient field may compute its value on demand, so only the getter tells it. */
     private static @Nullable Object read(Field field, Object owner) throws IllegalAccessException {
-        if (!field.getName().endsWith(DELEGATE)) {
+        if (!field.getName().endsWith(DELEGATE) && !isTransient(field)) {
             field.trySetAccessible();
             return field.get(owner);
         }
+        Method getter = getterOf(field);
+        try {
+            return getter != null && getter.trySetAccessible() ? getter.invoke(owner) : null;
+        } catch (InvocationTargetException unset) {
+            return null;
+        }
+    }
+
+    private static @Nullable Method getterOf(Field field) {
         String property = field.getName().replace(DELEGATE, "");
         for (Method getter : field.getDeclaringClass().getDeclaredMethods()) {
             if (getter.getParameterCount() == 0 && (getter.getName().equalsIgnoreCase("get" + property)
-                    || getter.getName().equals(property)) && getter.trySetAccessible()) {
-                try {
-                    return getter.invoke(owner);
-                } catch (InvocationTargetException unset) {
-                    return null;
-                }
+                    || getter.getName().equalsIgnoreCase("is" + property) || getter.getName().equals(property))) {
+                return getter;
             }
         }
         return null;

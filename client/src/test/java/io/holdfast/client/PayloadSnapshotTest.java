@@ -249,4 +249,29 @@ class PayloadSnapshotTest {
         Prices bothCases = new Prices(Map.of("a", 1, "A", 2), Set.of("b", "B"));
         assertThat(Payloads.snapshot(bothCases, Prices.class).value()).isEqualTo(bothCases);
     }
+
+    static final class WithTransientFields {
+        public int amount = 2;
+        private final transient List<Integer> items = new ArrayList<>();
+        private transient int doubled;
+
+        public List<Integer> getItems() {
+            return List.copyOf(items);
+        }
+
+        public int getDoubled() {
+            doubled = doubled == 0 ? 2 * amount : doubled;
+            return doubled;
+        }
+    }
+
+    @Test
+    void aTransientFieldWithAGetterHasToArriveOrBeDerived() {
+        WithTransientFields order = new WithTransientFields();
+        assertThat(Payloads.snapshot(order, WithTransientFields.class).value()).hasFieldOrPropertyWithValue("doubled",
+                4);
+        order.items.add(3);
+        assertThatThrownBy(() -> Payloads.snapshot(order, WithTransientFields.class))
+                .hasMessageContaining(".items is lost");
+    }
 }
