@@ -32,8 +32,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +50,7 @@ public final class Client implements Holdfast {
     private final OpenTransactions.Registration forCleanUp;
     private final ConcurrentMap<String, Offer> offers = new ConcurrentHashMap<>();
     private final Watchers watchers = new Watchers();
-    private final AtomicBoolean hasMessages = new AtomicBoolean();
+    private final AtomicReference<@Nullable CommitCheck> commitCheck = new AtomicReference<>();
     private final Tenants tenants = new Tenants();
     private final List<CallerState> callerStates = new CopyOnWriteArrayList<>();
     private volatile boolean isTakingCalls;
@@ -398,7 +398,7 @@ public final class Client implements Holdfast {
     /** As {@link #messages(Fence)}, with the transactions of a framework. */
     public Messages messages(Fence fence, Commits framework) {
         CommitCheck check = new CommitCheck(this, fence, framework);
-        if (!hasMessages.compareAndSet(false, true)) {
+        if (!commitCheck.compareAndSet(null, check)) {
             throw new IllegalStateException("messages(fence) was called before. Keep what it has returned");
         }
         register(check);
@@ -477,12 +477,22 @@ public final class Client implements Holdfast {
 
     /** Takes no more calls, and waits for those that run. Transactions can still begin. */
     public void leave() {
+        awaitCommitChecks();
         isTakingCalls = false;
         link.leave();
     }
 
+    /** An embedded coordinator stops with this process, so it could not deliver the messages anyway. */
+    private void awaitCommitChecks() {
+        CommitCheck check = commitCheck.get();
+        if (check != null && link.isRemote()) {
+            check.awaitChecks();
+        }
+    }
+
     @Override
     public void close() {
+        awaitCommitChecks();
         forCleanUp.close();
         link.close();
         callers.shutdown();

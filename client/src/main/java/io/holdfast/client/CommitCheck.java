@@ -48,6 +48,7 @@ final class CommitCheck implements Participant, Messages {
     private final Semaphore checkOfTry = new Semaphore(1);
     /** Messages whose transactions are about to end in this process. A second connection must not wait for them. */
     private final Set<String> open = ConcurrentHashMap.newKeySet();
+    private final UncheckedMessages unchecked = new UncheckedMessages(Duration.ofSeconds(2));
 
     CommitCheck(Client client, Fence fence, Commits framework) {
         this.client = client;
@@ -78,7 +79,13 @@ final class CommitCheck implements Participant, Messages {
     }
 
     void ended(String gid) {
+        unchecked.add(gid);
         open.remove(gid);
+    }
+
+    /** Called before this process stops taking calls. */
+    void awaitChecks() {
+        unchecked.await();
     }
 
     MessageMarkers markers() {
@@ -151,7 +158,12 @@ final class CommitCheck implements Participant, Messages {
     private Answer check(BranchRequest request) {
         BranchScope scope = new BranchScope(request);
         try {
-            return access.inScope(scope, () -> access.onRouteOfMarker(request, scope, () -> checkMarker(request)));
+            Answer answer = access.inScope(scope,
+                    () -> access.onRouteOfMarker(request, scope, () -> checkMarker(request)));
+            if (answer instanceof Answer.Done || answer instanceof Answer.Rejected) {
+                unchecked.checked(request.gid());
+            }
+            return answer;
         } catch (Exception e) {
             return failed(request, e);
         }

@@ -98,4 +98,9 @@ public interface Link extends AutoCloseable {
     /** Leaves, and closes every connection. Safe to call twice. */
     @Override
     void close();
+
+    /** Whether the coordinator continues when this process ends. */
+    default boolean isRemote() {
+        return false;
+    }
 }

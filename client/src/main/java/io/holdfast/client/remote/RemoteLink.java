@@ -556,6 +556,11 @@ final class RemoteLink implements Link {
     }
 
     @Override
+    public boolean isRemote() {
+        return true;
+    }
+
+    @Override
     public void leave() {
         streams.leave();
     }
