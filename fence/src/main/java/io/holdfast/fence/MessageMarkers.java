@@ -131,9 +131,9 @@ public final class MessageMarkers {
                 return;
             }
         } catch (SQLException e) {
-            if (SqlErrors.isSessionLost(e)) {
-                throw new IllegalStateException("message " + gid + " is not sent, because its transaction has lost its"
-                        + " connection to the database", e);
+            if (SqlErrors.isFault(e)) {
+                throw new IllegalStateException("message " + gid + " is not sent, because the database or the"
+                        + " connection has failed: " + e.getMessage(), e);
             }
             failure = e;
         }
