@@ -33,6 +33,7 @@ final class QueryResult {
     static final int MAX_ROWS = 1_000;
     private static final int MAX_DEPTH = 4;
     private static final String SIZE = "the number of rows";
+    private static final String ORDER = "the order of rows";
     private static final String WHOLE = "the result";
 
     private final List<?> rows;
@@ -54,13 +55,24 @@ final class QueryResult {
         return (result instanceof Optional<?> optional ? optional : Optional.ofNullable(result)).stream().toList();
     }
 
-    /** What differs in the same query now. The order of rows does not count, nor a value that the workflow has changed in its own copy. */
+    /** What differs in the same query now. A value that the workflow has changed in its own copy does not count. */
     Optional<String> change(Supplier<List<?>> query, Set<Field> used) {
         List<Map<String, @Nullable Object>> stored = values(query.get(), used);
         if (stored.size() != rows.size()) {
             return Optional.of(SIZE);
         }
-        return unmodified(used).filter(name -> !column(stored, name).equals(column(original, name))).findFirst();
+        List<String> names = unmodified(used).toList();
+        return names.stream().filter(name -> !column(stored, name).equals(column(original, name))).findFirst()
+                .or(() -> inOrder(stored, names).equals(inOrder(original, names))
+                        ? Optional.empty()
+                        : Optional.of(ORDER));
+    }
+
+    /** The position of a row may decide which one the workflow takes, or which step it belongs to. */
+    private static List<List<Optional<Object>>> inOrder(List<Map<String, @Nullable Object>> rows, List<String> names) {
+        return rows.stream()
+                .map(row -> names.stream().sorted().map(name -> Optional.ofNullable(row.get(name))).toList())
+                .toList();
     }
 
     /** The columns that the workflow has not changed in its own copy. */
@@ -73,7 +85,11 @@ final class QueryResult {
     /** The number of rows and those columns, in a form that is the same in every process. */
     Map<String, String> texts(Set<Field> used) {
         Map<String, String> texts = new TreeMap<>(Map.of(SIZE, Integer.toString(rows.size())));
-        unmodified(used).forEach(name -> texts.put(name, text(column(original, name))));
+        List<String> names = unmodified(used).toList();
+        names.forEach(name -> texts.put(name, text(column(original, name))));
+        if (rows.size() > 1) {
+            texts.put(ORDER, text(inOrder(original, names)));
+        }
         return texts;
     }
 

@@ -40,6 +40,7 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.data.repository.CrudRepository;
 import org.springframework.data.repository.CrudRepositoryExtensionsKt;
 import org.springframework.data.repository.Repository;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.test.util.ReflectionTestUtils;
 
@@ -124,6 +125,9 @@ class QueriesBetweenStepsTest {
 
         @Select("select * from account")
         Account find();
+
+        @Select("select spent from account order by free desc")
+        List<Copy> fullestFirst();
 
         @Select("select held from account")
         int held();
@@ -223,6 +227,24 @@ class QueriesBetweenStepsTest {
                     }
                 }).run(context -> assertThat(Banks.deliverPayment(context, 30)).asString()
                         .contains("P17] the property spent"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, P17] the order of rows", "5, Done"})
+    void theOrderOfRowsCounts(int price, String response) {
+        DataSource database = Banks.database();
+        JdbcTemplate jdbc = new JdbcTemplate(database);
+        jdbc.update("insert into account values (90, 0, 1)");
+        Accounts accounts = accounts(database, List.of());
+        Banks.withWorkflow(database).withBean(Banks.Till.class, () -> new Banks.Till(database) {
+            @Override
+            public void pay(int amount) {
+                int fullest = accounts.fullestFirst().get(0).spent;
+                step("pay", () -> {
+                    jdbc.update("update account set free = free - ? where spent = ?", amount, fullest);
+                });
+            }
+        }).run(context -> assertThat(Banks.deliverPayment(context, price)).asString().contains(response));
     }
 
     static class Dispatcher extends Banks.Till {
