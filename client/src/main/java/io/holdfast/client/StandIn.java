@@ -41,8 +41,8 @@ final class StandIn implements InvocationHandler {
             return Capture.result(method);
         }
         if (!method.equals(contract.forward())) {
-            throw new IllegalStateException("[holdfast K01] " + method.getName()
-                    + " is called by the coordinator, after the decision. Remove the call");
+            throw lasting(new IllegalStateException("[holdfast K01] " + method.getName()
+                    + " is called by the coordinator, after the decision. Remove the call"));
         }
         return transaction(method).call(contract, input);
     }
@@ -63,9 +63,10 @@ final class StandIn implements InvocationHandler {
             return body.transaction();
         }
         if (contract.isSaga()) {
-            throw new IllegalStateException(method.getName() + " is a step of a Saga. Write: holdfast.saga().then("
-                    + contract.name() + "::" + method.getName() + ", input)."
-                    + (scope instanceof BranchScope ? "start()" : "run().get()"));
+            throw lasting(
+                    new IllegalStateException(method.getName() + " is a step of a Saga. Write: holdfast.saga().then("
+                            + contract.name() + "::" + method.getName() + ", input)."
+                            + (scope instanceof BranchScope ? "start()" : "run().get()")));
         }
         if (Scope.bound() instanceof BodyScope over) {
             throw over.transaction().ended();
@@ -84,7 +85,20 @@ final class StandIn implements InvocationHandler {
                 ? "in the " + name(branch.operation()) + " of branch " + branch.branch()
                         + ". Call both branches from the body, or use holdfast.tcc() under the fence intent"
                 : "outside a transaction. Mark the method that calls it with @GlobalTransaction, or use holdfast.tcc()";
-        throw new NoTransactionException("", "branch " + contract.name() + " was called " + problem, null);
+        throw lasting(new NoTransactionException("", "branch " + contract.name() + " was called " + problem, null));
+    }
+
+    /** Fails the operation or body even if that catches the refusal, because the effect that it expects is missing. */
+    private static RuntimeException lasting(RuntimeException refusal) {
+        Scope scope = Scope.current();
+        if (scope instanceof BranchScope branch) {
+            branch.checkAtEnd(() -> {
+                throw refusal;
+            });
+        } else if (scope instanceof BodyScope body) {
+            body.transaction().abort(refusal);
+        }
+        return refusal;
     }
 
     private static String name(Operation operation) {
