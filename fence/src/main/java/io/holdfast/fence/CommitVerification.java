@@ -53,7 +53,7 @@ final class CommitVerification {
     static RollbackRequiredException ended(BranchCall call, @Nullable SQLException cause) {
         return new RollbackRequiredException("the business of " + call
                 + " ended the transaction that it was given: it committed, rolled back, ran a statement that commits, or"
-                + " went on after an error on which the database rolls back. Roll back now", cause);
+                + " went on after an error on which the database rolls back, such as a deadlock. Roll back now", cause);
     }
 
     /** For a call that finds a committed row in the state {@code running}. */

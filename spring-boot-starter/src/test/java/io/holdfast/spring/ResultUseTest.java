@@ -12,6 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.Assert;
 
 /** What counts as a decision on an update count before the commit. */
 class ResultUseTest {
@@ -70,6 +71,14 @@ class ResultUseTest {
                 total += update.getAsInt();
             }
             return total;
+        })).isFalse();
+    }
+
+    @Test
+    void neitherIsOneThatIsOnlyCheckedForNull() {
+        assertThat(examines(() -> {
+            Assert.notNull(update.getAsInt(), "the row was not updated");
+            return "sent";
         })).isFalse();
     }
 
