@@ -11,6 +11,8 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.SmartDataSource;
@@ -20,6 +22,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /** The transactions that no fence row verifies: those that an operation opens itself, and those of the senders of messages. */
 final class SeparateTransactions {
 
+    private static final Logger LOG = LoggerFactory.getLogger(SeparateTransactions.class);
     private static final Set<DataSource> WITH_MESSAGES = Collections
             .synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -68,10 +71,15 @@ final class SeparateTransactions {
         }
     }
 
+    /** Never throws, because Spring would then skip the rollback. */
     static void beforeRollback(TransactionManager manager) {
-        ConnectionHolder holder = CurrentScope.isActive() ? holderOn(TransactionGuard.databaseOf(manager)) : null;
-        if (holder != null) {
-            CurrentScope.beforeRollback(holder.getConnection());
+        try {
+            ConnectionHolder holder = CurrentScope.isActive() ? holderOn(TransactionGuard.databaseOf(manager)) : null;
+            if (holder != null) {
+                CurrentScope.beforeRollback(holder.getConnection());
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("The connection cannot be inspected before its rollback", e);
         }
     }
 
