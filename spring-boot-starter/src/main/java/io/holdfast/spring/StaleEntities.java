@@ -8,6 +8,8 @@ import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.CacheMode;
 import org.hibernate.Hibernate;
@@ -156,8 +158,7 @@ final class StaleEntities {
                 }
                 Hibernate.initialize(stored[i]);
             }
-            if (!AttributeContent.of(types[i], values[i], session)
-                    .equals(AttributeContent.of(types[i], stored[i], session))) {
+            if (!hasSameContent(types[i], values[i], stored[i], session)) {
                 return false;
             }
         }
@@ -165,21 +166,41 @@ final class StaleEntities {
     }
 
     /** A change to an element in place does not mark its collection. */
-    private static boolean isChanged(PersistentCollection<?> collection, SharedSessionContractImplementor session) {
-        return collection.isDirty() || collection.wasInitialized() && collection.getRole() != null
-                && collection.getStoredSnapshot() != null && !collection.equalsSnapshot(
-                        session.getFactory().getMappingMetamodel().getCollectionDescriptor(collection.getRole()));
+    private static boolean isChanged(PersistentCollection<?> collection, Type type,
+            SharedSessionContractImplementor session) {
+        if (collection.isDirty()) {
+            return true;
+        }
+        Object snapshot = collection.wasInitialized() && collection.getRole() != null
+                ? collection.getStoredSnapshot()
+                : null;
+        return snapshot != null
+                && !collection.equalsSnapshot(
+                        session.getFactory().getMappingMetamodel().getCollectionDescriptor(collection.getRole()))
+                && !hasSameContent(type, collection,
+                        collection instanceof Set && snapshot instanceof Map<?, ?> copies ? copies.keySet() : snapshot,
+                        session);
     }
 
     private static boolean isChanged(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
         Object[] values = entry.getPersister().getValues(entity);
+        Type[] types = entry.getPersister().getPropertyTypes();
         for (int i = 0; i < values.length; i++) {
-            if (entry.getPersister().getPropertyTypes()[i].isCollectionType() && values[i] != null
-                    && !(values[i] instanceof PersistentCollection<?> collection && !isChanged(collection, session))) {
+            if (types[i].isCollectionType() && values[i] != null
+                    && !(values[i] instanceof PersistentCollection<?> collection
+                            && !isChanged(collection, types[i], session))) {
                 return true;
             }
         }
-        return entry.getPersister().findDirty(values, entry.getLoadedState(), entity, session) != null;
+        int[] dirty = entry.getPersister().findDirty(values, entry.getLoadedState(), entity, session);
+        return dirty != null && IntStream.of(dirty).anyMatch(
+                i -> !isPlain(types[i]) || !hasSameContent(types[i], values[i], entry.getLoadedState()[i], session));
+    }
+
+    /** Hibernate takes a value without {@code equals} for changed, even if it was only read. */
+    private static boolean hasSameContent(Type type, @Nullable Object value, @Nullable Object other,
+            SharedSessionContractImplementor session) {
+        return AttributeContent.of(type, value, session).equals(AttributeContent.of(type, other, session));
     }
 
     private static void refresh(Object entity, EntityManager manager, SharedSessionContractImplementor session) {

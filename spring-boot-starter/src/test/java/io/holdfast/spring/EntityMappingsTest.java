@@ -7,13 +7,20 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.Convert;
+import jakarta.persistence.ElementCollection;
+import jakarta.persistence.Embeddable;
 import jakarta.persistence.Entity;
+import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.hibernate.annotations.SQLRestriction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Restrictions and converters of the entities that a web request has loaded before a global transaction. */
 class EntityMappingsTest {
@@ -48,12 +55,20 @@ class EntityMappingsTest {
         }
     }
 
+    /** It has no {@code equals} either. */
+    @Embeddable
+    static class Phone {
+        public String digits = "123";
+    }
+
     @Entity(name = "Buyer")
     static class Buyer {
         @Id
         public long id = 1;
         @Convert(converter = Emails.class)
         public Email email = new Email("buyer@example.com");
+        @ElementCollection(fetch = FetchType.EAGER)
+        public Set<Phone> phones = new HashSet<>(Set.of(new Phone()));
     }
 
     private final WebRequest web = new WebRequest(Cart.class, Buyer.class);
@@ -97,6 +112,19 @@ class EntityMappingsTest {
             Outcome<?> outcome = WebRequest.order(holdfast,
                     () -> web.entities.find(Buyer.class, 1L).email.address = address);
             assertThat(outcome).asString().contains(response);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nothing", "email", "phone"})
+    void suchValuesAreUnsavedChangesOnlyIfTheyHaveChanged(String changed) {
+        web.persist(new Buyer());
+        web.run(holdfast -> {
+            Buyer buyer = web.entities.find(Buyer.class, 1L);
+            buyer.email.address += changed.equals("email") ? ".org" : "";
+            buyer.phones.forEach(phone -> phone.digits += changed.equals("phone") ? "4" : "");
+            assertThat(StaleEntities.haveChanges(TransactionSynchronizationManager.getResourceMap().values()))
+                    .isEqualTo(!changed.equals("nothing"));
         });
     }
 }
