@@ -98,6 +98,12 @@ final class TransactionalFence extends InDatabase<BranchRows> implements Fence, 
         WriteCounter writes = new WriteCounter(connection, Dialect.of(connection), call);
         return () -> {
             transactions.flush();
+            try {
+                // The counter does not see another shard, and a rollback would hide a write there.
+                ShardedConnections.requireAtomic(connection, ShardedConnections.subject(call));
+            } catch (SQLException e) {
+                return false;
+            }
             return writes.progress() == StepProgress.UNCHANGED && !transactions.hasCallbacksBeforeCommit()
                     && !transactions.hasCallbacksAfterCommit();
         };

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,7 @@ class ShardingSphereIT {
                 aCaughtDeadlockOnAnotherShardFails(fence, sharded, far);
             }
             aHintIsAnotherRoute(fence, far, variant);
+            aWriteToAnotherShardIsNoEmptyWait(fence, sharded);
             assertThatThrownBy(() -> write(Fence.xa(sharded), sharded, "xa", Operation.TRY, "near"))
                     .hasMessageContaining("ShardingSphere");
             assertThat(rows(near, "near")).isEqualTo(20);
@@ -115,6 +117,15 @@ class ShardingSphereIT {
             Objects.requireNonNull(rival.get()).get();
             other.rollback();
         }
+    }
+
+    private static void aWriteToAnotherShardIsNoEmptyWait(Fence fence, DataSource sharded) {
+        BranchCall call = new BranchCall(Participant.newGid(), "01", Operation.ACTION);
+        assertThatThrownBy(() -> fence.pass(new Delivery(call, Duration.ofSeconds(30)), () -> {
+            BooleanSupplier isUnchanged = Objects.requireNonNull(fence.watchWrites(call));
+            execute(sharded, "insert into far_entries (amount) values (6)");
+            throw new IllegalStateException("taken for an empty wait: " + isUnchanged.getAsBoolean());
+        })).hasMessageContaining("one after the other");
     }
 
     private static void aWaitingStepIsUndone(DataSource sharded) throws Exception {
