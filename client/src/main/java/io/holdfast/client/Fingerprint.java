@@ -79,7 +79,7 @@ public final class Fingerprint {
         }
     }
 
-    /** For values of a class without {@code equals}. */
+    /** For values whose class, or that of a part of them, has no {@code equals}. */
     public static boolean hasSameFields(Object one, Object other) {
         return PayloadComparison.isExact(one, other);
     }

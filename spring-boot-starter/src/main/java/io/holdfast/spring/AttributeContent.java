@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
+import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.type.CollectionType;
@@ -29,13 +30,16 @@ final class AttributeContent {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof Basic basic && (type.isEqual(value, basic.value)
-                    || !Fingerprint.hasEquals(value.getClass()) && Fingerprint.hasSameFields(value, basic.value));
+            // A list or data class may contain objects without equals.
+            return other instanceof Basic basic
+                    && (type.isEqual(value, basic.value) || Fingerprint.hasSameFields(value, basic.value));
         }
 
         @Override
         public int hashCode() {
-            return Fingerprint.hasEquals(value.getClass()) ? type.getHashCode(value) : 0;
+            return value instanceof Comparable && value.getClass().getName().startsWith("java.")
+                    ? type.getHashCode(value)
+                    : 0;
         }
     }
 
@@ -62,6 +66,12 @@ final class AttributeContent {
                     .toList();
         }
         return new Basic(type, Objects.requireNonNullElse(type.deepCopy(value, factory), value));
+    }
+
+    /** What a collection contained when it was loaded. Hibernate stores the snapshot of a set as a map. */
+    static @Nullable Object snapshotOf(PersistentCollection<?> collection) {
+        Object snapshot = collection.getStoredSnapshot();
+        return snapshot instanceof Map<?, ?> copies && !(collection instanceof Map) ? copies.keySet() : snapshot;
     }
 
     private static Object ofCollection(Type element, Object value, SharedSessionContractImplementor session) {

@@ -105,10 +105,7 @@ final class LoadedCollection {
 
     /** A change in place does not mark the collection, and Hibernate's own comparison needs an open session. */
     private boolean hasChangedElement(PersistentCollection<?> collection) {
-        Object snapshot = collection.getStoredSnapshot();
-        if (collection instanceof Set && snapshot instanceof Map<?, ?> copies) {
-            snapshot = copies.keySet();
-        }
+        Object snapshot = AttributeContent.snapshotOf(collection);
         return snapshot != null && type.getElementType(session.getFactory()).isComponentType()
                 && !hasSameElements(collection, snapshot);
     }
@@ -173,8 +170,7 @@ final class LoadedCollection {
     private Collection<?> formerElements() {
         Object snapshot = loaded == null || !type.getElementType(session.getFactory()).isEntityType()
                 ? null
-                : loaded.getStoredSnapshot();
-        Object elements = snapshot instanceof Map<?, ?> copies && !(loaded instanceof Map) ? copies.keySet() : snapshot;
-        return content(elements) instanceof Collection<?> ids ? ids : List.of();
+                : AttributeContent.snapshotOf(loaded);
+        return content(snapshot) instanceof Collection<?> ids ? ids : List.of();
     }
 }

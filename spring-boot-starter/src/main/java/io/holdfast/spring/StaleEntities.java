@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.CacheMode;
@@ -172,14 +171,12 @@ final class StaleEntities {
             return true;
         }
         Object snapshot = collection.wasInitialized() && collection.getRole() != null
-                ? collection.getStoredSnapshot()
+                ? AttributeContent.snapshotOf(collection)
                 : null;
         return snapshot != null
                 && !collection.equalsSnapshot(
                         session.getFactory().getMappingMetamodel().getCollectionDescriptor(collection.getRole()))
-                && !hasSameContent(type, collection,
-                        collection instanceof Set && snapshot instanceof Map<?, ?> copies ? copies.keySet() : snapshot,
-                        session);
+                && !hasSameContent(type, collection, snapshot, session);
     }
 
     private static boolean isChanged(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {

@@ -13,8 +13,11 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.hibernate.annotations.SQLRestriction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +58,18 @@ class EntityMappingsTest {
         }
     }
 
+    static class EmailLists implements AttributeConverter<List<Email>, String> {
+        @Override
+        public String convertToDatabaseColumn(List<Email> emails) {
+            return emails.stream().map(email -> email.address).collect(Collectors.joining(","));
+        }
+
+        @Override
+        public List<Email> convertToEntityAttribute(String addresses) {
+            return Stream.of(addresses.split(",", -1)).map(Email::new).toList();
+        }
+    }
+
     /** It has no {@code equals} either. */
     @Embeddable
     static class Phone {
@@ -67,6 +82,8 @@ class EntityMappingsTest {
         public long id = 1;
         @Convert(converter = Emails.class)
         public Email email = new Email("buyer@example.com");
+        @Convert(converter = EmailLists.class)
+        public List<Email> copies = List.of(new Email("office@example.com"));
         @ElementCollection(fetch = FetchType.EAGER)
         public Set<Phone> phones = new HashSet<>(Set.of(new Phone()));
     }
@@ -116,12 +133,13 @@ class EntityMappingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"nothing", "email", "phone"})
+    @ValueSource(strings = {"nothing", "email", "copy", "phone"})
     void suchValuesAreUnsavedChangesOnlyIfTheyHaveChanged(String changed) {
         web.persist(new Buyer());
         web.run(holdfast -> {
             Buyer buyer = web.entities.find(Buyer.class, 1L);
             buyer.email.address += changed.equals("email") ? ".org" : "";
+            buyer.copies.forEach(copy -> copy.address += changed.equals("copy") ? ".org" : "");
             buyer.phones.forEach(phone -> phone.digits += changed.equals("phone") ? "4" : "");
             assertThat(StaleEntities.haveChanges(TransactionSynchronizationManager.getResourceMap().values()))
                     .isEqualTo(!changed.equals("nothing"));
