@@ -4,9 +4,6 @@ import io.holdfast.api.OngoingException;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.Passage;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
@@ -17,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * never happened. Counting writes takes a query before the method, so only participants that may wait pay for it. Thread-safe.
  */
 final class EmptyWaits {
-
-    private static final String WAIT = OngoingException.class.getName().replace('.', '/');
 
     /** Passes the fence as a failure. */
     private static final class RollbackException extends RuntimeException {
@@ -80,10 +75,6 @@ final class EmptyWaits {
     }
 
     private static boolean namesWait(Class<?> type) {
-        try (InputStream file = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
-            return file != null && new String(file.readAllBytes(), StandardCharsets.ISO_8859_1).contains(WAIT);
-        } catch (IOException unreadable) {
-            return false;
-        }
+        return ClassReferences.include(type, OngoingException.class);
     }
 }

@@ -67,10 +67,14 @@ final class WorkflowStep<T extends @Nullable Object> {
     }
 
     /** The step runs again, so a key or Saga that it has used keeps its position. */
-    private void requireNoFaultBefore(RejectedException rejection) {
+    private void keepPositionIfUsed() {
         if (scope.hasGivenKey() || scope.sagas().hasStarted()) {
             steps.keepPosition();
         }
+    }
+
+    private void requireNoFaultBefore(RejectedException rejection) {
+        keepPositionIfUsed();
         scope.requireNoFaultBefore(rejection);
     }
 
@@ -91,9 +95,7 @@ final class WorkflowStep<T extends @Nullable Object> {
             throw recorded;
         } catch (Exception e) {
             threadLocals.revert();
-            if (scope.hasGivenKey() || scope.sagas().hasStarted()) {
-                steps.keepPosition();
-            }
+            keepPositionIfUsed();
             if (e instanceof OngoingException) {
                 scope.runFinalChecks();
                 requireUnchanged(variables, "step");

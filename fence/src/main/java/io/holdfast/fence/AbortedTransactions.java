@@ -62,6 +62,11 @@ public final class AbortedTransactions {
         }
     }
 
+    /** Whether PostgreSQL has refused a statement because an earlier one has failed. */
+    public static boolean isConsequence(SQLException error) {
+        return SqlErrors.isAborted(error);
+    }
+
     private static void requireNoRollback(Connection transaction, String refusal) {
         SQLException rollback = RollbackObserver.rollbackOf(transaction);
         if (rollback != null) {

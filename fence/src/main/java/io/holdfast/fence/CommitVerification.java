@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommitVerification {
 
-    private static final String ABORTED_TRANSACTION = "25P02";
-
     /** Replaces the state {@code running}. */
     interface Completion {
 
@@ -40,11 +38,11 @@ final class CommitVerification {
             }
             ShardedConnections.requireAtomic(connection, ShardedConnections.subject(call));
         } catch (SQLException e) {
-            if (ABORTED_TRANSACTION.equals(e.getSQLState())) {
+            if (SqlErrors.isAborted(e)) {
                 throw new SQLException("the method of " + call + " caught an SQL error and continued, but PostgreSQL"
                         + " has aborted the whole transaction. Let the exception propagate, avoid it with"
                         + " \"on conflict\", or run the statement in a JDBC savepoint",
-                        ABORTED_TRANSACTION, e);
+                        e.getSQLState(), e);
             }
             throw e;
         }

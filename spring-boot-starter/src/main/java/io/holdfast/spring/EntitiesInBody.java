@@ -91,13 +91,19 @@ final class EntitiesInBody implements BodyChecks.Check {
     @Override
     public synchronized void verify(List<Object> payloads) {
         HeldObjects.inPayload(payloads).forEach(loaded::remove);
-        arguments.entrySet().stream().findAny().filter(any -> any.getValue().arePossible(any.getKey()))
-                .ifPresent(any -> arguments.keySet().forEach(loaded::remove));
-        loaded.values().stream().flatMap(entity -> entity.lostAttribute().stream()).findFirst()
+        loaded.entrySet().stream()
+                .flatMap(entity -> entity.getValue().lostAttribute().filter(lost -> !mayBeSaved(entity.getKey()))
+                        .stream())
+                .findFirst()
                 .ifPresent(attribute -> {
                     throw new IllegalStateException("[holdfast " + CODE + "] " + attribute + " was changed in a global"
                             + " transaction, which is no database transaction and does not save it. Change it in a"
                             + " branch. If it is saved in another way, set " + DeclarationChecks.SETTING + "=" + CODE);
                 });
+    }
+
+    private boolean mayBeSaved(Object entity) {
+        LaterWrites callers = arguments.get(entity);
+        return callers != null && callers.arePossible(entity);
     }
 }

@@ -214,6 +214,11 @@ public class HoldfastAutoConfiguration {
         Messages holdfastMessages(ObjectProvider<Holdfast> client, ParticipantFences fences) {
             return fences.messages(client(client));
         }
+
+        @Bean
+        EagerMessages holdfastEagerMessages(ListableBeanFactory beans) {
+            return new EagerMessages(beans);
+        }
     }
 
     static final class KeepsNotes implements BeanPostProcessor, PriorityOrdered {

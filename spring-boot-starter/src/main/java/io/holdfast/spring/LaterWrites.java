@@ -1,7 +1,6 @@
 package io.holdfast.spring;
 
 import java.lang.StackWalker.StackFrame;
-import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,13 +21,10 @@ final class LaterWrites {
     boolean arePossible(Object ofApplication) {
         List<StackFrame> stack = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
                 .walk(frames -> frames.toList());
-        return IntStream.range(1, stack.size()).filter(i -> isOfApplication(stack.get(i).getDeclaringClass()))
+        return IntStream.range(1, stack.size())
+                .filter(i -> ReachableCode.isApplication(stack.get(i).getDeclaringClass()))
                 .mapToObj(i -> position(stack.get(i), stack.get(i - 1)))
                 .anyMatch(position -> known.computeIfAbsent(position, missing -> follow(position, ofApplication)));
-    }
-
-    private static boolean isOfApplication(Class<?> type) {
-        return !ReachableCode.isLibrary(type) && !Proxy.isProxyClass(type) && !type.getName().contains("$$");
     }
 
     private static ClassCode.Position position(StackFrame caller, StackFrame callee) {

@@ -312,6 +312,11 @@ final class ReachableCode {
                                 && ClassCode.signature(operation).equals(call.signature()));
     }
 
+    /** As opposed to a class of a library, or a generated proxy. */
+    static boolean isApplication(Class<?> type) {
+        return !isLibrary(type) && !Proxy.isProxyClass(type) && !type.getName().contains("$$");
+    }
+
     static boolean isLibrary(Class<?> type) {
         return isLibrary(type.getName());
     }

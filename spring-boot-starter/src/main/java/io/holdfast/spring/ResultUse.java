@@ -58,7 +58,7 @@ enum ResultUse {
             if (isFilter(type) && !stack.get(i - 1).getClassName().startsWith("java.util.stream.")) {
                 return true;
             }
-            if (!ReachableCode.isLibrary(type) && !Proxy.isProxyClass(type) && !type.getName().contains("$$")) {
+            if (ReachableCode.isApplication(type)) {
                 Set<ResultUse> uses = in(stack.get(i), stack.get(i - 1).getMethodName());
                 if (uses.isEmpty() || uses.contains(DISCARDED) || uses.equals(Set.of(STORED))) {
                     return isExamined && uses.isEmpty();

@@ -74,7 +74,9 @@ final class SpringCommits implements Commits {
 
     private static IllegalStateException notTaken(SQLException cause) {
         return new IllegalStateException("the database does not take the message: " + cause.getMessage()
-                + ("25P02".equals(cause.getSQLState()) ? ". Let the exception of the earlier statement propagate" : ""),
+                + (AbortedTransactions.isConsequence(cause)
+                        ? ". Let the exception of the earlier statement propagate"
+                        : ""),
                 cause);
     }
 

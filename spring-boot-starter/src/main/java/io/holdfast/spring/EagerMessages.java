@@ -1,0 +1,46 @@
+package io.holdfast.spring;
+
+import io.holdfast.client.ClassReferences;
+import io.holdfast.client.Messages;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+
+/**
+ * Creates the {@link Messages} bean at start-up if the class of any bean uses it, even lazily. Otherwise the first sender's transaction would
+ * not be observed from its begin, and the commit checks of a crashed instance would wait for the next sender.
+ */
+final class EagerMessages implements SmartInitializingSingleton {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EagerMessages.class);
+
+    private final ListableBeanFactory beans;
+
+    EagerMessages(ListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        if (Stream.of(beans.getBeanDefinitionNames()).<Class<?>>map(name -> beans.getType(name, false))
+                .flatMap(type -> Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass))
+                .filter(type -> ReachableCode.isApplication(type) && !isOfStarter(type))
+                .anyMatch(type -> ClassReferences.include(type, Messages.class))) {
+            try {
+                beans.getBean(Messages.class);
+            } catch (BeansException unavailable) {
+                LOG.debug("Messages are not available. A sender gets this error when it requests the bean",
+                        unavailable);
+            }
+        }
+    }
+
+    private static boolean isOfStarter(Class<?> type) {
+        return Objects.equals(type.getProtectionDomain().getCodeSource(),
+                EagerMessages.class.getProtectionDomain().getCodeSource());
+    }
+}
