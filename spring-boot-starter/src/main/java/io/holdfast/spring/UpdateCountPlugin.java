@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** Reports the update counts of MyBatis to the {@link VersionConflicts} of their thread. */
 @Intercepts({@Signature(type = Executor.class, method = "update", args = {MappedStatement.class, Object.class}),
         @Signature(type = Executor.class, method = "flushStatements", args = {}),
+        @Signature(type = Executor.class, method = "queryCursor", args = {MappedStatement.class, Object.class,
+                RowBounds.class}),
         @Signature(type = Executor.class, method = "commit", args = boolean.class),
         @Signature(type = Executor.class, method = "query", args = {MappedStatement.class, Object.class,
                 RowBounds.class, ResultHandler.class}),
@@ -37,7 +39,7 @@ final class UpdateCountPlugin implements Interceptor {
             return invocation.proceed();
         }
         conflicts.flushing(invocation.getTarget());
-        if (method.equals("query")) {
+        if (method.startsWith("query")) {
             conflicts.queried();
         }
         if (!conflicts.hasBatched()) {

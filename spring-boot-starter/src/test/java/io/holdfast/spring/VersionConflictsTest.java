@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.apache.ibatis.annotations.Select;
+import org.apache.ibatis.cursor.Cursor;
 import org.apache.ibatis.mapping.Environment;
 import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSession;
@@ -48,7 +50,10 @@ class VersionConflictsTest {
         }
     }
 
-    interface Purses extends BaseMapper<Purse> {}
+    interface Purses extends BaseMapper<Purse> {
+        @Select("select id from purse")
+        Cursor<Long> ids();
+    }
 
     private static final int QUERIES = 100;
     private static final int SAVES_TWICE = 101;
@@ -65,6 +70,7 @@ class VersionConflictsTest {
     private static final int RETRIES_WITH_A_COPY = 112;
     private static final int ROLLS_BACK = 113;
     private static final int WITHOUT_AN_ENTITY = 114;
+    private static final int OPENS_A_CURSOR = 115;
 
     private static boolean isSaved(Purses purses, Purse purse) {
         return purses.updateById(purse) > 0;
@@ -182,13 +188,14 @@ class VersionConflictsTest {
                 purses.updateById(stale);
                 switch (lastVersion) {
                     case QUERIES -> purses.selectCount(null);
+                    case OPENS_A_CURSOR -> assertThat(purses.ids().iterator().next()).isOne();
                     case SAVES_TWICE -> purses.updateById(stale);
                     default -> purses.updateById(new Purse(lastVersion));
                 }
             }
         });
         application.run(context -> {
-            for (int way : List.of(6, 7, QUERIES, SAVES_TWICE, IN_A_LISTENER, IGNORES_A_HELPER,
+            for (int way : List.of(6, 7, QUERIES, OPENS_A_CURSOR, SAVES_TWICE, IN_A_LISTENER, IGNORES_A_HELPER,
                     RETRIES_WITHOUT_LOADING, RETRIES_WITH_A_COPY)) {
                 assertThatThrownBy(Banks.hold(context, way)::get).hasStackTraceContaining("another @Version");
             }
