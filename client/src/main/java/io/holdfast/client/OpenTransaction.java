@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -553,7 +554,7 @@ final class OpenTransaction {
         } catch (RefusedException e) {
             TransactionStatus now = e.transaction();
             if (now != null && !now.state().isUndecided()) {
-                return Outcomes.cancelled(now);
+                return Outcomes.afterConfirm(now, value, UnaryOperator.identity());
             }
             if (e.code() == ErrorCode.NOT_FOUND) {
                 throw Client.notFound(gid, e);
@@ -563,9 +564,7 @@ final class OpenTransaction {
         } catch (NoAnswerException e) {
             return new Outcomes.Pending<>(gid, "the coordinator has not answered to the decision");
         }
-        return status.state().decision() == Decision.CANCEL
-                ? Outcomes.cancelled(status, requests::explain)
-                : new Outcomes.Confirmed<>(gid, value, status.state().isFinished());
+        return Outcomes.afterConfirm(status, value, requests::explain);
     }
 
     /** Without an answer it is cancelled too: at its deadline, because no other process confirms it. That does not hold for a held one. */
@@ -577,9 +576,10 @@ final class OpenTransaction {
             client.link().decide(gid, Choice.cancel(Reasons.toSend(cause), terms.limit()));
         } catch (RefusedException e) {
             TransactionStatus now = e.transaction();
-            if (now != null && now.state().decision() == Decision.CONFIRM) {
+            Outcome<Void> actual = now == null || now.state().isUndecided() ? null : Outcomes.of(now);
+            if (actual != null && !(actual instanceof Outcome.Cancelled)) {
                 isDecidedElsewhere = true;
-                isConfirmedElsewhere = true;
+                isConfirmedElsewhere = actual instanceof Outcome.Confirmed;
             }
             isUnanswered = now == null;
             cause.addSuppressed(e);

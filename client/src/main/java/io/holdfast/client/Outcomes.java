@@ -69,6 +69,18 @@ final class Outcomes {
         };
     }
 
+    /** The outcome of a request to confirm, for a transaction that is no longer undecided. */
+    static <T extends @Nullable Object> Outcome<T> afterConfirm(TransactionStatus status, T value,
+            UnaryOperator<String> explanation) {
+        Outcome<Void> outcome = of(status);
+        if (outcome instanceof Pending<Void> pending) {
+            return new Pending<>(status.gid(), pending.why());
+        }
+        return outcome instanceof Confirmed
+                ? new Confirmed<>(status.gid(), value, status.state().isFinished())
+                : cancelled(status, explanation);
+    }
+
     /** What was decided before an operator has ended it. Without a decision, nothing has reverted its effects. */
     private static Outcome<Void> settled(TransactionStatus status) {
         if (status.decision() == null) {

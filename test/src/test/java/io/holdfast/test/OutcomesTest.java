@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.api.CancelledException;
+import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.RejectedException;
+import io.holdfast.api.State;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Client;
@@ -16,6 +18,7 @@ import io.holdfast.client.Saga;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.link.NoAnswerException;
 import io.holdfast.client.link.RefusedException;
+import io.holdfast.client.link.TransactionStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -180,6 +183,23 @@ class OutcomesTest {
         }
         coordinator.settle();
         assertThat(warehouse.held).isZero();
+    }
+
+    @Test
+    void aSettledTransactionReportsItsEarlierDecision(Holdfast holdfast) {
+        assertThat(settled(holdfast, Decision.CONFIRM).tcc().and(stock::reserve, "tea").run())
+                .isInstanceOf(Outcome.Confirmed.class);
+        assertThat(settled(holdfast, Decision.CANCEL).tcc().and(stock::reserve, "tea").run())
+                .isInstanceOf(Outcome.Cancelled.class);
+        assertThat(settled(holdfast, null).tcc().and(stock::reserve, "tea").run()).isInstanceOf(Outcome.Pending.class);
+        assertThat(settled(holdfast, null).tcc().and(stock::reserve, "tea").waitUpTo(Duration.ofMillis(1)).run(() -> {
+            throw new IllegalStateException("the body fails");
+        })).isInstanceOf(Outcome.Pending.class);
+    }
+
+    private static Client settled(Holdfast holdfast, @Nullable Decision decision) {
+        return answering(holdfast, "decide", new RefusedException(ErrorCode.INVALID, "it is settled",
+                new TransactionStatus("order", State.SETTLED_BY_HAND, "ticket 17", decision, false)));
     }
 
     private static void requireEach(Saga run, Saga start, Class<?> outcome,
