@@ -54,6 +54,13 @@ class CarriesItsTransaction :
 
     @GlobalTransaction fun inAScope() = runBlocking { scope.async(TransactionElement.current()) { bank.pay() }.await() }
 
+    @GlobalTransaction fun inAHelper() = runBlocking { carryingOnIo { bank.pay() } }
+
+    @GlobalTransaction fun inBoth() =
+        runBlocking(
+            Dispatchers.IO + TransactionElement.current(),
+        ) { carryingOnIo { bank.pay() } }
+
     @GlobalTransaction fun onlyReads() = blockingOnIo { bank.get() }
 }
 

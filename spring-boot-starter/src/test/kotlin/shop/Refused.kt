@@ -474,3 +474,11 @@ class RequestInAFlux :
     Refused {
     @GlobalTransaction fun order() = flow { emit(bank.pay()) }.asFlux().blockLast()
 }
+
+@Service
+@RefusedBy("T12")
+class ElementAfterTheDispatcher :
+    Caller(),
+    Refused {
+    @GlobalTransaction fun order() = runBlocking(Dispatchers.IO) { carryingOnIo { bank.pay() } }
+}

@@ -5,6 +5,7 @@ import io.holdfast.api.Branch
 import io.holdfast.api.Compensate
 import io.holdfast.api.GlobalTransaction
 import io.holdfast.client.Holdfast
+import io.holdfast.spring.TransactionElement
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.async
 import kotlinx.coroutines.awaitAll
@@ -38,6 +39,8 @@ abstract class Caller {
 fun RestClient.pay() = post().uri("/pay").retrieve().body(String::class.java)
 
 suspend fun <T> onIo(work: () -> T) = withContext(Dispatchers.IO) { work() }
+
+suspend fun <T> carryingOnIo(work: () -> T) = withContext(Dispatchers.IO + TransactionElement.current()) { work() }
 
 fun <T> blockingOnIo(work: () -> T) = runBlocking(Dispatchers.IO) { work() }
 

@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +38,15 @@ final class Coroutines {
                     .findFirst().orElseThrow(() -> new NoSuchMethodException(name));
         }
 
+        @Nullable
+        Object onLoops(Method function, Object... arguments) {
+            try {
+                return function.invoke(loops, arguments);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("the event loop of this thread is not accessible", e);
+            }
+        }
+
         /** Null before version 1.7, which does not tell. */
         @Nullable
         Object ask(Object instance, String getter) {
@@ -64,18 +72,24 @@ final class Coroutines {
     private Coroutines() {
     }
 
-    /** Nested calls of runBlocking share the event loop of their thread, which would run unrelated coroutines in the scope of this code. */
-    static <T extends @Nullable Object> T withOwnEventLoop(Callable<T> code) throws Exception {
+    /**
+     * Nested calls of runBlocking share the event loop of their thread, which would run unrelated coroutines in another scope.
+     *
+     * @return the loop for {@link #attachEventLoop}; null if the thread has none
+     */
+    static @Nullable Object detachEventLoop() {
         Library library = LIBRARY;
-        Object outer = library == null ? null : library.currentLoop().invoke(library.loops());
-        if (library == null || outer == null) {
-            return code.call();
+        Object loop = library == null ? null : library.onLoops(library.currentLoop());
+        if (library != null && loop != null) {
+            library.onLoops(library.resetLoop());
         }
-        library.resetLoop().invoke(library.loops());
-        try {
-            return code.call();
-        } finally {
-            library.setLoop().invoke(library.loops(), outer);
+        return loop;
+    }
+
+    static void attachEventLoop(@Nullable Object loop) {
+        Library library = LIBRARY;
+        if (library != null && loop != null) {
+            library.onLoops(library.setLoop(), loop);
         }
     }
 

@@ -17,6 +17,26 @@ public final class CurrentScope {
         return scope instanceof OutsideScope ? null : scope;
     }
 
+    /** False on a thread that has never had a scope, or has lost it. */
+    public static boolean isKnown() {
+        return Scope.bound() != null;
+    }
+
+    /**
+     * As {@link #get}, for a coroutine that takes over the scope of this thread.
+     *
+     * @throws IllegalStateException if a body waits for this thread, which has lost its transaction
+     */
+    public static @Nullable Object forCoroutine() {
+        OpenTransaction origin = Strays.isPossible() ? Strays.origin() : null;
+        if (origin != null) {
+            throw new IllegalStateException("transaction " + origin.gid() + " waits for this code, but its thread does"
+                    + " not carry the transaction, so TransactionElement.current() cannot pass it on. Write"
+                    + " runBlocking(TransactionElement.current()) in the body");
+        }
+        return get();
+    }
+
     /** As {@link #replace}, for code that carries its scope: null then means that it is outside any transaction. */
     public static @Nullable Object enter(@Nullable Object scope) {
         return replace(OutsideScope.ifNull((Scope) scope));

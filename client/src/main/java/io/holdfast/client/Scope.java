@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ abstract class Scope implements TransactionContext {
         }
         scope.owners.incrementAndGet();
         try {
-            return callIn(scope, () -> Coroutines.withOwnEventLoop(code));
+            return callIn(scope, code);
         } finally {
             scope.owners.decrementAndGet();
         }
@@ -39,22 +40,26 @@ abstract class Scope implements TransactionContext {
     /** Runs a task in a scope, without extending its life; null for none. */
     static <T extends @Nullable Object> T callIn(@Nullable Scope scope, Callable<T> task) throws Exception {
         Scope before = CURRENT.get();
+        Object eventLoop = Objects.equals(before, scope) ? null : Coroutines.detachEventLoop();
         set(scope);
         try {
             return task.call();
         } finally {
             set(before);
+            Coroutines.attachEventLoop(eventLoop);
         }
     }
 
     /** As {@link #callIn}. */
     static void runIn(@Nullable Scope scope, Runnable task) {
         Scope before = CURRENT.get();
+        Object eventLoop = Objects.equals(before, scope) ? null : Coroutines.detachEventLoop();
         set(scope);
         try {
             task.run();
         } finally {
             set(before);
+            Coroutines.attachEventLoop(eventLoop);
         }
     }
 

@@ -21,6 +21,7 @@ final class AwaitedTaskCheck {
     static final String CODE = "T12";
     private static final String WITHOUT_TRANSACTION = "outside the global transaction, so its effects would remain"
             + " after a cancel";
+    private static final String ADD_ELEMENT = "Write runBlocking(TransactionElement.current()) in the body";
     private static final String ENTITY_MANAGER = "jakarta.persistence.EntityManager";
     private static final Pattern REQUEST_WITH_EFFECT = Pattern.compile("post.*|put.*|patch.*|delete.*");
 
@@ -55,8 +56,10 @@ final class AwaitedTaskCheck {
     /** @param refusesWrites whether a body may write only through branches */
     static void verifyBody(ReachableCode code, Method method, CodeRegion body, boolean refusesWrites) {
         List<Call> calls = body.calls();
-        boolean carriesCoroutines = calls.stream()
-                .anyMatch(call -> call.type().getName().equals("io.holdfast.spring.TransactionElement"));
+        boolean carriesCoroutines = !withElement(body).isEmpty();
+        if (carriesCoroutines) {
+            requireEarlyElement(code, method, body);
+        }
         boolean carriesThreads = calls.stream().anyMatch(call -> call.type() == TransactionContext.class);
         for (AwaitedTask task : AwaitedTask.ofBody(code, method, body)) {
             for (Call call : task.calls()) {
@@ -65,7 +68,7 @@ final class AwaitedTaskCheck {
                             "Make the write a branch");
                 }
                 if (task.handoff() == Handoff.COROUTINE && !carriesCoroutines && mayReserve(call)) {
-                    throw refusal(task, call, WITHOUT_TRANSACTION, "Write runBlocking(TransactionElement.current())");
+                    throw refusal(task, call, WITHOUT_TRANSACTION, ADD_ELEMENT);
                 }
                 if (task.handoff() == Handoff.COROUTINE_IN_OTHER_SCOPE && mayReserve(call)) {
                     throw refusal(task, call, WITHOUT_TRANSACTION,
@@ -80,6 +83,24 @@ final class AwaitedTaskCheck {
                 requireNoDetachedChange(task, body);
             }
         }
+    }
+
+    /** An element that is obtained only after a change of the thread has no transaction to carry. */
+    private static void requireEarlyElement(ReachableCode code, Method method, CodeRegion body) {
+        for (ReachableCode.Lambdas lambdas : code.lambdasOf(method)) {
+            if (lambdas.task().handoff() == Handoff.COROUTINE && body.passes(lambdas.task())
+                    && withElement(code.regionOf(lambdas)).containsAll(withElement(body))) {
+                AwaitedTask task = new AwaitedTask(lambdas.path(), Handoff.COROUTINE, lambdas.calls().get());
+                task.calls().stream().filter(AwaitedTaskCheck::mayReserve).findFirst().ifPresent(call -> {
+                    throw refusal(task, call, WITHOUT_TRANSACTION, ADD_ELEMENT);
+                });
+            }
+        }
+    }
+
+    private static List<ClassCode.Body> withElement(CodeRegion region) {
+        return region.bodies().stream().filter(body -> body.calls().stream()
+                .anyMatch(call -> call.owner().equals("io.holdfast.spring.TransactionElement"))).toList();
     }
 
     /** No statement follows such a change, so nothing would refuse it at run time. */

@@ -50,7 +50,7 @@ final class JoinedCoroutines extends AbstractBeanFactoryAwareAdvisingPostProcess
             return proceed(invocation, () -> scope);
         }
         Object result = JoinedRetries.proceed(invocation);
-        return result instanceof Flow<?> flow ? FlowKt.flowOn(flow, TransactionElement.current()) : result;
+        return result instanceof Flow<?> flow ? FlowKt.flowOn(flow, new TransactionElement(() -> scope)) : result;
     }
 
     /** Invokes a suspending function in a scope. Spring starts it with the context of its last argument. */
