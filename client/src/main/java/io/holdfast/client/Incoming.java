@@ -79,7 +79,7 @@ public final class Incoming {
         handle(scope.task(() -> {
             try {
                 callback.run();
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 fail();
                 throw e;
             }

@@ -68,7 +68,7 @@ public interface TransactionContext {
             R response = request.send(Map.of(Outgoing.headerName(), outgoing.header()));
             outgoing.answered(status.applyAsInt(response));
             return response;
-        } catch (Exception e) {
+        } catch (Throwable e) {
             outgoing.lost();
             throw e;
         }

@@ -93,7 +93,7 @@ final class WorkflowStep<T extends @Nullable Object> {
             requireNoSaga(recorded);
             requireNoSkippedSaga();
             throw recorded;
-        } catch (Exception e) {
+        } catch (Throwable e) {
             threadLocals.revert();
             keepPositionIfUsed();
             if (e instanceof OngoingException) {

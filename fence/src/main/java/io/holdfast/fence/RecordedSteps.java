@@ -3,6 +3,7 @@ package io.holdfast.fence;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.RejectedException;
 import io.holdfast.fence.StepTable.Row;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -333,7 +334,9 @@ public final class RecordedSteps {
             throw error;
         }
         if (thrown != null) {
-            throw (Exception) thrown;
+            throw thrown instanceof Exception exception
+                    ? exception
+                    : new UndeclaredThrowableException(thrown, thrown.toString());
         }
     }
 

@@ -56,7 +56,7 @@ final class StepRecorder {
             return record(new Row(number, name, StepState.REFUSED, no.code() + "\n" + why), null, undo);
         } catch (OngoingException waits) {
             throw waits;
-        } catch (Exception failure) {
+        } catch (Throwable failure) {
             if (hasUsedKey && undo == null) {
                 recordKey(number, name, failure);
             }
@@ -69,7 +69,7 @@ final class StepRecorder {
         hasUsedKey = true;
     }
 
-    private void recordKey(int number, String name, Exception failure) {
+    private void recordKey(int number, String name, Throwable failure) {
         try {
             record(new Row(number, name, StepState.BEGUN, StepProgress.KEY_USED_WITHOUT_UNDO.column()), null, null);
         } catch (Exception unrecorded) {

@@ -131,7 +131,7 @@ final class AdvisedOperation {
         } catch (Exception | Error e) {
             throw e;
         } catch (Throwable e) {
-            throw new UndeclaredThrowableException(e);
+            throw new UndeclaredThrowableException(e, e.toString());
         }
     }
 

@@ -37,16 +37,20 @@ final class AdvisedParticipant implements ParticipantAdvice {
         this.definition = definition;
         this.bean = bean;
         this.proxy = proxy;
-        watches = definition.style() == FenceStyle.SEPARATE || definition.style() == FenceStyle.NONE
-                ? watchesOf(definition)
-                : List.of();
+        watches = watchesOf(definition);
         withEntityPayload = definition.operations().stream()
                 .filter(operation -> GeneratedIdCheck.appliesTo(definition, operation)).toList();
     }
 
-    /** What the transaction of a fence would ensure. */
     private static List<OperationWatch<?>> watchesOf(ParticipantDefinition definition) {
         List<OperationWatch<?>> watches = new ArrayList<>();
+        if (Library.JDBC.isPresent()) {
+            watches.add(UnfinishedTransactions.OF_OPERATION);
+        }
+        if (definition.style() != FenceStyle.SEPARATE && definition.style() != FenceStyle.NONE) {
+            // The transaction of the fence ensures the rest.
+            return watches;
+        }
         if (Library.hasClass("com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor")) {
             watches.add(VersionConflicts.OF_OPERATION);
         }

@@ -66,7 +66,7 @@ final class JoinedRequests implements Filter {
         } catch (IOException | ServletException | RuntimeException | Error e) {
             request.response().fail();
             throw e;
-        } catch (Exception e) {
+        } catch (Throwable e) {
             // Kotlin and Lombok throw checked exceptions that are not declared.
             request.response().fail();
             throw new ServletException(e);

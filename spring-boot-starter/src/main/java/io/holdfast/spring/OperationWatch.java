@@ -22,10 +22,18 @@ final class OperationWatch<T> {
     private final ThreadLocal<@Nullable T> current = new ThreadLocal<>();
     private final Supplier<T> initial;
     private final Consumer<T> check;
+    private final Consumer<T> cleanUp;
 
     OperationWatch(Supplier<T> initial, Consumer<T> check) {
+        this(initial, check, observed -> {
+        });
+    }
+
+    /** @param cleanUp runs after the check, and also if the operation has failed */
+    OperationWatch(Supplier<T> initial, Consumer<T> check, Consumer<T> cleanUp) {
         this.initial = initial;
         this.check = check;
+        this.cleanUp = cleanUp;
     }
 
     /** Null outside a watched operation. */
@@ -43,18 +51,26 @@ final class OperationWatch<T> {
     Gate within(Gate fence, Supplier<T> known) {
         return remainder -> fence.pass(() -> {
             T observed = known.get();
-            return checked(() -> collecting(observed, remainder::call), () -> check.accept(observed));
+            try {
+                return checked(() -> collecting(observed, remainder::call), () -> check.accept(observed));
+            } finally {
+                cleanUp.accept(observed);
+            }
         });
     }
 
     /** Watches code that is no operation. */
     void run(Runnable code) {
         T observed = initial.get();
-        collecting(observed, () -> {
-            code.run();
-            return null;
-        });
-        check.accept(observed);
+        try {
+            collecting(observed, () -> {
+                code.run();
+                return null;
+            });
+            check.accept(observed);
+        } finally {
+            cleanUp.accept(observed);
+        }
     }
 
     private <X extends Exception> @Nullable Object collecting(T observed, Code<X> operation) throws X {

@@ -130,7 +130,7 @@ final class SpringTransactions implements Transactions {
             }
             commit(chosen, transaction);
             return result;
-        } catch (Exception | Error e) {
+        } catch (Throwable e) {
             rollBack(chosen, transaction, e);
             throw e;
         }

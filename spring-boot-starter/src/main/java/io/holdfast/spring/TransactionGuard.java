@@ -8,6 +8,7 @@ import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
@@ -56,6 +57,10 @@ final class TransactionGuard implements BeanPostProcessor {
 
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (failure == null && transaction.isNewTransaction() && transaction instanceof TransactionStatus status
+                    && manager instanceof PlatformTransactionManager platform) {
+                UnfinishedTransactions.begun(platform, status);
+            }
             if (Library.JPA.isPresent() && failure == null && transaction.isNewTransaction()) {
                 SuspendedSessions.begun(transaction);
             }

@@ -1,0 +1,65 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.client.Workflow;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** An operation leaves no database transaction on its thread, which later operations would join. */
+class UnfinishedTransactionsTest {
+
+    static class ForgetsToCommit extends Banks.Till {
+        private final PlatformTransactionManager transactions;
+
+        ForgetsToCommit(DataSource db, PlatformTransactionManager transactions) {
+            super(db);
+            this.transactions = transactions;
+        }
+
+        @Override
+        public void pay(int amount) {
+            transactions.getTransaction(null);
+            super.pay(amount);
+        }
+    }
+
+    static class ThrowsAThrowable extends Banks.Till {
+        ThrowsAThrowable(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            Workflow.step("pay", () -> {
+                super.pay(amount);
+                undeclared(new Throwable("an error class of Kotlin"));
+            });
+        }
+
+        @SuppressWarnings("unchecked")
+        private static <T extends Throwable> void undeclared(Throwable thrown) throws T {
+            throw (T) thrown;
+        }
+    }
+
+    @Test
+    void anOperationThatDoesNotCommitFails() {
+        Banks.with(ForgetsToCommit.class).withPropertyValues("holdfast.branches.payment.fence=intent").run(context -> {
+            assertThat(Banks.deliverPayment(context, 30)).asString().contains("has not completed it");
+            assertThat(TransactionSynchronizationManager.isActualTransactionActive()).isFalse();
+            assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
+        });
+    }
+
+    @Test
+    void aStepIsRolledBackWhateverItThrows() {
+        Banks.withWorkflow(Banks.database()).withUserConfiguration(ThrowsAThrowable.class).run(context -> {
+            assertThat(Banks.deliverPayment(context, 30)).asString().contains("an error class of Kotlin");
+            assertThat(TransactionSynchronizationManager.isActualTransactionActive()).isFalse();
+            assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
+        });
+    }
+}
