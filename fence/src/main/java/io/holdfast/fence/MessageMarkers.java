@@ -138,7 +138,8 @@ public final class MessageMarkers {
             failure = e;
         }
         throw new IllegalStateException("the database has rolled back message " + gid + " with the writes before it."
-                + " Do not continue a transaction after an SQL error, and set savepoints through Spring", failure);
+                + " Do not continue a transaction after an SQL error, and set savepoints through Spring."
+                + " With read/write splitting, the reads of a transaction have to use the primary", failure);
     }
 
     /** @throws IllegalStateException if the marker and the data of the sender would be committed one after the other */

@@ -194,7 +194,7 @@ final class VersionConflicts implements TransactionSynchronization {
         }
         Row row = new Row(entity);
         hasBatched |= rows == BatchExecutor.BATCH_UPDATE_RETURN_VALUE;
-        if (rows == Statement.SUCCESS_NO_INFO) {
+        if (isUnknown(rows)) {
             lacksCounts = true;
         } else if (rows == 0) {
             (isReturned && isExamined() ? seen : ignored).add(row);
@@ -238,7 +238,7 @@ final class VersionConflicts implements TransactionSynchronization {
             counted(update, rows, false);
             return;
         }
-        lacksCounts |= rows == Statement.SUCCESS_NO_INFO;
+        lacksCounts |= isUnknown(rows);
         if (rows == 0) {
             ignored.add(target);
         }
@@ -278,5 +278,10 @@ final class VersionConflicts implements TransactionSynchronization {
 
     private boolean isExamined() {
         return owner == Owner.OPERATION ? ResultUse.isExamined() : ResultUse.isExaminedInTransaction();
+    }
+
+    /** A sharding layer may add up the {@link Statement#SUCCESS_NO_INFO} of several tables. */
+    private static boolean isUnknown(int rows) {
+        return rows <= Statement.SUCCESS_NO_INFO && rows != BatchExecutor.BATCH_UPDATE_RETURN_VALUE;
     }
 }
