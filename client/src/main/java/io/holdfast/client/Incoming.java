@@ -24,6 +24,7 @@ public final class Incoming {
     private final BodyScope scope;
     private boolean hasWaited;
     private boolean hasFailed;
+    private volatile boolean isCommand;
 
     private Incoming(Client client, JoinHeader header, String target) {
         this.client = client;
@@ -50,6 +51,11 @@ public final class Incoming {
     /** The value for {@link CurrentScope} on each thread that works for the request. */
     public Object scope() {
         return scope;
+    }
+
+    /** The caller expects an effect, so a change that nothing saves cancels the transaction even without a reservation. */
+    public void markAsCommand() {
+        isCommand = true;
     }
 
     /** Code that handles the request. */
@@ -156,10 +162,10 @@ public final class Incoming {
         });
     }
 
-    /** A request without reservations is no part of the transaction. The response may be written already, so a failure is logged. */
+    /** A query without reservations is no part of the transaction. The response may be written already, so a failure is logged. */
     private void verify() {
         try {
-            if (reservations.hasPending()) {
+            if (isCommand || reservations.hasPending()) {
                 transaction.checks().verify();
             }
         } catch (RuntimeException e) {

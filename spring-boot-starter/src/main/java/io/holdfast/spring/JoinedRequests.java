@@ -13,12 +13,14 @@ import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Lets the requests of other services take part in the transaction that they name, in async dispatches too. */
 final class JoinedRequests implements Filter {
 
     private static final String ATTRIBUTE = JoinedRequests.class.getName();
+    private static final Set<String> COMMANDS = Set.of("POST", "PUT", "PATCH", "DELETE");
 
     private final Supplier<Client> client;
     private final AsyncHandlers handlers;
@@ -51,6 +53,9 @@ final class JoinedRequests implements Filter {
         } catch (UnavailableException e) {
             ((HttpServletResponse) response).sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE, e.getMessage());
             return;
+        }
+        if (COMMANDS.contains(http.getMethod())) {
+            incoming.markAsCommand();
         }
         JoinedRequest joined = new JoinedRequest(http, new JoinedResponse((HttpServletResponse) response, incoming),
                 incoming, handlers);

@@ -2,10 +2,15 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
+import io.holdfast.client.Incoming;
 import io.holdfast.client.Outcome;
+import io.holdfast.client.Outgoing;
+import io.holdfast.client.TransactionContext;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +58,23 @@ class EntityArgumentsTest {
         web.run(holdfast -> assertThat(WebRequest.order(holdfast, () -> {
             web.entities.find(Purse.class, 1L).cents -= amount;
             CompletableFuture.runAsync(() -> web.jdbc.update("update Purse set cents = cents - 30")).join();
+        })).asString().contains(outcome));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, Cancelled", "false, Confirmed"})
+    void aJoinedCommandIsCheckedWithoutAReservation(boolean isCommand, String outcome) {
+        web.persist(new Purse());
+        web.run(holdfast -> assertThat(WebRequest.order(holdfast, () -> {
+            String header = TransactionContext.current().headers().get(Outgoing.headerName());
+            Incoming request = Incoming.of((Client) holdfast, Objects.requireNonNull(header));
+            if (isCommand) {
+                request.markAsCommand();
+            }
+            CompletableFuture.runAsync(() -> {
+                request.handle(() -> web.entities.find(Purse.class, 1L).cents -= 3);
+                request.end();
+            }).join();
         })).asString().contains(outcome));
     }
 }
