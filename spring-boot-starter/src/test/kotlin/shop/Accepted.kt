@@ -54,6 +54,16 @@ class CarriesItsTransaction :
 
     @GlobalTransaction fun inAScope() = runBlocking { scope.async(TransactionElement.current()) { bank.pay() }.await() }
 
+    private val carrying = Dispatchers.IO + TransactionElement.current()
+
+    @GlobalTransaction fun fromAField() = runBlocking(carrying) { bank.pay() }
+
+    @GlobalTransaction fun inItsOwnScope() =
+        runBlocking {
+            async { bank.pay() }.await()
+            listOf(1, 2).map { async { bank.pay() } }.awaitAll()
+        }
+
     @GlobalTransaction fun inAHelper() = runBlocking { carryingOnIo { bank.pay() } }
 
     @GlobalTransaction fun inBoth() =

@@ -5,6 +5,7 @@ import io.holdfast.client.Holdfast
 import io.holdfast.client.Messages
 import io.holdfast.spring.TransactionElement
 import kotlinx.coroutines.CoroutineDispatcher
+import kotlinx.coroutines.CoroutineName
 import kotlinx.coroutines.CoroutineScope
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.async
@@ -16,6 +17,7 @@ import kotlinx.coroutines.launch
 import kotlinx.coroutines.reactor.asFlux
 import kotlinx.coroutines.reactor.mono
 import kotlinx.coroutines.runBlocking
+import kotlinx.coroutines.runInterruptible
 import kotlinx.coroutines.supervisorScope
 import kotlinx.coroutines.withContext
 import org.springframework.boot.web.client.RestTemplateBuilder
@@ -481,4 +483,35 @@ class ElementAfterTheDispatcher :
     Caller(),
     Refused {
     @GlobalTransaction fun order() = runBlocking(Dispatchers.IO) { carryingOnIo { bank.pay() } }
+}
+
+@Service
+@RefusedBy("T12")
+class IsAScope :
+    Caller(),
+    Refused,
+    CoroutineScope by CoroutineScope(Dispatchers.IO) {
+    fun payAsync() = async { bank.pay() }
+
+    @GlobalTransaction fun order() = runBlocking(TransactionElement.current()) { payAsync().await() }
+}
+
+@Service
+@RefusedBy("T12")
+class NamedDispatcher :
+    Caller(),
+    Refused {
+    private val io = Dispatchers.IO + CoroutineName("bank")
+
+    @GlobalTransaction fun order() = runBlocking { withContext(io) { bank.pay() } }
+}
+
+@Service
+@RefusedBy("T12")
+class InterruptibleWrite :
+    Participant(),
+    Refused {
+    private val io = Dispatchers.IO + CoroutineName("stock")
+
+    override fun refill(item: String) = runBlocking { runInterruptible(io) { write() } }
 }

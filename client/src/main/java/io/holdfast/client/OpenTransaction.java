@@ -326,8 +326,9 @@ final class OpenTransaction {
         return entered(() -> {
             if (isExpired()) {
                 throw new CancelledException(gid, "this request cannot join transaction " + gid + ": it was sent after"
-                        + " the end, or from a thread that does not carry the transaction. Use an executor bean or"
-                        + " TransactionContext.propagating, and wait for the task", null);
+                        + " the end, or from a thread that does not carry the transaction. Use an executor bean,"
+                        + " TransactionContext.propagating or, in Kotlin, TransactionElement, and wait for the task",
+                        null);
             }
             return part.run();
         });

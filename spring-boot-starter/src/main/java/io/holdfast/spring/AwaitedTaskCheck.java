@@ -100,7 +100,7 @@ final class AwaitedTaskCheck {
 
     private static List<ClassCode.Body> withElement(CodeRegion region) {
         return region.bodies().stream().filter(body -> body.calls().stream()
-                .anyMatch(call -> call.owner().equals("io.holdfast.spring.TransactionElement"))).toList();
+                .anyMatch(call -> call.owner().equals(CoroutineBuilders.ELEMENT))).toList();
     }
 
     /** No statement follows such a change, so nothing would refuse it at run time. */

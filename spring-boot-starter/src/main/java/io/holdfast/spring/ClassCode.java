@@ -429,8 +429,11 @@ final class ClassCode {
             if (opcode == Opcodes.NEW) {
                 body.created().add(className(type));
                 pending.created().add(className(type));
-            } else if (opcode == Opcodes.CHECKCAST && !isThisOnTop) {
-                body.obtained().add(className(type));
+            } else if (opcode == Opcodes.CHECKCAST) {
+                handoffs.onCast(className(type));
+                if (!isThisOnTop) {
+                    body.obtained().add(className(type));
+                }
             }
         }
     }

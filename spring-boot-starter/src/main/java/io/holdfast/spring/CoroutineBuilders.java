@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 /** Tells where a coroutine runs from the values that its method has read before the call of the builder. For one method. */
 final class CoroutineBuilders {
 
+    /** By name, because the class needs Kotlin. */
+    static final String ELEMENT = "io.holdfast.spring.TransactionElement";
     private static final String CONTEXT = "kotlin.coroutines.CoroutineContext";
 
     private @Nullable Handoff dispatcher;
@@ -12,6 +14,8 @@ final class CoroutineBuilders {
     private boolean hasCallersContext;
     /** An element that selects no thread. */
     private boolean hasElement;
+    /** A coroutine keeps its own scope in an untyped field of its state. */
+    private boolean hasReadState;
 
     /** Whether a value of this type may be an argument of a builder. */
     static boolean isArgument(String type) {
@@ -28,7 +32,8 @@ final class CoroutineBuilders {
 
     /** @param name of the field or method that provides the value */
     void onValue(String name, String type) {
-        boolean isCallers = type.endsWith(".TransactionElement") || name.equals("getContext") && type.equals(CONTEXT);
+        hasReadState = name.startsWith("L$");
+        boolean isCallers = type.equals(ELEMENT) || name.equals("getContext") && type.equals(CONTEXT);
         hasCallersContext |= isCallers;
         hasElement |= isCallers || type.equals("kotlinx.coroutines.NonCancellable");
         if (dispatcher == null && (isDispatcher(type) || type.equals(CONTEXT) && name.matches("(access\\$)?get.*")
@@ -37,6 +42,18 @@ final class CoroutineBuilders {
         }
         // A nested lambda keeps the scope of its own coroutine in such a field.
         hasOtherScope |= isScope(type) && !name.startsWith("$");
+    }
+
+    void onField(String name, String type) {
+        onValue(name, type);
+        if (dispatcher == null && type.equals(CONTEXT) && !name.startsWith("$")) {
+            dispatcher = Handoff.COROUTINE_ON_OWN_DISPATCHER;
+        }
+    }
+
+    /** Kotlin casts an object that implements a scope, such as {@code this}, before it passes it to a builder. */
+    void onCast(String type) {
+        hasOtherScope |= isScope(type) && !hasReadState;
     }
 
     /** For a function of the coroutine library; null unless it runs its lambda on another thread. */
@@ -50,10 +67,10 @@ final class CoroutineBuilders {
                 // The context may be a parameter or a variable.
                 return built(dispatcher != null || hasElement ? dispatcher : Handoff.COROUTINE_ON_OWN_DISPATCHER);
             }
-            case "runBlocking", "runBlockingK" -> {
+            case "runBlocking", "runBlockingK", "runInterruptible" -> {
                 return built(dispatcher);
             }
-            case "async", "launch", "future" -> {
+            case "async", "launch", "future", "produce", "actor" -> {
                 return built(!hasOtherScope
                         ? dispatcher
                         : hasCallersContext

@@ -4,6 +4,8 @@ import io.holdfast.client.TransactionContext;
 import io.holdfast.spring.ReachableCode.UsedField;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.util.ReflectionUtils;
@@ -14,11 +16,25 @@ final class DispatcherFields {
     private DispatcherFields() {
     }
 
-    /** Whether a field holds a dispatcher whose threads get no transaction. */
+    /** Whether a field holds a dispatcher whose threads get no transaction, alone or in a context without the element. */
     static boolean carriesNothing(UsedField used) {
-        Object value = valueOf(used);
-        String type = value == null ? "" : value.getClass().getName();
-        if (value != null && type.equals("kotlinx.coroutines.ExecutorCoroutineDispatcherImpl")) {
+        List<Object> context = elementsOf(valueOf(used));
+        return context.stream().noneMatch(element -> element.getClass().getName().equals(CoroutineBuilders.ELEMENT))
+                && context.stream().anyMatch(DispatcherFields::isPlainDispatcher);
+    }
+
+    private static List<Object> elementsOf(@Nullable Object context) {
+        if (context == null || !context.getClass().getName().equals("kotlin.coroutines.CombinedContext")) {
+            return context == null ? List.of() : List.of(context);
+        }
+        DirectFieldAccessor parts = new DirectFieldAccessor(context);
+        return Stream.of("left", "element").filter(parts::isReadableProperty)
+                .flatMap(part -> elementsOf(parts.getPropertyValue(part)).stream()).toList();
+    }
+
+    private static boolean isPlainDispatcher(Object value) {
+        String type = value.getClass().getName();
+        if (type.equals("kotlinx.coroutines.ExecutorCoroutineDispatcherImpl")) {
             DirectFieldAccessor fields = new DirectFieldAccessor(value);
             Object executor = fields.isReadableProperty("executor") ? fields.getPropertyValue("executor") : null;
             return executor != null && !JoinedTasks.mayCarry(executor)

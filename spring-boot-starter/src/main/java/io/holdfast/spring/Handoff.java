@@ -103,7 +103,11 @@ enum Handoff {
         }
 
         void onField(String name, String type) {
-            coroutines.onValue(name, type);
+            coroutines.onField(name, type);
+        }
+
+        void onCast(String type) {
+            coroutines.onCast(type);
         }
     }
 }
