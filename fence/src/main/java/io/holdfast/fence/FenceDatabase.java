@@ -73,6 +73,17 @@ final class FenceDatabase<R extends OwnTable> {
     }
 
     private R prepare(Session session) throws SQLException {
+        R table = findOrCreate(session);
+        if (ShardedConnections.arePossible()) {
+            session.run(connection -> {
+                ShardedConnections.requireReadsOnPrimary(connection, table.table());
+                return true;
+            });
+        }
+        return table;
+    }
+
+    private R findOrCreate(Session session) throws SQLException {
         Dialect dialect = session.run(Dialect::of);
         R found = layouts.computeIfAbsent(dialect, layout);
         if (exists(session, found)) {

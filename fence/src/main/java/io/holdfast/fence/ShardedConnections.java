@@ -4,6 +4,7 @@ import java.lang.reflect.Field;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLNonTransientException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -88,6 +89,37 @@ public final class ShardedConnections {
                     + " transactionalReadQueryStrategy: PRIMARY. If a database is named twice, set"
                     + " max-connections-size-per-query to 1");
         }
+    }
+
+    /**
+     * A replica may lack what was just recorded, so a step would run twice or not be undone.
+     *
+     * @param connection in auto-commit mode; nothing is checked otherwise
+     * @throws SQLException if a transaction reads the table in another database than that in which it locks it
+     */
+    static void requireReadsOnPrimary(Connection connection, String table) throws SQLException {
+        if (!isSharded(connection) || !connection.getAutoCommit()) {
+            return;
+        }
+        String query = "select gid from " + table + " where gid = '-'";
+        connection.setAutoCommit(false);
+        try (Statement locking = connection.createStatement(); Statement reading = connection.createStatement()) {
+            locking.execute(query + " for update");
+            long used = countUsed(connection);
+            reading.execute(query);
+            if (countUsed(connection) > used) {
+                throw new SQLNonTransientException("ShardingSphere sends the reads of a transaction on " + table
+                        + " to a replica, which may not have the latest commits. Set transactionalReadQueryStrategy:"
+                        + " PRIMARY in the rule !READWRITE_SPLITTING");
+            }
+        } finally {
+            connection.rollback();
+            connection.setAutoCommit(true);
+        }
+    }
+
+    private static long countUsed(Connection transaction) throws SQLException {
+        return opened(transaction).stream().filter(physical -> !isUnused(physical)).count();
     }
 
     /** The connections that a transaction has used so far: itself, unless it is sharded. None in a distributed transaction. */

@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** ShardingSphere-JDBC commits its databases one after the other, so a branch may write only to that of its fence. */
@@ -54,12 +56,8 @@ class ShardingSphereIT {
         Fence.steps(direct, FenceSettings.defaults().withCreate(FenceSettings.Create.ALWAYS)).pass(
                 new Delivery(new BranchCall("table", "01", Operation.ACTION), Duration.ofSeconds(30)), () -> null);
         String user = near.replaceFirst(".*user=(\\w+).*", "$1");
-        byte[] rules = RULES.formatted("shop" + variant.ordinal(), far, user, near, user,
-                variant.dialect() == Dialect.POSTGRESQL ? "*.*.*" : "*.*").getBytes(StandardCharsets.UTF_8);
-        // It is on the class path of the nightly build only.
-        DataSource sharded = (DataSource) Class
-                .forName("org.apache.shardingsphere.driver.api.yaml.YamlShardingSphereDataSourceFactory")
-                .getMethod("createDataSource", byte[].class).invoke(null, (Object) rules);
+        DataSource sharded = sharded(RULES.formatted("shop" + variant.ordinal(), far, user, near, user,
+                variant.dialect() == Dialect.POSTGRESQL ? "*.*.*" : "*.*"));
         try {
             Fence fence = Fence.local(sharded);
             assertThat(fence.id()).isNotEmpty();
@@ -88,6 +86,45 @@ class ShardingSphereIT {
         } finally {
             ((AutoCloseable) sharded).close();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL_READ_COMMITTED, DYNAMIC", "POSTGRESQL_READ_COMMITTED, PRIMARY", "CONNECTOR_J, DYNAMIC",
+            "CONNECTOR_J, PRIMARY"})
+    void readsOfATransactionOnAReplicaAreRefused(Variant variant, String strategy) throws Exception {
+        variant.require();
+        String primary = database(variant, "primary_" + strategy.toLowerCase(Locale.ROOT));
+        try (Connection connection = DriverManager.getConnection(primary)) {
+            for (String sql : JdbcFence.on(variant.dialect()).createTableSql()) {
+                Variant.execute(connection, sql);
+            }
+        }
+        String user = primary.replaceFirst(".*user=(\\w+).*", "$1");
+        DataSource split = sharded(RULES.formatted(strategy + variant.ordinal(), primary, user, primary, user,
+                variant.dialect() == Dialect.POSTGRESQL ? "*.*.*" : "*.*")
+                + """
+                        - !READWRITE_SPLITTING
+                          dataSourceGroups:
+                            shop: {writeDataSourceName: near, readDataSourceNames: [far], transactionalReadQueryStrategy: %s}
+                        """
+                        .formatted(strategy));
+        try {
+            if (strategy.equals("PRIMARY")) {
+                assertThat(Fence.local(split).id()).isNotEmpty();
+            } else {
+                assertThatThrownBy(() -> Fence.local(split).id()).hasMessageContaining("to a replica");
+            }
+        } finally {
+            ((AutoCloseable) split).close();
+        }
+    }
+
+    /** It is on the class path of the nightly build only. */
+    private static DataSource sharded(String rules) throws Exception {
+        return (DataSource) Class
+                .forName("org.apache.shardingsphere.driver.api.yaml.YamlShardingSphereDataSourceFactory")
+                .getMethod("createDataSource", byte[].class)
+                .invoke(null, (Object) rules.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
