@@ -7,10 +7,13 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A connection whose commit prepares its transaction instead. Belongs to the thread of its branch. */
 final class PreparingConnection implements InvocationHandler {
+    private static final Pattern TAKES_SQL = Pattern.compile("prepare.*|execute.*|addBatch");
+
     private final Connection guarded;
     private final XaTry transaction;
     private boolean closed;
@@ -90,6 +93,9 @@ final class PreparingConnection implements InvocationHandler {
         if (lost != null && method.getName().startsWith("execute")) {
             throw new SQLException("the XA transaction of this branch was lost with its database session", "25000",
                     lost);
+        }
+        if (arguments != null && arguments[0] instanceof String sql && TAKES_SQL.matcher(method.getName()).matches()) {
+            transaction.beforeStatement(sql);
         }
         try {
             return method.invoke(target, arguments);

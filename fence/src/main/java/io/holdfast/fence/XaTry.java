@@ -21,6 +21,8 @@ final class XaTry {
     private final boolean autoCommit;
     private RetainedConnection.@Nullable Location location;
     private @Nullable SelfDeadlockDetector detector;
+    /** From the start of the method, where the database needs it. */
+    private @Nullable UnmodifiedLocks locks;
     private boolean needsRelease;
     private boolean hasPreparedSibling;
     private boolean isMethodRunning;
@@ -77,6 +79,13 @@ final class XaTry {
     void beforeMethod() throws SQLException {
         xa.beforeMethod(connection);
         isMethodRunning = true;
+        locks = xa instanceof MariaDbXa ? new UnmodifiedLocks() : null;
+    }
+
+    void beforeStatement(String sql) {
+        if (locks != null) {
+            locks.observe(sql);
+        }
     }
 
     void afterMethod() {
@@ -108,6 +117,9 @@ final class XaTry {
                 throw CommitVerification.ended(call, null);
             }
             CommitVerification.verify(connection, call, same -> xa.complete(same, branch.rows(), call));
+            if (locks != null) {
+                locks.requireNone();
+            }
             xa.prepare(connection, xid);
         } catch (SQLException | RuntimeException e) {
             OwnTransactions.undo(e, this::rollBack);

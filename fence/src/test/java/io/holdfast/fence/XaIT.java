@@ -77,6 +77,24 @@ class XaIT extends XaContract {
     }
 
     @Test
+    void aLockThatInnoDbMayLoseIsRefused() throws Exception {
+        String account = newAccount();
+        Callable<String> locksAndAppends = () -> {
+            try (Connection connection = joining.getConnection()) {
+                Variant.execute(connection, "select 1 from xa_account where id = '" + account + "' for update");
+            }
+            return write(gid);
+        };
+        if (variant.dialect() == Dialect.POSTGRESQL) {
+            assertThat(deliver(gid, TRY, locksAndAppends).result()).isEqualTo(RAN);
+        } else {
+            assertThatThrownBy(() -> deliver(gid, TRY, locksAndAppends)).hasMessageContaining("without modifying");
+        }
+        deliver(gid, CANCEL);
+        assertThat(effects(gid)).isZero();
+    }
+
+    @Test
     void aDecisionDoesNotWaitForAPoolThatWaitsForItsLocks() throws Exception {
         String account = newAccount();
         assertThat(deliver(gid, TRY, () -> deposit(account)).result()).isEqualTo(RAN);
