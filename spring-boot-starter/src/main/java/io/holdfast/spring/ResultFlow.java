@@ -20,8 +20,6 @@ import org.springframework.asm.SpringAsmInfo;
 final class ResultFlow extends MethodVisitor {
 
     private static final Pattern LOGGER = Pattern.compile("java/io/PrintStream|.*[/$](K?Logger|Log)");
-    /** A count is never null. */
-    private static final Pattern NULL_CHECK = Pattern.compile("(?i).*no[nt]null");
     private static final Pattern COLLECTING = Pattern.compile("java/util/.*\\.(add|put|offer|merge|set).*");
 
     /** Where the result is. A comparison such as {@code count > 0} compiles to a jump, a constant, a goto and another constant. */
@@ -76,11 +74,10 @@ final class ResultFlow extends MethodVisitor {
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
         if (COLLECTING.matcher(owner + "." + name).matches()) {
             use(ResultUse.EXAMINED);
-        } else if (LOGGER.matcher(owner).matches() || NULL_CHECK.matcher(name).matches() && descriptor.endsWith(")V")
-                || name.startsWith("set") && descriptor.endsWith(")V")) {
+        } else if (LOGGER.matcher(owner).matches()
+                || descriptor.endsWith(")V") && !name.equals("<init>") && !owner.startsWith("kotlin/")) {
+            // A method that objects to the result throws, so one that returns has decided nothing.
             use(ResultUse.STORED);
-        } else if (descriptor.endsWith(")V") && !name.equals("<init>") && !owner.startsWith("kotlin/")) {
-            use(ResultUse.EXAMINED);
         } else {
             compute();
         }

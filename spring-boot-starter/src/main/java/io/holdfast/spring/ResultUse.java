@@ -20,7 +20,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** What the application does with the result of the library call that this thread is in, according to its class files. */
 enum ResultUse {
     DISCARDED,
-    /** In a variable, a property or a log. */
+    /** In a variable or a log, or by a method without a result. */
     STORED,
     RETURNED,
     EXAMINED;

@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import java.sql.Statement;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -66,7 +67,9 @@ final class VersionConflicts implements TransactionSynchronization {
     private final Set<Target> seen = new LinkedHashSet<>();
     /** Those since the last query. Any entity of such a row is stale, or a copy of one. */
     private final Set<Row> notReloaded = new LinkedHashSet<>();
-    /** The entities of those, with their original versions. The plugin has raised their versions, so a repetition overwrites the other writer. */
+    /** The versions that updates with a wrapper have missed since the last query. A copy of their entity has a later one. */
+    private final Map<Row, Object> missedByWrapper = new HashMap<>();
+    /** The entities of conflicts, with their original versions. The plugin has raised their versions, so a repetition overwrites the other writer. */
     private final Map<Object, Object> stale = new IdentityHashMap<>();
     /** Conflicts whose count it has discarded, or that it has overwritten with the stale entity. A later update of the row is another one. */
     private final Set<Target> ignored = new LinkedHashSet<>();
@@ -214,10 +217,13 @@ final class VersionConflicts implements TransactionSynchronization {
     /** Another condition of the wrapper may have excluded the row, so a method that examines the count may continue. */
     void countedByWrapper(Object entity, Object version, int rows) {
         Row row = new Row(entity);
-        if (rows == 0 ? !isExamined() : rows > 0 && (stale.containsKey(entity) || notReloaded.contains(row))) {
+        boolean isStale = stale.containsKey(entity) || notReloaded.contains(row)
+                || !version.equals(missedByWrapper.getOrDefault(row, version));
+        if (rows == 0 ? !isExamined() : rows > 0 && isStale) {
             ignored.add(row);
         }
         if (rows == 0) {
+            missedByWrapper.putIfAbsent(row, version);
             markStale(entity, version);
         }
         if (isCommitting) {
@@ -270,6 +276,7 @@ final class VersionConflicts implements TransactionSynchronization {
 
     void queried() {
         notReloaded.clear();
+        missedByWrapper.clear();
     }
 
     boolean hasBatched() {

@@ -17,6 +17,7 @@ import io.holdfast.api.OngoingException;
 import io.holdfast.client.Messages;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Select;
@@ -71,6 +72,8 @@ class VersionConflictsTest {
     private static final int ROLLS_BACK = 113;
     private static final int WITHOUT_AN_ENTITY = 114;
     private static final int OPENS_A_CURSOR = 115;
+    private static final int COPIES_FOR_A_WRAPPER = 116;
+    private static final int AUDITS_A_WRAPPER = 117;
 
     private static boolean isSaved(Purses purses, Purse purse) {
         return purses.updateById(purse) > 0;
@@ -179,6 +182,18 @@ class VersionConflictsTest {
                     }
                     return;
                 }
+                if (lastVersion == COPIES_FOR_A_WRAPPER) {
+                    if (purses.update(stale, new UpdateWrapper<Purse>().eq("id", 1)) == 0) {
+                        purses.update(new Purse(stale.version), new UpdateWrapper<Purse>().eq("id", 1));
+                    }
+                    return;
+                }
+                if (lastVersion == AUDITS_A_WRAPPER) {
+                    IntConsumer audit = rows -> {
+                    };
+                    audit.accept(purses.update(stale, new UpdateWrapper<Purse>().eq("id", 1)));
+                    return;
+                }
                 if (lastVersion == TESTS_A_WRAPPER) {
                     if (purses.update(stale, new UpdateWrapper<Purse>().eq("id", 1)) > 0) {
                         fail("its version is stale");
@@ -195,7 +210,8 @@ class VersionConflictsTest {
             }
         });
         application.run(context -> {
-            for (int way : List.of(6, 7, QUERIES, OPENS_A_CURSOR, SAVES_TWICE, IN_A_LISTENER, IGNORES_A_HELPER,
+            for (int way : List.of(6, 7, QUERIES, OPENS_A_CURSOR, COPIES_FOR_A_WRAPPER, AUDITS_A_WRAPPER, SAVES_TWICE,
+                    IN_A_LISTENER, IGNORES_A_HELPER,
                     RETRIES_WITHOUT_LOADING, RETRIES_WITH_A_COPY)) {
                 assertThatThrownBy(Banks.hold(context, way)::get).hasStackTraceContaining("another @Version");
             }
