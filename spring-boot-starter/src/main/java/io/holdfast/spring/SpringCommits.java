@@ -253,6 +253,8 @@ final class SpringCommits implements Commits {
     private static String commitAtOnce(Sender sender, Connection connection) throws SQLException {
         VersionConflicts.sending();
         boolean autoCommit = connection.getAutoCommit();
+        // What a listener has written commits later, and must not take the marker of a refused message with it.
+        Savepoint before = autoCommit ? null : connection.setSavepoint("holdfast_own_message");
         connection.setAutoCommit(false);
         try {
             Part message = sender.write(connection, Phase.CALLBACK);
@@ -264,8 +266,14 @@ final class SpringCommits implements Commits {
             }
             return message.gid();
         } catch (SQLException | RuntimeException e) {
-            if (autoCommit) {
-                connection.rollback();
+            try {
+                if (before == null) {
+                    connection.rollback();
+                } else {
+                    connection.rollback(before);
+                }
+            } catch (SQLException ended) {
+                e.addSuppressed(ended);
             }
             throw e;
         } finally {
