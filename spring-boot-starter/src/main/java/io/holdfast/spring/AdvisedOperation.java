@@ -59,9 +59,11 @@ final class AdvisedOperation {
             links.removeIf(link -> link.kind() == AdviceKind.SECURITY || link.kind() == AdviceKind.VALIDATION);
         }
         isTransactional = links.stream().anyMatch(AdvisedOperation::isTransaction);
-        transaction = Library.TRANSACTIONS.isPresent() && definition.style() == FenceStyle.TRANSACTION
-                ? DeclaredTransaction.of(definition, chain, operation)
-                : null;
+        transaction = !Library.TRANSACTIONS.isPresent() ? null : switch (definition.style()) {
+            case TRANSACTION -> DeclaredTransaction.of(definition, chain, operation);
+            case STEPS -> DeclaredTransaction.ofSteps(definition, chain);
+            case SEPARATE, NONE -> null;
+        };
         List<Link> outside = outside(links, selectors);
         usual = Placement.of(outside, links.stream().filter(link -> !outside.contains(link)).toList());
         innermost = Placement.of(links.stream().filter(link -> !isTransaction(link)).toList(),
@@ -163,7 +165,12 @@ final class AdvisedOperation {
 
         private @Nullable Object passFence(MethodInvocation invocation) throws Exception {
             Callable<@Nullable Object> remainder = () -> insideFence(invocation);
-            return transaction == null ? gate.pass(remainder) : transaction.pass(gate, remainder);
+            if (transaction == null) {
+                return gate.pass(remainder);
+            }
+            return definition.style() == FenceStyle.STEPS
+                    ? transaction.passWithSteps(gate, remainder)
+                    : transaction.pass(gate, remainder);
         }
 
         private @Nullable Object insideFence(MethodInvocation invocation) throws Exception {

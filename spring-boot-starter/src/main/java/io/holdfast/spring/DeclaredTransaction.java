@@ -4,6 +4,7 @@ import io.holdfast.api.OngoingException;
 import io.holdfast.client.ParticipantAdvice.Gate;
 import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
@@ -32,13 +33,14 @@ import org.springframework.util.StringUtils;
  * @param manager           the one that the operation names; null for the default
  * @param namedManagers     those that any operation of the participant names, by qualifier
  * @param requiresAtomicity whether other writing transactions are refused while the operation runs
+ * @param calledIsolation   the strictest level of the methods that it calls
  */
 record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
         @Nullable PlatformTransactionManager manager, Map<String, PlatformTransactionManager> namedManagers,
-        boolean requiresAtomicity) {
+        boolean requiresAtomicity, int calledIsolation) {
 
     private static final DeclaredTransaction NONE = new DeclaredTransaction(TransactionDefinition.withDefaults(),
-            false, null, Map.of(), false);
+            false, null, Map.of(), false, TransactionDefinition.ISOLATION_DEFAULT);
     private static final ThreadLocal<DeclaredTransaction> OPENING = new ThreadLocal<>();
 
     /** @throws WrongSetupException if the attributes would separate the operation's writes from the fence row */
@@ -51,14 +53,22 @@ record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
                 managers.put(qualifier, manager(definition, chain, other, qualifier));
             }
         }
+        int called = CalledIsolation.of(definition, chain.target(), List.of(operation));
         TransactionAttribute attribute = attribute(chain, operation);
         if (attribute == null) {
-            return new DeclaredTransaction(NONE.attributes, false, null, managers, definition.requiresAtomicity());
+            return new DeclaredTransaction(NONE.attributes, false, null, managers, definition.requiresAtomicity(),
+                    called);
         }
         verify(definition, chain, operation, attribute);
         return new DeclaredTransaction(attribute,
                 attribute.isReadOnly() && !ParticipantDefinition.isPhaseTwo(operation),
-                managers.get(attribute.getQualifier()), managers, definition.requiresAtomicity());
+                managers.get(attribute.getQualifier()), managers, definition.requiresAtomicity(), called);
+    }
+
+    /** For each transaction of a workflow. Its Compensate also runs steps and undos, so all operations count. */
+    static DeclaredTransaction ofSteps(ParticipantDefinition definition, AdviceChain chain) {
+        return new DeclaredTransaction(NONE.attributes, false, null, Map.of(), false,
+                CalledIsolation.of(definition, chain.target(), definition.operations()));
     }
 
     private static @Nullable TransactionAttribute attribute(AdviceChain chain, Method operation) {
@@ -147,6 +157,17 @@ record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
                 OPENING.remove();
                 return isReadOnly ? OtherDatabases.readOnly(remainder) : remainder.call();
             });
+        } finally {
+            OPENING.remove();
+        }
+    }
+
+    /** As {@link #pass}, for a fence that opens its transactions while the method runs. */
+    @Nullable
+    Object passWithSteps(Gate gate, Callable<@Nullable Object> remainder) throws Exception {
+        OPENING.set(this);
+        try {
+            return gate.pass(remainder);
         } finally {
             OPENING.remove();
         }

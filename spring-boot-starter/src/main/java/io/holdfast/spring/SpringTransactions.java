@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import io.holdfast.fence.PreparingDataSource;
 import io.holdfast.fence.Transactions;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -38,6 +39,7 @@ final class SpringTransactions implements Transactions {
     private final boolean isPrepared;
     /** Applies unless the operation requires atomicity. */
     private final SecondTransaction second;
+    private volatile int isolationOfPool = TransactionDefinition.ISOLATION_DEFAULT;
     private @Nullable List<DataSource> others;
 
     private SpringTransactions(PlatformTransactionManager manager, DataSource database, ListableBeanFactory beans,
@@ -108,7 +110,7 @@ final class SpringTransactions implements Transactions {
         PlatformTransactionManager chosen = isPrepared
                 ? manager
                 : Objects.requireNonNullElse(declared.manager(), manager);
-        TransactionStatus transaction = chosen.getTransaction(definition(declared.attributes(), timeout));
+        TransactionStatus transaction = begin(chosen, declared, timeout);
         try (OtherDatabases closed = OtherDatabases.closed(database, others(),
                 declared.requiresAtomicity() ? SecondTransaction.REFUSED_IN_OPERATION : second)) {
             MyBatisCaches.register(isPrepared);
@@ -141,7 +143,31 @@ final class SpringTransactions implements Transactions {
         return BetweenSteps.begin(database, others());
     }
 
-    private TransactionDefinition definition(TransactionDefinition declared, Duration timeout) {
+    /** Raises the isolation of the pool if a called method needs more. The first such transaction finds out what the pool has. */
+    private TransactionStatus begin(PlatformTransactionManager chosen, DeclaredTransaction declared, Duration timeout)
+            throws SQLException {
+        DefaultTransactionDefinition definition = definition(declared.attributes(), timeout);
+        if (definition.getIsolationLevel() != TransactionDefinition.ISOLATION_DEFAULT
+                || declared.calledIsolation() <= TransactionDefinition.ISOLATION_READ_COMMITTED) {
+            return chosen.getTransaction(definition);
+        }
+        if (isolationOfPool == TransactionDefinition.ISOLATION_DEFAULT) {
+            TransactionStatus probe = chosen.getTransaction(definition);
+            try {
+                Connection connection = DataSourceUtils.getConnection(database);
+                isolationOfPool = connection.getTransactionIsolation();
+                DataSourceUtils.releaseConnection(connection, database);
+            } finally {
+                chosen.rollback(probe);
+            }
+        }
+        if (isolationOfPool < declared.calledIsolation()) {
+            definition.setIsolationLevel(declared.calledIsolation());
+        }
+        return chosen.getTransaction(definition);
+    }
+
+    private static DefaultTransactionDefinition definition(TransactionDefinition declared, Duration timeout) {
         DefaultTransactionDefinition definition = new DefaultTransactionDefinition(
                 TransactionDefinition.PROPAGATION_REQUIRES_NEW);
         int limit = declared.getTimeout() < 0 ? Integer.MAX_VALUE : declared.getTimeout();
