@@ -49,6 +49,11 @@ record Keys(Duration keep) {
         return "holdfast:{" + name + "}";
     }
 
+    /** Exists since a log was restored. Only that log writes it, so the restore of another service does not hide a flush. */
+    static String restored(String log) {
+        return "holdfast:restored:" + log;
+    }
+
     /** What has become of the hold of a branch. */
     static String mark(String account, String branch) {
         return account(account) + ":" + branch;

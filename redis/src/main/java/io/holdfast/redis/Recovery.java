@@ -88,7 +88,8 @@ final class Recovery {
 
     /** Whether Redis was emptied without a restart. */
     boolean wasFlushed(Duration timeout) {
-        return !Objects.equals(redis.get(Keys.ID, timeout), log.ask(ledger -> ledger.id(Keys.ID)));
+        return !Objects.equals(redis.get(Keys.ID, timeout), log.ask(ledger -> ledger.id(Keys.ID)))
+                || redis.get(Keys.restored(log.id()), timeout) == null;
     }
 
     private static Lock acquire(Lock lock, Duration timeout) throws InterruptedException {
@@ -121,6 +122,10 @@ final class Recovery {
     }
 
     private void writeBack() throws Exception {
+        // First, so that a flush during the restore removes it again. Its expiry only causes another restore.
+        RedisLink.await(
+                redis.commands().set(Keys.restored(log.id()), "1", SetArgs.Builder.px(keys.keepOfActionsMillis())),
+                RedisLink.PATIENCE);
         // The marks in Redis tell whether a log of an earlier version is newer, and the marks of the log are needed to merge the others.
         Map<Boolean, List<String>> byLegacy = log.ask(ledger -> ledger.accounts().stream()
                 .collect(Collectors.partitioningBy(account -> ledger.writer(account) == null)));

@@ -243,6 +243,16 @@ class RedisReplayIT {
     }
 
     @Test
+    void theRestoreOfAnotherServiceDoesNotHideAFlush() throws Exception {
+        Instance instance = start("log");
+        instance.done("paid", ACTION, 20);
+        String id = instance.fence().id();
+        server.command("EVAL", "redis.call('flushall'); return redis.call('set', 'holdfast:id', ARGV[1])", "0", id);
+        instance.done("paid", COMPENSATE, 20);
+        assertThat(amounts()).isEqualTo("100 0");
+    }
+
+    @Test
     void aTryRunsThreeScriptsHoweverLongTheLogIs() throws Exception {
         Instance instance = start("log");
         for (int i = 0; i < 20; i++) {
