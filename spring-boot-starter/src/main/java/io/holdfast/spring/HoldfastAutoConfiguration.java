@@ -17,7 +17,6 @@ import org.springframework.beans.factory.config.InstantiationAwareBeanPostProces
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
@@ -121,7 +120,7 @@ public class HoldfastAutoConfiguration {
     }
 
     @Bean
-    SmartLifecycle holdfastCalls(ObjectProvider<Holdfast> client, ParticipantFences fences, HoldfastSettings settings,
+    ParticipantCalls holdfastCalls(ObjectProvider<Holdfast> client, ParticipantFences fences, HoldfastSettings settings,
             ListableBeanFactory beans) {
         return new ParticipantCalls(client(client), fences, settings, beans);
     }

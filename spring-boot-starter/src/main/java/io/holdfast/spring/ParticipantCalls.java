@@ -9,11 +9,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.util.ClassUtils;
 
-/** Takes calls while the application is complete: after every bean is there, and until the web server has stopped. */
-final class ParticipantCalls implements SmartLifecycle {
+/** Takes calls while the application is complete: after every bean is there or it is ready, and until the web server has stopped. */
+final class ParticipantCalls implements SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<?>> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ParticipantCalls.class);
 
@@ -26,6 +29,8 @@ final class ParticipantCalls implements SmartLifecycle {
     private final ParticipantFences fences;
     private final HoldfastSettings settings;
     private final ListableBeanFactory beans;
+    private final ReadinessGate readiness;
+    private volatile boolean isReady;
     private volatile boolean isRunning;
     private @Nullable FenceCleaner cleaner;
 
@@ -34,6 +39,7 @@ final class ParticipantCalls implements SmartLifecycle {
         this.fences = fences;
         this.settings = settings;
         this.beans = beans;
+        this.readiness = new ReadinessGate(client);
     }
 
     @Override
@@ -57,8 +63,25 @@ final class ParticipantCalls implements SmartLifecycle {
             }
         }
         lookForCoordinator(client.link().nodes());
-        client.takeCalls();
+        if (!isReady && hasReadinessProbe()) {
+            readiness.await();
+        } else {
+            client.takeCalls();
+        }
         cleaner = new FenceCleaner(fences);
+    }
+
+    /** Only a {@code SpringApplication} reports its readiness. */
+    private boolean hasReadinessProbe() {
+        return beans.containsBean("springApplicationArguments") && beans.containsBean("readinessStateHealthIndicator");
+    }
+
+    @Override
+    public void onApplicationEvent(AvailabilityChangeEvent<?> event) {
+        if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+            isReady = true;
+            readiness.open();
+        }
     }
 
     /** An application starts without its coordinator, but not with one that cannot do what it needs. */
@@ -84,6 +107,7 @@ final class ParticipantCalls implements SmartLifecycle {
     @Override
     public void stop() {
         isRunning = false;
+        readiness.cancel();
         client.leave();
         if (cleaner != null) {
             cleaner.stop();
