@@ -161,11 +161,14 @@ public final class Routes {
         return null;
     }
 
-    /** Uses a second connection only if the table has to be created. */
+    /** Uses a second connection if the table has to be created, and on InnoDB, where a query would begin the snapshot before the locks. */
     private @Nullable String routeAt(Location location, Connection transaction) throws SQLException {
         String known = locatedIds.get(location);
         if (known != null) {
             return route(known, location);
+        }
+        if (Dialect.of(transaction) == Dialect.MARIADB && location.equals(session().run(Location::of))) {
+            return remember(location, database.idIn(session()), session().run(RoutingTargets::isReadOnly));
         }
         Savepoint before = transaction.setSavepoint("holdfast_route");
         try {
