@@ -65,7 +65,11 @@ final class AdvisedOperation {
             case SEPARATE, NONE -> null;
         };
         List<Link> outside = outside(links, selectors);
-        usual = Placement.of(outside, links.stream().filter(link -> !outside.contains(link)).toList());
+        List<Link> inside = links.stream().filter(link -> !outside.contains(link)).toList();
+        if (definition.style() == FenceStyle.TRANSACTION) {
+            ReleasedLockCheck.verifyAdvice(definition, chain.target(), operation, inside);
+        }
+        usual = Placement.of(outside, inside);
         innermost = Placement.of(links.stream().filter(link -> !isTransaction(link)).toList(),
                 links.stream().filter(AdvisedOperation::isTransaction).toList());
     }

@@ -1,10 +1,15 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.Workflow;
+import io.holdfast.spring.AdviceChain.Link;
 import io.holdfast.spring.ReachableCode.Call;
 import io.holdfast.spring.ReachableCode.Locked;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.PointcutAdvisor;
+import org.springframework.aop.framework.Advised;
 
 /**
  * Check P13 at start-up: an operation reads and writes under a lock outside the database. The fence commits after the method has released
@@ -23,6 +28,15 @@ final class ReleasedLockCheck {
             return;
         }
         IndependentCode independent = new IndependentCode(code, operation);
+        for (Call call : code.from(operation)) {
+            if (call.receiver() instanceof Advised proxy && call.method().filter(method -> Stream
+                    .of(proxy.getAdvisors())
+                    .anyMatch(
+                            advisor -> advises(advisor, method, call.type()) && LockingAdvice.includes(advisor, code)))
+                    .isPresent()) {
+                verify(definition, independent, call.path() + " -> " + call.methodName(), code.regionOf(call).calls());
+            }
+        }
         for (Locked section : code.criticalSectionsOf(operation)) {
             verify(definition, independent, section.path(), section.calls());
             if (section.calls().stream().anyMatch(call -> Handoff.isFunction(call.type().getName()))) {
@@ -34,6 +48,22 @@ final class ReleasedLockCheck {
         }
     }
 
+    /** @param inside the advice that runs within the transaction of the fence */
+    static void verifyAdvice(ParticipantDefinition definition, Object participant, Method operation,
+            List<Link> inside) {
+        ReachableCode code = new ReachableCode(definition.beans(), participant);
+        if (DeclarationChecks.isOn(definition.beans(), CODE)
+                && inside.stream().anyMatch(link -> LockingAdvice.includes(link.advisor(), code))) {
+            verify(definition, new IndependentCode(code, operation),
+                    operation.getName() + ", whose aspect has no @Order before the transaction,", code.from(operation));
+        }
+    }
+
+    private static boolean advises(Advisor advisor, Method method, Class<?> type) {
+        return !(advisor instanceof PointcutAdvisor selective)
+                || selective.getPointcut().getMethodMatcher().matches(method, type);
+    }
+
     private static void verify(ParticipantDefinition definition, IndependentCode independent, String path,
             List<Call> calls) {
         // A step commits before it returns.
@@ -43,7 +73,7 @@ final class ReleasedLockCheck {
             throw new WrongSetupException("[holdfast " + CODE + "] Branch " + definition.branch() + ": " + path
                     + " reads and writes under a monitor or lock. It is released before the fence commits, so"
                     + " concurrent calls would overwrite each other.",
-                    "Remove it, and use select ... for update, @Version or a single conditional update. If one of"
+                    "Remove it, and use select ... for update, @Version or a single conditional update. A lock aspect with an @Order can also stand on the operation itself. If one of"
                             + " them already protects the rows:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
         }
     }
