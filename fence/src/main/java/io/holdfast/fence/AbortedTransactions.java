@@ -62,6 +62,11 @@ public final class AbortedTransactions {
         }
     }
 
+    /** A connection that does not commit its transaction by returning to auto-commit mode. */
+    public static Connection withoutImplicitCommit(Connection transaction) {
+        return RollbackObserver.expectingEnd(transaction);
+    }
+
     /** Whether PostgreSQL has refused a statement because an earlier one has failed. */
     public static boolean isConsequence(SQLException error) {
         return SqlErrors.isAborted(error);

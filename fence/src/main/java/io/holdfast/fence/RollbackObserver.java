@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers an error after which MariaDB, MySQL and H2 continue in a new transaction. Belongs to one thread. */
@@ -19,6 +20,7 @@ final class RollbackObserver implements InvocationHandler {
     private final Connection connection;
     private final boolean endsAllShards;
     private @Nullable SQLException rollback;
+    private boolean expectsEnd;
 
     private RollbackObserver(Connection connection, boolean endsAllShards) {
         this.connection = connection;
@@ -36,16 +38,33 @@ final class RollbackObserver implements InvocationHandler {
                 : connection;
     }
 
+    /** Makes the return to auto-commit mode roll back, unless a commit or rollback comes first. */
+    static Connection expectingEnd(Connection connection) {
+        Connection observed = of(connection) == null ? around(connection) : connection;
+        Objects.requireNonNull(of(observed)).expectsEnd = true;
+        return observed;
+    }
+
     /** Null if there was no such error, or the connection is not observed. */
     static @Nullable SQLException rollbackOf(Connection connection) {
+        RollbackObserver observer = of(connection);
+        return observer == null ? null : observer.rollback;
+    }
+
+    private static @Nullable RollbackObserver of(Connection connection) {
         return Proxy.isProxyClass(connection.getClass())
-                && Proxy.getInvocationHandler(connection) instanceof RollbackObserver observer
-                        ? observer.rollback
-                        : null;
+                && Proxy.getInvocationHandler(connection) instanceof RollbackObserver observer ? observer : null;
     }
 
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
+        if (expectsEnd && arguments == null && method.getName().matches("commit|rollback")) {
+            expectsEnd = false;
+        } else if (expectsEnd && method.getName().equals("setAutoCommit") && arguments != null
+                && (Boolean) arguments[0]) {
+            expectsEnd = false;
+            connection.rollback();
+        }
         Object result = call(connection, proxy, method, arguments);
         return result instanceof Statement statement ? observed(statement, method.getReturnType()) : result;
     }

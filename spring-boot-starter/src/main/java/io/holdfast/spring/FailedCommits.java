@@ -1,31 +1,35 @@
 package io.holdfast.spring;
 
+import io.holdfast.fence.AbortedTransactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Rolls back a JDBC transaction whose commit has failed. Spring does not if a listener has thrown a {@code TransactionException}, and then
+ * Rolls back a JDBC transaction whose commit has failed. Spring does not if a listener has thrown a {@code TransactionException} or a checked exception, and then
  * commits the writes by restoring auto-commit mode. Belongs to one transaction.
  */
 final class FailedCommits implements TransactionSynchronization {
 
     private static final Logger LOG = LoggerFactory.getLogger(FailedCommits.class);
 
+    private final ConnectionHolder holder;
     private final Connection connection;
     private boolean isArmed;
 
-    private FailedCommits(Connection connection) {
-        this.connection = connection;
+    private FailedCommits(ConnectionHolder holder) {
+        this.holder = holder;
+        this.connection = holder.getConnection();
     }
 
-    /** Called when a {@code DataSourceTransactionManager} has begun a transaction on the connection. It has no effect until {@link #arm}. */
-    static void register(Connection connection) {
+    /** Called when a {@code DataSourceTransactionManager} has begun a transaction. It has no effect until {@link #arm}. */
+    static void register(ConnectionHolder holder) {
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
-            TransactionSynchronizationManager.registerSynchronization(new FailedCommits(connection));
+            TransactionSynchronizationManager.registerSynchronization(new FailedCommits(holder));
         }
     }
 
@@ -41,6 +45,15 @@ final class FailedCommits implements TransactionSynchronization {
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
+    }
+
+    /** After a checked exception, as Kotlin and Lombok throw them, Spring calls no further callback. */
+    @Override
+    public void beforeCommit(boolean isReadOnly) {
+        if (isArmed && ApplicationCallbacks.hasAnyBeforeCommit()) {
+            holder.requested();
+            BoundConnections.replace(holder, AbortedTransactions.withoutImplicitCommit(holder.getConnection()));
+        }
     }
 
     @Override

@@ -48,7 +48,7 @@ final class SeparateTransactions {
         }
         if (holder != null) {
             if (manager instanceof DataSourceTransactionManager) {
-                FailedCommits.register(holder.getConnection());
+                FailedCommits.register(holder);
             }
             if (CurrentScope.isActive()) {
                 FailedCommits.arm();

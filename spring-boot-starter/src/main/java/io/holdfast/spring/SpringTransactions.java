@@ -15,6 +15,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.InfrastructureProxy;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -117,8 +118,9 @@ final class SpringTransactions implements Transactions {
             MyBatisBatches.register();
             VersionConflicts.register();
             Connection connection = DataSourceUtils.getConnection(database);
-            if (chosen instanceof DataSourceTransactionManager) {
-                FailedCommits.register(connection);
+            if (chosen instanceof DataSourceTransactionManager jdbc && TransactionSynchronizationManager
+                    .getResource(Objects.requireNonNull(jdbc.getDataSource())) instanceof ConnectionHolder holder) {
+                FailedCommits.register(holder);
                 FailedCommits.arm();
             }
             T result;

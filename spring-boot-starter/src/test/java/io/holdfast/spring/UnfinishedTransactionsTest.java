@@ -1,12 +1,17 @@
 package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.client.Messages;
 import io.holdfast.client.Workflow;
+import java.io.IOException;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** An operation leaves no database transaction on its thread, which later operations would join. */
 class UnfinishedTransactionsTest {
@@ -38,11 +43,46 @@ class UnfinishedTransactionsTest {
                 undeclared(new Throwable("an error class of Kotlin"));
             });
         }
+    }
 
-        @SuppressWarnings("unchecked")
-        private static <T extends Throwable> void undeclared(Throwable thrown) throws T {
-            throw (T) thrown;
+    static class FailsBeforeItsCommit extends Banks.Till {
+        FailsBeforeItsCommit(DataSource db) {
+            super(db);
         }
+
+        @Override
+        public void pay(int amount) {
+            super.pay(amount);
+            failBeforeCommit();
+        }
+    }
+
+    private static void failBeforeCommit() {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean isReadOnly) {
+                undeclared(new IOException("the disk is full"));
+            }
+        });
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T extends Throwable> void undeclared(Throwable thrown) throws T {
+        throw (T) thrown;
+    }
+
+    @Test
+    void aCheckedExceptionBeforeTheCommitRollsBackAnOperationAndASender() {
+        Banks.with(FailsBeforeItsCommit.class).run(context -> {
+            assertThat(Banks.deliverPayment(context, 30)).asString().contains("the disk is full");
+            Messages messages = context.getBean(Messages.class);
+            assertThatThrownBy(() -> context.getBean(TransactionTemplate.class).executeWithoutResult(status -> {
+                Banks.move(context.getBean("db", DataSource.class), "free", "held", 1);
+                failBeforeCommit();
+                messages.then(context.getBean(Banks.Payment.class)::pay, 30).send();
+            })).isInstanceOf(IOException.class);
+            assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
+        });
     }
 
     @Test
