@@ -1,10 +1,13 @@
 package io.holdfast.client;
 
 import io.holdfast.fence.RecordedSteps;
+import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,51 @@ record DetachedResult(String step, @Nullable Object result, Supplier<@Nullable O
             throw new IllegalStateException("the result of step \"" + step + "\" was changed and not saved. It is a"
                     + " detached copy: load the entity in the step or undo that changes it");
         }
+    }
+
+    /** @throws IllegalStateException if saving the entity would restore a value of this result that the row no longer has */
+    void requireNoStaleCopy(Object entity, RecordedSteps steps) {
+        Object recorded = sameEntity(original.get(), entity, 0);
+        Object stored = recorded == null ? null : steps.stored(entity);
+        if (recorded == null || stored == null || stored.getClass() != entity.getClass()) {
+            return;
+        }
+        List<@Nullable Object> saving = parts(entity);
+        List<@Nullable Object> before = parts(recorded);
+        List<@Nullable Object> current = parts(stored);
+        for (int i = 0; i < saving.size(); i++) {
+            if (isSimple(before.get(i)) && isSame(before.get(i), saving.get(i))
+                    && !isSame(before.get(i), current.get(i))) {
+                throw new IllegalStateException(
+                        "[holdfast P17] a step saves a copy of the " + entity.getClass().getSimpleName()
+                                + " that step \"" + step + "\" has returned. Its row has changed since, and that change"
+                                + " would be overwritten. Load the entity in the step that saves it");
+            }
+        }
+    }
+
+    private static @Nullable Object sameEntity(@Nullable Object value, Object entity, int depth) {
+        if (value == null || depth == MAX_DEPTH) {
+            return null;
+        }
+        if (value.getClass() == entity.getClass() && Fingerprint.idOf(value).equals(Fingerprint.idOf(entity))) {
+            return value;
+        }
+        return parts(value).stream().flatMap(part -> Stream.ofNullable(sameEntity(part, entity, depth + 1))).findFirst()
+                .orElse(null);
+    }
+
+    /** The database may round times and floating-point numbers, and fill in a default for null. */
+    private static boolean isSimple(@Nullable Object value) {
+        return value instanceof Number && !(value instanceof Double || value instanceof Float)
+                || value instanceof String
+                || value instanceof Boolean || value instanceof Enum;
+    }
+
+    private static boolean isSame(@Nullable Object one, @Nullable Object other) {
+        return one instanceof BigDecimal amount && other instanceof BigDecimal otherAmount
+                ? amount.compareTo(otherAmount) == 0
+                : Objects.equals(one, other);
     }
 
     private boolean isUnsaved(@Nullable Object now, @Nullable Object before, RecordedSteps steps, int depth) {

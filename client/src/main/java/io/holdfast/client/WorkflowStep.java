@@ -58,6 +58,7 @@ final class WorkflowStep<T extends @Nullable Object> {
             DetachedResult detached = new DetachedResult(name, result, () -> read(stored), false);
             if (detached.isPossible()) {
                 steps.checks().atEnd(() -> detached.requireSaved(steps));
+                steps.checks().beforeMerge(entity -> detached.requireNoStaleCopy(entity, steps));
             }
             return result;
         } catch (IllegalStateException e) {

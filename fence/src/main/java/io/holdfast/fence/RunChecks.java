@@ -34,6 +34,7 @@ public final class RunChecks {
     private final boolean takesBack;
     private final Consumer<RuntimeException> endRun;
     private final List<Runnable> finalChecks = new ArrayList<>();
+    private final List<Consumer<Object>> mergeChecks = new ArrayList<>();
     private final List<Read> reads = new ArrayList<>();
     private final List<String> steps = new ArrayList<>();
 
@@ -51,6 +52,17 @@ public final class RunChecks {
             return;
         }
         finalChecks.add(check);
+    }
+
+    /** Adds a check for each detached entity that a later step saves. */
+    public void beforeMerge(Consumer<Object> check) {
+        if (mergeChecks.size() < MAX_READS) {
+            mergeChecks.add(check);
+        }
+    }
+
+    public void verifyMerge(Object entity) {
+        mergeChecks.forEach(check -> check.accept(entity));
     }
 
     /** Watches a read during the later steps. */

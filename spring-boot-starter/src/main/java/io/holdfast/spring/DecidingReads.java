@@ -134,10 +134,17 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep,
 
     /** Whether a step may use another instance than the one of its workflow. */
     private static boolean obtains(ReachableCode code, CodeRegion work, Class<?> type) {
-        return work.created().anyMatch(type.getName()::equals) || work.calls().stream()
+        return work.created().anyMatch(type.getName()::equals) && !copiesInstanceOf(work, type) || work.calls().stream()
                 .anyMatch(call -> call.methodName().equals("findByIdOrNull")
                         ? mayUseRepositoryOf(code, work, type)
                         : WritingCalls.isQuery(call) && mayReturn(WritingCalls.receiverOf(call), type));
+    }
+
+    /** The copy of a data class or of Lombok has the values of its original. */
+    private static boolean copiesInstanceOf(CodeRegion work, Class<?> type) {
+        return work.calls().stream()
+                .anyMatch(call -> call.type() == type
+                        && call.methodName().matches("copy(\\$default)?|toBuilder|with[A-Z].*"));
     }
 
     /** An extension function of Kotlin is static, so only the fields that a step uses tell which repository it gets. */

@@ -45,6 +45,9 @@ final class EntityChecks implements BeanPostProcessor, SmartInitializingSingleto
         if (factory.getNativeEntityManagerFactory() instanceof SessionFactoryImplementor sessions) {
             EventListenerRegistry events = sessions.getServiceRegistry().requireService(EventListenerRegistry.class);
             EntitiesBetweenSteps.watch(events);
+            if (isOn.test(DecidingReads.CODE)) {
+                StaleMerges.watch(events);
+            }
             EntitiesBesideTransaction.watch(events);
             new EntityWrites((entity, session) -> {
                 refuseReadOnly();
