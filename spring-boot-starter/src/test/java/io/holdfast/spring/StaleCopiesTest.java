@@ -13,23 +13,23 @@ import org.springframework.context.support.GenericApplicationContext;
 /** A step must not save a copy of an entity that an earlier step has changed. */
 class StaleCopiesTest extends JpaApplication {
 
-    @Entity(name = "Invoice")
-    static class Invoice {
+    @Entity(name = "Bill")
+    static class Bill {
         @Id
         public long id = 1;
         public int paid;
         public String status = "new";
 
-        Invoice withPaid(int amount) {
+        Bill withPaid(int amount) {
             return copy(amount, status);
         }
 
-        Invoice withStatus(String next) {
+        Bill withStatus(String next) {
             return copy(paid, next);
         }
 
-        private static Invoice copy(int paid, String status) {
-            Invoice copy = new Invoice();
+        private static Bill copy(int paid, String status) {
+            Bill copy = new Bill();
             copy.paid = paid;
             copy.status = status;
             return copy;
@@ -43,21 +43,21 @@ class StaleCopiesTest extends JpaApplication {
     record Payer(EntityManager entities, Source source) implements Banks.Payment {
         @Override
         public void pay(int amount) {
-            Invoice first = source == Source.BETWEEN_STEPS ? load() : step("load", Invoice.class, this::load);
-            Invoice latest = step("pay", Invoice.class, () -> entities.merge(first.withPaid(amount)));
+            Bill first = source == Source.BETWEEN_STEPS ? load() : step("load", Bill.class, this::load);
+            Bill latest = step("pay", Bill.class, () -> entities.merge(first.withPaid(amount)));
             if (source == Source.SAME_STEP) {
                 step("reset", () -> entities.merge(load().withPaid(0)));
             } else {
-                Invoice original = source == Source.LATEST_RESULT ? latest : first;
+                Bill original = source == Source.LATEST_RESULT ? latest : first;
                 step("close", () -> save(original.withStatus("closed")));
             }
         }
 
-        private Invoice load() {
-            return entities.find(Invoice.class, 1L);
+        private Bill load() {
+            return entities.find(Bill.class, 1L);
         }
 
-        private void save(Invoice invoice) {
+        private void save(Bill invoice) {
             entities.merge(invoice);
         }
 
@@ -70,13 +70,13 @@ class StaleCopiesTest extends JpaApplication {
     @ParameterizedTest
     @CsvSource({"BETWEEN_STEPS, P17, 0", "FIRST_RESULT, P17, 30", "LATEST_RESULT, Done, 30", "SAME_STEP, Done, 0"})
     void onlyACurrentCopyIsSaved(Source source, String response, int paid) {
-        application(Invoice.class).withPropertyValues("holdfast.branches.payment.fence=steps")
+        application(Bill.class).withPropertyValues("holdfast.branches.payment.fence=steps")
                 .withInitializer(context -> ((GenericApplicationContext) context).registerBean(Payer.class,
                         () -> new Payer(entities(context), source)))
                 .run(context -> {
-                    transaction(context).executeWithoutResult(status -> entities(context).persist(new Invoice()));
+                    transaction(context).executeWithoutResult(status -> entities(context).persist(new Bill()));
                     assertThat(Banks.deliverPayment(context, 30)).asString().contains(response);
-                    assertThat(entities(context).find(Invoice.class, 1L).paid).isEqualTo(paid);
+                    assertThat(entities(context).find(Bill.class, 1L).paid).isEqualTo(paid);
                 });
     }
 }
