@@ -340,10 +340,12 @@ public final class Client implements Holdfast {
         return outcome;
     }
 
-    /** A reload before phase 2 has ended would cache the very values that it changes. */
+    /** Before phase 2 has ended, a reload would cache the very values that it changes, and a failure handler would write them back. */
     private void awaitBranches(Outcome<?> outcome) {
-        if (outcome.gid().isEmpty() || outcome instanceof Outcome.Confirmed<?> confirmed && confirmed.done()
-                || !surroundings.cachesRows()) {
+        boolean isNeeded = outcome instanceof Outcome.Confirmed<?> confirmed
+                ? !confirmed.done() && surroundings.cachesRows()
+                : surroundings.cachesRows() || surroundings.writesWholeRows();
+        if (outcome.gid().isEmpty() || !isNeeded) {
             return;
         }
         try {

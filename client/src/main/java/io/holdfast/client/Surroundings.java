@@ -29,6 +29,11 @@ public interface Surroundings {
     default void beforeBody(@Nullable Object input) {
     }
 
+    /** Whether a write that the caller makes next may restore columns that it has only read, as that of an entity does. */
+    default boolean writesWholeRows() {
+        return false;
+    }
+
     /** Whether the caller has loaded rows that {@link #afterBranches} and {@link #afterCancel} reload. */
     default boolean cachesRows() {
         return false;

@@ -130,6 +130,13 @@ final class SpringSurroundings implements Surroundings {
         }
     }
 
+    /** An open transaction may hold locks that the branches wait for. */
+    @Override
+    public boolean writesWholeRows() {
+        return (Library.JPA.isPresent() || Library.MYBATIS_SPRING.isPresent())
+                && !TransactionSynchronizationManager.isActualTransactionActive();
+    }
+
     @Override
     public boolean cachesRows() {
         return mayHaveIdleSession()
