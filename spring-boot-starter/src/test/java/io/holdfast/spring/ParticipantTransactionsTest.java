@@ -217,7 +217,8 @@ class ParticipantTransactionsTest {
 
     @Test
     void aManagerOfAnotherDatabaseIsRefusedBeforeTheTry() {
-        Banks.with(NamesOtherManager.class)
+        // Its Cancel fails too.
+        Banks.with(NamesOtherManager.class).withPropertyValues("holdfast.wait=100ms")
                 .withBean("other", PlatformTransactionManager.class,
                         () -> new DataSourceTransactionManager(Banks.database()))
                 .run(context -> {
