@@ -13,12 +13,14 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The scope of a branch while one of its methods runs. */
@@ -172,6 +174,17 @@ final class BranchScope extends Scope {
     String skippedSaga() {
         String next = gidAfterLast(1);
         return offer != null && offer.mayHaveEffect(next) ? next : null;
+    }
+
+    /** Of such a step: whether earlier runs have started Sagas without a gid at the next positions, and all are cancelled. */
+    boolean areSkippedSagasCancelled() {
+        Offer participant = offer;
+        List<Outcome<Void>> outcomes = participant == null
+                ? List.of()
+                : IntStream.iterate(1, offset -> offset + 1)
+                        .mapToObj(offset -> Optional.ofNullable(participant.outcomeOf(gidAfterLast(offset))))
+                        .takeWhile(Optional::isPresent).map(Optional::get).toList();
+        return !outcomes.isEmpty() && outcomes.stream().allMatch(Outcome.Cancelled.class::isInstance);
     }
 
     /** See {@link CurrentScope#requireActionWithin}. */

@@ -116,6 +116,12 @@ final class Offer implements Participant {
                 && !(Lookups.outcome(link, gid) instanceof Outcome.Cancelled);
     }
 
+    /** Null if the coordinator does not know the transaction. */
+    @Nullable
+    Outcome<Void> outcomeOf(String gid) {
+        return Lookups.outcome(link, gid);
+    }
+
     boolean isWorkflow() {
         return fence.kind().equals(STEPS);
     }

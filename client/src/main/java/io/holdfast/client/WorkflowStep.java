@@ -322,8 +322,15 @@ final class WorkflowStep<T extends @Nullable Object> {
             }
 
             @Override
+            public boolean areEarlierTransactionsCancelled() {
+                return scope.areSkippedSagasCancelled();
+            }
+
+            @Override
             public boolean awaitsOwnTransaction() {
-                return !scope.sagas().areConfirmed() || inputs.isWithoutUndo(scope.sagas().pending());
+                // A run that was rolled back may have started one that this run has not reached.
+                return !scope.sagas().areConfirmed() || inputs.isWithoutUndo(scope.sagas().pending())
+                        || steps.mayRepeatLostRun() && scope.skippedSaga() != null;
             }
         };
     }

@@ -66,6 +66,11 @@ public final class RecordedSteps {
             return false;
         }
 
+        /** For a run that has started none: whether those of earlier runs are known, and cancelled. */
+        default boolean areEarlierTransactionsCancelled() {
+            return false;
+        }
+
         /** Whether such a transaction is not confirmed, so that the effect of the step is not known. */
         default boolean awaitsOwnTransaction() {
             return false;

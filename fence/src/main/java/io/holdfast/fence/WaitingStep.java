@@ -50,7 +50,9 @@ record WaitingStep(StepLog log, int number, Undo undo) {
                 if (now == StepProgress.UNCHANGED && (before == StepProgress.STARTED || undo.hasStartedTransaction())) {
                     now = StepProgress.STARTED;
                 }
-                if (cancels && !undo.awaitsOwnTransaction()) {
+                if (cancels && hasSkippedSaga(now)) {
+                    now = undo.areEarlierTransactionsCancelled() ? StepProgress.CANCELLED_UNCHANGED : now;
+                } else if (cancels && !undo.awaitsOwnTransaction()) {
                     now = now.cancelled(undo.needsResult());
                 }
                 if (now != before) {
@@ -60,6 +62,11 @@ record WaitingStep(StepLog log, int number, Undo undo) {
             });
             throw waits;
         }
+    }
+
+    /** Whether an earlier run has started a Saga that this one has not reached. */
+    private boolean hasSkippedSaga(StepProgress progress) {
+        return progress == StepProgress.STARTED && !undo.hasStartedTransaction();
     }
 
     private StepProgress progress(WriteCounter writes, UpdateCounts counts) {
@@ -78,6 +85,11 @@ record WaitingStep(StepLog log, int number, Undo undo) {
                     + " waited, and the database does not tell whether it had written, so its undo may or may not be due."
                     + " It needs manual review. Let one step act, and the next one wait");
         }
+        if (hasSkippedSaga(progress) && !undo.areEarlierTransactionsCancelled()) {
+            throw new IllegalStateException("step \"" + begun.name() + "\" of " + log.call() + " rejects without"
+                    + " reaching the Saga that an earlier run has started, which may be confirmed. It needs manual"
+                    + " review. Decide in one step, and start the Saga in the next one");
+        }
         if (undo.needsResult() || undo.hasStartedTransaction()) {
             if (progress == StepProgress.WRITTEN) {
                 throw new IllegalStateException("step \"" + begun.name() + "\" of " + log.call() + " rejects after it"
@@ -86,7 +98,7 @@ record WaitingStep(StepLog log, int number, Undo undo) {
             }
             return;
         }
-        if (progress == StepProgress.WRITTEN || progress == StepProgress.STARTED) {
+        if (progress == StepProgress.WRITTEN) {
             undo.run("");
         }
     }

@@ -1,0 +1,90 @@
+package io.holdfast.spring;
+
+import static io.holdfast.client.Workflow.step;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.api.OngoingException;
+import io.holdfast.api.Operation;
+import io.holdfast.api.RejectedException;
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.Saga;
+import io.holdfast.client.link.Answer;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.springframework.context.ApplicationContext;
+
+/** A step has waited for its Saga, and a guard keeps its next run from reaching that Saga. */
+class SkippedSagasTest {
+
+    /** No participant takes its mail, so that Saga stays pending. */
+    static class Checkout extends Banks.Till {
+        private final Holdfast holdfast;
+        volatile @Nullable RuntimeException guard;
+        volatile boolean isNamed;
+        volatile String started = "";
+
+        Checkout(DataSource db, Holdfast holdfast) {
+            super(db);
+            this.holdfast = holdfast;
+        }
+
+        @Override
+        public void pay(int amount) {
+            step("pay", () -> {
+                if (guard != null) {
+                    throw guard;
+                }
+                Saga saga = holdfast.saga().then(holdfast.branch(MessagesTest.Mail.class)::send, "bill");
+                started = (isNamed ? saga.gid("bill") : saga).start();
+                holdfast.ask(started).get();
+            }, () -> Banks.move(db, "spent", "free", amount));
+        }
+
+        @Override
+        public void refund(int amount) {
+            // The undo refunds.
+        }
+    }
+
+    private static void afterAWait(boolean isNamed, RuntimeException guard, Consumer<ApplicationContext> test) {
+        Banks.withWorkflow(Banks.database()).withPropertyValues("holdfast.wait=1ms").withBean(Checkout.class)
+                .run(context -> {
+                    Checkout checkout = (Checkout) AdviceChain.singletonTarget(context.getBean(Checkout.class));
+                    checkout.isNamed = isNamed;
+                    assertThat(Banks.deliverPayment(context, 30)).isInstanceOf(Answer.Ongoing.class);
+                    if (!isNamed) {
+                        context.getBean(Holdfast.class).cancel(checkout.started);
+                    }
+                    checkout.guard = guard;
+                    test.accept(context);
+                    assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
+                });
+    }
+
+    @Test
+    void aRejectionDoesNotRefundACancelledSaga() {
+        afterAWait(false, new RejectedException("frozen"),
+                context -> assertThat(Banks.deliverPayment(context, 30)).asString().contains("Rejected"));
+    }
+
+    @Test
+    void neitherDoesACancellation() {
+        afterAWait(false, new OngoingException(),
+                context -> assertThat(Banks.deliver(context, Operation.COMPENSATE, 30))
+                        .isInstanceOf(Answer.Done.class));
+    }
+
+    @Test
+    void aRejectionAfterANamedSagaNeedsManualReview() {
+        afterAWait(true, new RejectedException("frozen"),
+                context -> assertThat(Banks.deliverPayment(context, 30)).asString().contains("manual review"));
+    }
+
+    @Test
+    void aCancellationWaitsForAStepThatMissesItsNamedSaga() {
+        afterAWait(true, new OngoingException(), context -> assertThat(Banks.deliver(context, Operation.COMPENSATE, 30))
+                .isInstanceOf(Answer.Ongoing.class));
+    }
+}
