@@ -2,18 +2,26 @@ package io.holdfast.spring;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.springframework.asm.Opcodes;
+import org.springframework.asm.Type;
 
 /** Collects the calls of one method from its first lock to its last unlock. */
 final class CriticalSection {
 
-    private static final Set<String> ACQUIRING = Set.of("lock", "tryLock", "lockInterruptibly");
+    /** A lock, or a helper that manages locks. */
+    private static final Pattern LOCK = Pattern.compile(".*Lock[^.]*");
+    private static final Pattern ACQUIRING = Pattern
+            .compile("(try)?([lL]ock|[aA]cquire|[oO]btain)(Lock|Interruptibly)?");
+    private static final Pattern RELEASING = Pattern.compile("un[lL]ock|release(Lock)?|close");
 
     private final Set<ClassCode.Member> locked;
     private final boolean isSynchronized;
     /** Since the last unlock. Each path out of a section has its own. */
     private final Set<ClassCode.Member> pending = new LinkedHashSet<>();
     private boolean hasLocked;
+    /** The type that the last acquisition has returned, which may release the lock. */
+    private String handle = "";
 
     /** @param locked receives the calls */
     CriticalSection(int access, Set<ClassCode.Member> locked) {
@@ -30,12 +38,13 @@ final class CriticalSection {
     }
 
     void onCall(ClassCode.Member call) {
-        boolean isLock = call.owner().endsWith("Lock");
+        boolean isLock = LOCK.matcher(call.owner()).matches();
         if (isSynchronized) {
             locked.add(call);
-        } else if (isLock && ACQUIRING.contains(call.name())) {
+        } else if (isLock && ACQUIRING.matcher(call.name()).matches()) {
             enter();
-        } else if (isLock && call.name().equals("unlock")) {
+            handle = Type.getReturnType(call.signature().substring(call.name().length())).getClassName();
+        } else if ((isLock || call.owner().equals(handle)) && RELEASING.matcher(call.name()).matches()) {
             exit();
         } else if (hasLocked) {
             pending.add(call);

@@ -6,6 +6,9 @@ import com.baomidou.mybatisplus.extension.toolkit.ChainWrappers;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.Workflow;
 import io.holdfast.spring.Banks.Till;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -168,6 +171,56 @@ class ReleasedLocksTest {
         }
     }
 
+    static class LockService {
+        private final Lock lock = new ReentrantLock();
+
+        Closeable acquire() {
+            lock.lock();
+            return lock::unlock;
+        }
+
+        void unlock() {
+            lock.unlock();
+        }
+    }
+
+    static class WithALockService extends Base {
+        private final LockService locks = new LockService();
+
+        WithALockService(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            locks.acquire();
+            try {
+                payIfUntouched(amount);
+            } finally {
+                locks.unlock();
+            }
+        }
+    }
+
+    static class WithAHandle extends Base {
+        private final LockService locks = new LockService();
+
+        WithAHandle(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            try {
+                Closeable handle = locks.acquire();
+                payIfUntouched(amount);
+                handle.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
     static class LockAroundAStep extends Base {
         LockAroundAStep(DataSource db) {
             super(db);
@@ -181,7 +234,7 @@ class ReleasedLocksTest {
 
     @ParameterizedTest
     @ValueSource(classes = {SynchronizedMethod.class, SynchronizedBlock.class, LockingHelper.class, LockedChains.class,
-            LockedMapper.class, LockedWithAnAuditLog.class})
+            LockedMapper.class, LockedWithAnAuditLog.class, WithALockService.class, WithAHandle.class})
     void aReadAndAWriteUnderALockAreRefused(Class<?> participant) {
         Banks.with(participant)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast P13]"));
