@@ -58,7 +58,8 @@ enum ResultUse {
             if (isFilter(type) && !stack.get(i - 1).getClassName().startsWith("java.util.stream.")) {
                 return true;
             }
-            if (ReachableCode.isApplication(type)) {
+            // An aspect passes the result on.
+            if (ReachableCode.isApplication(type) && !stack.get(i - 1).getMethodName().equals("proceed")) {
                 Set<ResultUse> uses = in(stack.get(i), stack.get(i - 1).getMethodName());
                 if (uses.isEmpty() || uses.contains(DISCARDED) || uses.equals(Set.of(STORED))) {
                     return isExamined && uses.isEmpty();
