@@ -131,6 +131,8 @@ final class SpringTransactions implements Transactions {
             }
             if (isPrepared) {
                 AfterCommitCheck.register();
+            } else if (chosen instanceof DataSourceTransactionManager) {
+                ListenerWrites.register(connection);
             }
             commit(chosen, transaction);
             return result;

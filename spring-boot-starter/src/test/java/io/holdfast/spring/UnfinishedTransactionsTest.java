@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Workflow;
 import java.io.IOException;
@@ -57,6 +58,22 @@ class UnfinishedTransactionsTest {
         }
     }
 
+    static class WritesAfterItsCommit extends Banks.Till {
+        WritesAfterItsCommit(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    Banks.move(db, "free", "spent", amount);
+                }
+            });
+        }
+    }
+
     private static void failBeforeCommit() {
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
@@ -101,5 +118,17 @@ class UnfinishedTransactionsTest {
             assertThat(TransactionSynchronizationManager.isActualTransactionActive()).isFalse();
             assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
         });
+    }
+
+    @Test
+    void theWritesOfAListenerCommitInAPoolWithoutAutoCommit() {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setDataSource(Banks.database());
+            pool.setAutoCommit(false);
+            Banks.on(pool, WritesAfterItsCommit.class).run(context -> {
+                Banks.deliverPayment(context, 30);
+                assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
+            });
+        }
     }
 }

@@ -1,0 +1,33 @@
+package io.holdfast.spring;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Commits what the after-commit listeners of an operation write on its connection. Only a pool with auto-commit would do so itself. */
+record ListenerWrites(Connection connection) implements TransactionSynchronization {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ListenerWrites.class);
+
+    /** Called when the operation has returned, so that this follows its listeners. */
+    static void register(Connection connection) {
+        if (TransactionSynchronizationManager.isSynchronizationActive()
+                && ApplicationCallbacks.firstAfterCommit() != null) {
+            TransactionSynchronizationManager.registerSynchronization(new ListenerWrites(connection));
+        }
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+        try {
+            if (status == STATUS_COMMITTED && !connection.getAutoCommit()) {
+                connection.commit();
+            }
+        } catch (SQLException e) {
+            LOG.error("The writes of a listener after the commit of an operation are lost", e);
+        }
+    }
+}
