@@ -213,6 +213,7 @@ final class Payloads {
     }
 
     private static void requireKnownParts(JsonNode sent, JsonNode known, JavaType type) {
+        requireNoRenamedNumber(sent, known, type);
         BiConsumer<JsonNode, JsonNode> check = (part, read) -> {
             if (part.isObject() && !part.isEmpty() && hasOtherFields(read, part)
                     && read.values().stream().map(JsonNode::toString).allMatch(ABSENT.asMatchPredicate())) {
@@ -222,6 +223,25 @@ final class Payloads {
         };
         sent.propertyNames().forEach(name -> check.accept(sent.path(name), known.path(name)));
         IntStream.range(0, sent.isArray() ? sent.size() : 0).forEach(i -> check.accept(sent.path(i), known.path(i)));
+    }
+
+    /** An amount that another release has renamed would be read as 0. */
+    private static void requireNoRenamedNumber(JsonNode sent, JsonNode known, JavaType type) {
+        for (String unknown : sent.propertyNames()) {
+            JsonNode number = sent.path(unknown);
+            // The value of an alias has arrived under another name.
+            if (!known.has(unknown) && number.isNumber() && number.doubleValue() != 0 && known.properties().stream()
+                    .noneMatch(field -> !sent.has(field.getKey()) && field.getValue().isNumber()
+                            && field.getValue().doubleValue() == number.doubleValue())) {
+                known.propertyNames().stream().filter(name -> !sent.has(name) && known.path(name).isNumber()
+                        && known.path(name).doubleValue() == 0).findFirst().ifPresent(missing -> {
+                            throw new IllegalArgumentException("a payload has the unknown number " + unknown
+                                    + " and lacks the number " + missing + " of " + type.toCanonical()
+                                    + ". If another release has renamed it, this one needs @JsonAlias. Otherwise"
+                                    + " keep the field " + unknown + " until its transactions have ended");
+                        });
+            }
+        }
     }
 
     private static boolean hasOtherFields(JsonNode known, JsonNode sent) {
