@@ -2,10 +2,13 @@ package io.holdfast.spring;
 
 import io.holdfast.client.Client;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -96,7 +99,21 @@ final class HoldfastSettings {
     }
 
     String get(String name, String otherwise) {
-        return all.getOrDefault(name, otherwise).strip();
+        String value = all.get(name);
+        return (value != null ? value : all.getOrDefault(asVariable(name), otherwise)).strip();
+    }
+
+    /** The key that an environment variable yields for the setting of a branch: it has neither dashes nor capitals. */
+    private static String asVariable(String name) {
+        return name.startsWith(BRANCHES) ? name.replace("-", "").toLowerCase(Locale.ROOT) : name;
+    }
+
+    /** Services may share a configuration, so such a setting is no error. */
+    void warnOfOtherFences(Set<String> branches) {
+        Set<String> used = branches.stream().map(ParticipantFences::key).flatMap(key -> Stream.of(key, asVariable(key)))
+                .collect(Collectors.toSet());
+        all.keySet().stream().filter(key -> key.startsWith(BRANCHES) && key.endsWith(".fence") && !used.contains(key))
+                .forEach(key -> LOG.warn("{} has no effect: the branches of this application are {}", key, branches));
     }
 
     /** Those that {@link Client#connect} takes, and unknown ones, which it refuses. */

@@ -52,6 +52,7 @@ final class ParticipantCalls implements SmartLifecycle, ApplicationListener<Avai
             }
         }
         fences.requireTables();
+        settings.warnOfOtherFences(fences.kinds().keySet());
         if (!settings.get(HoldfastSettings.HTTP_PATH).isEmpty()
                 && !beans.containsBean(HttpAutoConfiguration.PARTICIPANTS)) {
             LOG.warn("{} does nothing: this application has no server for servlets", HoldfastSettings.HTTP_PATH);
