@@ -55,7 +55,7 @@ final class QueryResult {
         return (result instanceof Optional<?> optional ? optional : Optional.ofNullable(result)).stream().toList();
     }
 
-    /** What differs in the same query now. A value that the workflow has changed in its own copy does not count. */
+    /** What differs in the same query now. A value that the workflow has replaced in its own copy does not count. */
     Optional<String> change(Supplier<List<?>> query, Set<Field> used) {
         List<Map<String, @Nullable Object>> stored = values(query.get(), used);
         if (stored.size() != rows.size()) {
@@ -75,11 +75,12 @@ final class QueryResult {
                 .toList();
     }
 
-    /** The columns that the workflow has not changed in its own copy. */
+    /** The columns that the workflow has not replaced in its own copy. A new number is usually computed from the one that was read. */
     private Stream<String> unmodified(Set<Field> used) {
         List<Map<String, @Nullable Object>> own = values(rows, used);
         return own.stream().flatMap(row -> row.keySet().stream()).distinct()
-                .filter(name -> column(own, name).equals(column(original, name)));
+                .filter(name -> column(own, name).equals(column(original, name))
+                        || original.stream().anyMatch(row -> row.get(name) instanceof Number));
     }
 
     /** The number of rows and those columns, in a form that is the same in every process. */

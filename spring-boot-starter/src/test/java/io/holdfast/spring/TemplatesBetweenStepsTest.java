@@ -12,6 +12,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.jdbc.core.BeanPropertyRowMapper;
 import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.ResultSetExtractor;
@@ -90,6 +91,41 @@ class TemplatesBetweenStepsTest {
             assertThat(Banks.deliverPayment(context, 30)).asString().contains("P17]");
 
             assertThat(Banks.deliver(context, Operation.COMPENSATE, 30)).isInstanceOf(Answer.Done.class);
+            assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
+        });
+    }
+
+    static class Balance {
+        private int free;
+
+        public int getFree() {
+            return free;
+        }
+
+        public void setFree(int free) {
+            this.free = free;
+        }
+    }
+
+    record WritesBack(JdbcTemplate jdbc) implements Banks.Payment {
+        @Override
+        public void pay(int amount) {
+            Balance balance = jdbc.query("select free from account", new BeanPropertyRowMapper<>(Balance.class)).get(0);
+            balance.setFree(balance.getFree() - amount);
+            step("pay", () -> jdbc.update("update account set free = ?", balance.getFree()));
+        }
+
+        @Override
+        public void refund(int amount) {
+            // The test looks at the action only.
+        }
+    }
+
+    @Test
+    void aNumberThatTheWorkflowHasChangedInItsCopyCountsToo() {
+        DataSource database = Banks.database();
+        Banks.withWorkflow(database).withBean(JdbcTemplate.class, database).withBean(WritesBack.class).run(context -> {
+            assertThat(Banks.deliverPayment(context, 30)).asString().contains("P17] the property free");
             assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
         });
     }
