@@ -19,6 +19,8 @@ import kotlinx.coroutines.reactor.mono
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.runInterruptible
 import kotlinx.coroutines.supervisorScope
+import kotlinx.coroutines.sync.Mutex
+import kotlinx.coroutines.sync.withLock
 import kotlinx.coroutines.withContext
 import org.springframework.boot.web.client.RestTemplateBuilder
 import org.springframework.stereotype.Service
@@ -514,4 +516,17 @@ class InterruptibleWrite :
     private val io = Dispatchers.IO + CoroutineName("stock")
 
     override fun refill(item: String) = runBlocking { runInterruptible(io) { write() } }
+}
+
+@Service
+@RefusedBy("P13")
+class UnderAMutex :
+    Participant(),
+    Refused {
+    private val mutex = Mutex()
+
+    override fun refill(item: String) =
+        runBlocking {
+            mutex.withLock { if (db.queryForList("select 1").isNotEmpty()) write() }
+        }
 }

@@ -10,10 +10,10 @@ import org.springframework.asm.Type;
 final class CriticalSection {
 
     /** A lock, or a helper that manages locks. */
-    private static final Pattern LOCK = Pattern.compile(".*Lock[^.]*");
+    private static final Pattern LOCK = Pattern.compile(".*(Lock|Mutex)[^.]*");
     private static final Pattern ACQUIRING = Pattern
-            .compile("(try)?([lL]ock|[aA]cquire|[oO]btain)(Lock|Interruptibly)?");
-    private static final Pattern RELEASING = Pattern.compile("un[lL]ock|release(Lock)?|close");
+            .compile("(try)?([lL]ock|[aA]cquire|[oO]btain)(Lock|Interruptibly|\\$default)?");
+    private static final Pattern RELEASING = Pattern.compile("un[lL]ock(\\$default)?|release(Lock)?|close");
 
     private final Set<ClassCode.Member> locked;
     private final boolean isSynchronized;
