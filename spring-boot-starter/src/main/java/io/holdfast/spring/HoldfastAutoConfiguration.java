@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
@@ -133,6 +134,11 @@ public class HoldfastAutoConfiguration {
         @Bean
         static TransactionGuard holdfastTransactionGuard() {
             return new TransactionGuard();
+        }
+
+        @Bean
+        static SmartInitializingSingleton holdfastJoiningIsolationCheck(ListableBeanFactory beans) {
+            return () -> JoiningIsolationCheck.install(beans);
         }
 
         @Bean

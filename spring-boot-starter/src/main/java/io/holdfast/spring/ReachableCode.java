@@ -61,11 +61,21 @@ final class ReachableCode {
         Optional<Method> method() {
             try {
                 return Stream.of(ReflectionUtils.getUniqueDeclaredMethods(type))
-                        .filter(method -> ClassCode.signature(method).equals(signature)).findFirst();
+                        .filter(this::invokes).findFirst();
             } catch (IllegalStateException e) {
                 // The class names an absent library, so Spring cannot advise it either.
                 return Optional.empty();
             }
+        }
+
+        /** Kotlin passes default arguments through a static method, which takes the receiver first and then calls it. */
+        private boolean invokes(Method method) {
+            String own = ClassCode.signature(method);
+            if (!methodName().endsWith("$default")) {
+                return own.equals(signature);
+            }
+            return methodName().equals(method.getName() + "$default")
+                    && signature.contains(own.substring(own.indexOf('(') + 1, own.indexOf(')')) + "I");
         }
     }
 

@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.client.Workflow;
+import io.holdfast.client.link.Answer;
 import java.sql.Connection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** A service joins the transaction of a fence, which needs at least the isolation that the service declares. */
 class CalledIsolationTest {
@@ -58,6 +64,52 @@ class CalledIsolationTest {
         public void pay(int amount) {
             Workflow.step("book", ledger::book);
         }
+    }
+
+    static class ThroughAnEvent extends Banks.Till {
+        private final ApplicationEventPublisher events;
+
+        ThroughAnEvent(DataSource db, ApplicationEventPublisher events) {
+            super(db);
+            this.events = events;
+        }
+
+        @Override
+        public void pay(int amount) {
+            events.publishEvent(amount);
+        }
+    }
+
+    static class WithATemplate extends Banks.Till {
+        private final TransactionTemplate serializable;
+
+        WithATemplate(DataSource db, PlatformTransactionManager manager) {
+            super(db);
+            serializable = new TransactionTemplate(manager);
+            serializable.setIsolationLevel(Connection.TRANSACTION_SERIALIZABLE);
+        }
+
+        @Override
+        public void pay(int amount) {
+            serializable.executeWithoutResult(
+                    status -> assertThat(new JdbcTemplate(db).<Integer>execute(Connection::getTransactionIsolation))
+                            .isEqualTo(Connection.TRANSACTION_SERIALIZABLE));
+        }
+    }
+
+    @Test
+    void aMethodThatStartUpDoesNotFindIsRefused() {
+        Banks.with(Ledger.class, ThroughAnEvent.class).run(context -> {
+            Ledger ledger = context.getBean(Ledger.class);
+            context.addApplicationListener(ApplicationListener.forPayload(amount -> ledger.book()));
+            assertThat(Banks.deliverPayment(context, 30)).asString().contains("stricter isolation");
+        });
+    }
+
+    @Test
+    void aTemplateCountsToo() {
+        Banks.with(WithATemplate.class)
+                .run(context -> assertThat(Banks.deliverPayment(context, 30)).isInstanceOf(Answer.Done.class));
     }
 
     @ParameterizedTest
