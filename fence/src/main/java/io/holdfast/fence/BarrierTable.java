@@ -83,6 +83,9 @@ final class BarrierTable implements BranchRows {
         if (call.operation() != origin) {
             insertRow(connection, call, call.operation(), reason);
         }
+        if (opening != BranchState.RUNNING) {
+            SynchronousCommit.enforce(connection, dialect);
+        }
         return null;
     }
 
@@ -174,7 +177,8 @@ final class BarrierTable implements BranchRows {
     public boolean complete(Connection connection, BranchCall call, BranchState next, long nowMillis)
             throws SQLException {
         if (execute(connection, "update " + table + " set reason = op, update_time = current_timestamp" + KEY + FIRST
-                + " and reason = ?", call.gid(), call.branchId(), BranchState.RUNNING.column()) == 0) {
+                + " and reason = ?" + SynchronousCommit.condition(dialect), call.gid(), call.branchId(),
+                BranchState.RUNNING.column()) == 0) {
             return false;
         }
         if (!next.isFinished() && call.operation() != origin(call)) {

@@ -96,7 +96,7 @@ interface BranchRows extends OwnTable {
                 first.result() == FenceResult.RAN ? BranchState.RUNNING : first.next(), met, nowMillis);
         Transition transition = Transition.of(call.operation(), found);
         if (found != null && transition.result() == FenceResult.RAN) {
-            if (found.isUnfinished()) {
+            if (found.isUnfinished() || call.operation() == Operation.CONFIRM) {
                 requireNoIntent(connection, call);
             }
             markRunning(connection, call, nowMillis);

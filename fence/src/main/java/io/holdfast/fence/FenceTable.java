@@ -31,10 +31,11 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
     private static final int MET_OF_INTENT = 1_000_000_000;
 
     private final String table;
-    private final String changeSql;
+    private final String confirmSql;
     private final String intentSql;
     private final String endIntentSql;
     private final String completeSql;
+    private final String rewriteSql;
     private final String leftSql;
     private final String stateSql;
     final String insertSql;
@@ -44,13 +45,16 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
     final String deleteSql;
 
     /** @param nowSql the milliseconds since 1970, by the clock of the database */
-    FenceTable(String table, String nowSql) {
+    FenceTable(Dialect dialect, String table, String nowSql) {
         this.table = table;
         insertSql = "insert into " + table + " " + COLUMNS + " values (?, ?, ?, 0, ?)";
         String change = "state = ?, changed_at_millis = " + nowSql + " + ?" + KEY + " and state = ?";
-        changeSql = "update " + table + " set " + change;
-        intentSql = "update " + table + " set met = " + MET_OF_INTENT + ", " + change;
-        endIntentSql = "update " + table + " set met = 1, " + change;
+        confirmSql = "update " + table + " set " + change + " and met < " + MET_OF_INTENT;
+        intentSql = "update " + table + " set met = " + MET_OF_INTENT + ", " + change
+                + SynchronousCommit.condition(dialect);
+        endIntentSql = "update " + table + " set met = 1, " + change + SynchronousCommit.condition(dialect);
+        rewriteSql = "update " + table + " set changed_at_millis = changed_at_millis + 1" + KEY
+                + SynchronousCommit.condition(dialect);
         leftSql = "select changed_at_millis - " + nowSql + " from " + table + KEY + " for update";
         stateSql = "select state from " + table + KEY;
         updateSql = "update " + table + " set state = ?, changed_at_millis = ?" + KEY;
@@ -143,7 +147,7 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
 
     @Override
     public final boolean beginConfirm(Connection connection, BranchCall call) throws SQLException {
-        return change(connection, call, BranchState.TRIED, BranchState.RUNNING, 0);
+        return change(confirmSql, connection, call, BranchState.TRIED, BranchState.RUNNING, 0);
     }
 
     @Override
@@ -155,8 +159,7 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
     /** MariaDB does not replicate an update that changes nothing. */
     @Override
     public final void rewrite(Connection connection, BranchCall call) throws SQLException {
-        try (PreparedStatement update = connection
-                .prepareStatement("update " + table + " set changed_at_millis = changed_at_millis + 1" + KEY)) {
+        try (PreparedStatement update = connection.prepareStatement(rewriteSql)) {
             update.setString(1, column(call.gid()));
             update.setString(2, column(call.branchId()));
             update.executeUpdate();
@@ -174,18 +177,17 @@ abstract sealed class FenceTable implements BranchRows permits PostgresFenceTabl
         }
     }
 
+    /** Notes that the fence intent runs the Confirm of a tried branch, whose state stays. */
+    final void markIntentToConfirm(Connection connection, BranchCall call) throws SQLException {
+        change(intentSql, connection, call, BranchState.TRIED, BranchState.TRIED, 0);
+    }
+
     /**
-     * Changes the state of a branch if it has a certain one, and locks its row then.
+     * For the fence intent: changes the state of a branch if it has a certain one, and locks its row then.
      *
      * @param aheadMillis how far in the future {@code changed_at_millis} is to be, by the clock of the database
      * @return false if another state or no row is there
      */
-    final boolean change(Connection connection, BranchCall call, BranchState from, BranchState to, long aheadMillis)
-            throws SQLException {
-        return change(changeSql, connection, call, from, to, aheadMillis);
-    }
-
-    /** As {@link #change}, for the fence intent. */
     final boolean changeIntent(Connection connection, BranchCall call, BranchState from, BranchState to,
             long aheadMillis)
             throws SQLException {

@@ -15,7 +15,7 @@ final class H2FenceTable extends FenceTable {
     private static final int MAX_ATTEMPTS = 5;
 
     H2FenceTable(String table) {
-        super(table, "cast(extract(epoch from current_timestamp) * 1000 as bigint)");
+        super(Dialect.H2, table, "cast(extract(epoch from current_timestamp) * 1000 as bigint)");
     }
 
     @Override

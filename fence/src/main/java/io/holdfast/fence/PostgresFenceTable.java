@@ -21,14 +21,16 @@ final class PostgresFenceTable extends FenceTable {
     private final Map<BranchState, String> completeSql = new EnumMap<>(BranchState.class);
 
     PostgresFenceTable(String table) {
-        super(table, "cast(extract(epoch from clock_timestamp()) * 1000 as bigint)");
+        super(Dialect.POSTGRESQL, table, "cast(extract(epoch from clock_timestamp()) * 1000 as bigint)");
         upsertSql = "insert into " + table + " as f " + COLUMNS + " values (?, ?, ?, 0, ?)"
-                + " on conflict (gid, branch_id) do update set met = f.met + 1 returning met, state";
+                + " on conflict (gid, branch_id) do update set met = f.met + 1 returning met, state, "
+                + SynchronousCommit.EXPRESSION;
         for (BranchState next : BranchState.values()) {
             // A literal, because ShardingSphere does not bind parameters in this clause.
             completeSql.put(next, "insert into " + table + " as f " + COLUMNS + " values (?, ?, ?, 0, ?)"
                     + " on conflict (gid, branch_id) do update set state = '" + next.column() + "',"
-                    + " changed_at_millis = excluded.changed_at_millis where f.state = excluded.state returning state");
+                    + " changed_at_millis = excluded.changed_at_millis where f.state = excluded.state returning state, "
+                    + SynchronousCommit.EXPRESSION);
         }
         createSql = createSql(table);
     }

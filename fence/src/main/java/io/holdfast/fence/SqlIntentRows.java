@@ -2,6 +2,7 @@ package io.holdfast.fence;
 
 import static io.holdfast.fence.BranchState.TRYING;
 
+import io.holdfast.api.Operation;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +33,9 @@ final class SqlIntentRows extends InDatabase<FenceTable> implements IntentRows, 
                 if (leftMillis > 0) {
                     return new Found(state, Duration.ofMillis(leftMillis));
                 }
+            }
+            if (call.operation() == Operation.CONFIRM && found == BranchState.TRIED) {
+                table.markIntentToConfirm(connection, call);
             }
             String column = next.get(state);
             if (column != null) {

@@ -45,7 +45,7 @@ final class StepFence extends InDatabase<StepTable> implements Fence, Routed {
                 return now;
             }));
         } else if (state == StepState.ENDED) {
-            awaitStandby(log);
+            awaitDurability(log);
         }
         return new Passage(switch (state) {
             case RUNNING -> FenceResult.RAN;
@@ -54,8 +54,8 @@ final class StepFence extends InDatabase<StepTable> implements Fence, Routed {
         }, null);
     }
 
-    /** Commits a write, for the reason of {@link BranchRows#rewrite}. */
-    private static void awaitStandby(StepLog log) throws Exception {
+    /** Commits a write, for the reasons of {@link BranchRows#rewrite} and {@link SynchronousCommit}. */
+    private static void awaitDurability(StepLog log) throws Exception {
         log.change(BUSY, (connection, now) -> now);
     }
 
@@ -72,12 +72,9 @@ final class StepFence extends InDatabase<StepTable> implements Fence, Routed {
     private Passage takeBack(StepLog log, Delivery delivery, Callable<?> compensate) throws Exception {
         requireNotForgotten(log);
         List<Row> found = log.open(StepState.CANCELLED);
-        if (found.isEmpty()) {
-            return new Passage(FenceResult.EMPTY, null);
-        }
-        if (found.get(0).state() == StepState.CANCELLED) {
-            awaitStandby(log);
-            return new Passage(FenceResult.ALREADY_DONE, null);
+        if (found.isEmpty() || found.get(0).state() == StepState.CANCELLED) {
+            awaitDurability(log);
+            return new Passage(found.isEmpty() ? FenceResult.EMPTY : FenceResult.ALREADY_DONE, null);
         }
         log.change(BUSY, (connection, now) -> {
             if (now != StepState.CANCELLED) {

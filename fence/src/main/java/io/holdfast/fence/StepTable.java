@@ -133,7 +133,8 @@ final class StepTable implements OwnTable {
 
     private boolean rename(Connection connection, BranchCall call, String from, String to) throws SQLException {
         try (PreparedStatement update = connection
-                .prepareStatement("update " + table + " set name = ?" + KEY + " and step = 0 and name = ?")) {
+                .prepareStatement("update " + table + " set name = ?" + KEY + " and step = 0 and name = ?"
+                        + SynchronousCommit.condition(dialect))) {
             update.setString(1, to);
             update.setString(2, branches.column(call.gid()));
             update.setString(3, branches.column(call.branchId()));

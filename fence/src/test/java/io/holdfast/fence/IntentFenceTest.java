@@ -95,4 +95,22 @@ class IntentFenceTest {
     private static Delivery delivery(String gid, Operation operation) {
         return new Delivery(new BranchCall(gid, "stock.1", operation), Duration.ofSeconds(30), () -> 0);
     }
+
+    @Test
+    void theFenceLocalDoesNotRepeatAConfirmThatMayHaveHadItsEffect() throws Exception {
+        JdbcDataSource database = new JdbcDataSource();
+        database.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        Fence intent = Fence.intent(database, FenceSettings.defaults());
+        Fence local = Fence.local(database);
+        intent.pass(delivery("failed", Operation.TRY), () -> "");
+        intent.pass(delivery("untouched", Operation.TRY), () -> "");
+        assertThatThrownBy(() -> intent.pass(delivery("failed", Operation.CONFIRM), () -> {
+            throw new SocketTimeoutException();
+        })).isInstanceOf(SocketTimeoutException.class);
+
+        assertThatThrownBy(() -> local.pass(delivery("failed", Operation.CONFIRM), () -> ""))
+                .hasMessageContaining("waits for an instance with that fence");
+        assertThat(local.pass(delivery("untouched", Operation.CONFIRM), () -> "").result()).isEqualTo(FenceResult.RAN);
+        assertThat(intent.pass(delivery("failed", Operation.CONFIRM), () -> "").result()).isEqualTo(FenceResult.RAN);
+    }
 }
