@@ -6,6 +6,7 @@ import io.holdfast.client.TenantSource;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.FenceSettings;
 import io.holdfast.fence.MissingFenceTableException;
+import io.holdfast.fence.PreparingDataSource;
 import io.holdfast.fence.Routes;
 import io.holdfast.fence.RoutingDataSource;
 import io.holdfast.fence.Transactions;
@@ -14,7 +15,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -48,8 +48,8 @@ final class ParticipantFences {
     /** Each shared fence, and the same one with the transactions of the application. */
     private final Map<Fence, Fence> all = new ConcurrentHashMap<>();
     private final Map<String, Fence> ofBranches = new ConcurrentSkipListMap<>();
-    /** The databases of the branches whose fences rely on a rollback. */
-    private final Map<String, DataSource> withRollback = new ConcurrentHashMap<>();
+    /** The databases of the branches whose fences have one. */
+    private final Map<String, DataSource> databasesOfBranches = new ConcurrentHashMap<>();
 
     ParticipantFences(HoldfastSettings settings, ListableBeanFactory beans) {
         this.settings = settings;
@@ -67,9 +67,7 @@ final class ParticipantFences {
                         ? SecondTransaction.REFUSED_IN_STEP
                         : SecondTransaction.ALLOWED;
         Fence fence = shared.within(database -> {
-            if (FenceStyle.of(shared) == FenceStyle.TRANSACTION || FenceStyle.of(shared) == FenceStyle.STEPS) {
-                withRollback.put(branch, database);
-            }
+            databasesOfBranches.put(branch, database);
             return transactionsOn(database, second);
         });
         all.putIfAbsent(shared, fence);
@@ -91,6 +89,7 @@ final class ParticipantFences {
         }
         all.putIfAbsent(shared, fence);
         ofBranches.put(MESSAGES, fence);
+        databasesOfBranches.put(MESSAGES, databases.get(0));
         return client.messages(fence, new SpringCommits(databases.get(0)));
     }
 
@@ -109,10 +108,18 @@ final class ParticipantFences {
      */
     void requireTables() {
         Set<DataSource> reached = new HashSet<>();
+        Set<DataSource> withRollback = new HashSet<>();
         ofBranches.forEach((branch, fence) -> {
             try {
                 fence.id();
-                Optional.ofNullable(withRollback.get(branch)).ifPresent(reached::add);
+                DataSource database = databasesOfBranches.get(branch);
+                if (database != null) {
+                    reached.add(database instanceof PreparingDataSource preparing ? preparing.target() : database);
+                    if (!branch.equals(MESSAGES) && (FenceStyle.of(fence) == FenceStyle.TRANSACTION
+                            || FenceStyle.of(fence) == FenceStyle.STEPS)) {
+                        withRollback.add(database);
+                    }
+                }
             } catch (MissingFenceTableException e) {
                 throw e;
             } catch (Exception e) {
@@ -124,7 +131,10 @@ final class ParticipantFences {
             }
         });
         if (DeclarationChecks.isOn(beans, NonTransactionalTableCheck.CODE)) {
-            reached.forEach(NonTransactionalTableCheck::verify);
+            withRollback.forEach(NonTransactionalTableCheck::verify);
+        }
+        if (DeclarationChecks.isOn(beans, LogFlushCheck.CODE)) {
+            reached.forEach(LogFlushCheck::verify);
         }
     }
 

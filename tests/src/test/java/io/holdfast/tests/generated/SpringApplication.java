@@ -44,7 +44,7 @@ final class SpringApplication implements Application {
 
         Map<String, Object> properties = new HashMap<>(deployment.settings(service));
         // The contracts inherit their annotated methods.
-        properties.put("holdfast.checks", "C20");
+        properties.put("holdfast.checks", "C20,P18");
         properties.put("holdfast.fence.create", "always");
         properties.put("holdfast.branches.messages.fence", "local");
         context.registerBean("dataSource", DataSource.class, () -> database);
