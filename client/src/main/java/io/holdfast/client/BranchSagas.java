@@ -1,6 +1,7 @@
 package io.holdfast.client;
 
 import io.holdfast.client.link.Link;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class BranchSagas {
 
     private final Map<String, Supplier<Outcome<Void>>> started = new ConcurrentHashMap<>(0);
+    /** Of a step: those that its earlier runs have started before they waited. */
+    private final Map<String, Supplier<Outcome<Void>>> earlier = new ConcurrentHashMap<>(0);
     private final Map<String, Outcome<Void>> asked = new ConcurrentHashMap<>(0);
     private final Set<String> messages = ConcurrentHashMap.newKeySet(0);
     /** In an undo, the Sagas of its step that the workflow has not seen confirmed. */
@@ -21,6 +24,24 @@ final class BranchSagas {
     /** @param outcome queries it */
     void starting(String gid, Supplier<Outcome<Void>> outcome) {
         started.put(gid, outcome);
+    }
+
+    void startedEarlier(String gid, Supplier<Outcome<Void>> outcome) {
+        earlier.put(gid, outcome);
+    }
+
+    List<String> started() {
+        return List.copyOf(started.keySet());
+    }
+
+    boolean hasEarlier() {
+        return !earlier.isEmpty();
+    }
+
+    private Map<String, Supplier<Outcome<Void>>> ofAllRuns() {
+        Map<String, Supplier<Outcome<Void>>> all = new HashMap<>(earlier);
+        all.putAll(started);
+        return all;
     }
 
     void sending(String gid) {
@@ -35,13 +56,13 @@ final class BranchSagas {
         return hasStarted() || !messages.isEmpty();
     }
 
-    /** Whether all that it has started are. */
+    /** Whether all that any run has started are. */
     boolean areConfirmed() {
-        return started.values().stream().map(Supplier::get).allMatch(Outcome.Confirmed.class::isInstance);
+        return ofAllRuns().values().stream().map(Supplier::get).allMatch(Outcome.Confirmed.class::isInstance);
     }
 
     boolean areCancelled() {
-        return started.values().stream().map(Supplier::get).allMatch(Outcome.Cancelled.class::isInstance);
+        return ofAllRuns().values().stream().map(Supplier::get).allMatch(Outcome.Cancelled.class::isInstance);
     }
 
     void asked(Outcome<Void> outcome) {
@@ -78,7 +99,8 @@ final class BranchSagas {
 
     /** What a step records. */
     StepSagas notes(RecordedReads reads) {
-        return new StepSagas(started.keySet().stream().filter(gid -> !isDecided(gid)).toList(), List.copyOf(messages),
+        return new StepSagas(ofAllRuns().keySet().stream().filter(gid -> !isDecided(gid)).toList(),
+                List.copyOf(messages),
                 asked.values().stream()
                         .filter(Outcome.Confirmed.class::isInstance).map(Outcome::gid).toList(),
                 reads);

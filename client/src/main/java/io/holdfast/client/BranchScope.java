@@ -13,14 +13,13 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The scope of a branch while one of its methods runs. */
@@ -176,15 +175,11 @@ final class BranchScope extends Scope {
         return offer != null && offer.mayHaveEffect(next) ? next : null;
     }
 
-    /** Of such a step: whether earlier runs have started Sagas without a gid at the next positions, and all are cancelled. */
-    boolean areSkippedSagasCancelled() {
-        Offer participant = offer;
-        List<Outcome<Void>> outcomes = participant == null
-                ? List.of()
-                : IntStream.iterate(1, offset -> offset + 1)
-                        .mapToObj(offset -> Optional.ofNullable(participant.outcomeOf(gidAfterLast(offset))))
-                        .takeWhile(Optional::isPresent).map(Optional::get).toList();
-        return !outcomes.isEmpty() && outcomes.stream().allMatch(Outcome.Cancelled.class::isInstance);
+    /** Of a step that has waited. A Saga that the coordinator has forgotten may have had any outcome. */
+    void resumeWith(List<String> gids) {
+        gids.forEach(gid -> sagas.startedEarlier(gid, () -> Objects.requireNonNullElse(
+                offer == null ? null : offer.outcomeOf(gid),
+                new Outcomes.Pending<>(gid, "the coordinator no longer knows it"))));
     }
 
     /** See {@link CurrentScope#requireActionWithin}. */

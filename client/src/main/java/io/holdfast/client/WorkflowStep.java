@@ -7,6 +7,7 @@ import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.StepInputs.Input;
 import io.holdfast.fence.RecordedSteps;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -317,13 +318,18 @@ final class WorkflowStep<T extends @Nullable Object> {
             }
 
             @Override
-            public boolean hasStartedTransaction() {
-                return scope.sagas().hasStarted();
+            public void resume(List<String> gids) {
+                scope.resumeWith(gids);
+            }
+
+            @Override
+            public List<String> startedTransactions() {
+                return scope.sagas().started();
             }
 
             @Override
             public boolean areEarlierTransactionsCancelled() {
-                return scope.areSkippedSagasCancelled();
+                return scope.sagas().hasEarlier() && scope.sagas().areCancelled() && scope.skippedSaga() == null;
             }
 
             @Override

@@ -61,9 +61,14 @@ public final class RecordedSteps {
             return false;
         }
 
-        /** Whether this run of the step has started a global transaction. */
-        default boolean hasStartedTransaction() {
-            return false;
+        /** Tells the step which global transactions its earlier runs have started. */
+        default void resume(List<String> gids) {
+            // Only a step that starts transactions has any.
+        }
+
+        /** The gids of the global transactions that this run of the step has started. */
+        default List<String> startedTransactions() {
+            return List.of();
         }
 
         /** For a run that has started none: whether those of earlier runs are known, and cancelled. */
@@ -71,7 +76,7 @@ public final class RecordedSteps {
             return false;
         }
 
-        /** Whether such a transaction is not confirmed, so that the effect of the step is not known. */
+        /** Whether a transaction of any run is not confirmed, so that the effect of the step is not known. */
         default boolean awaitsOwnTransaction() {
             return false;
         }
@@ -208,7 +213,7 @@ public final class RecordedSteps {
         if (isFirstRun || unfinished != null && unfinished.step() == next() && StepWithoutUndo.hasWritten(unfinished)) {
             return false;
         }
-        return next() > recorded.size() || StepProgress.ofColumn(recorded.get(last).result()).hasNoWrites();
+        return next() > recorded.size() || BegunStep.of(recorded.get(last)).progress().hasNoWrites();
     }
 
     /** See {@link Transactions#stored}. */

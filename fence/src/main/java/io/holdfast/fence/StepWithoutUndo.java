@@ -22,7 +22,7 @@ record StepWithoutUndo(StepLog log, Row step, BooleanSupplier hasUsedKey) {
     }
 
     private static boolean has(Row row, StepProgress progress) {
-        return row.state() == StepState.BEGUN && StepProgress.ofColumn(row.result()) == progress;
+        return row.state() == StepState.BEGUN && BegunStep.of(row).progress() == progress;
     }
 
     private Row with(StepProgress progress) {

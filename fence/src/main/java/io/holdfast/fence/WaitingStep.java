@@ -27,7 +27,7 @@ record WaitingStep(StepLog log, int number, Undo undo) {
     }
 
     static boolean isCancelled(Row row) {
-        return row.state() == StepState.BEGUN && StepProgress.ofColumn(row.result()).isCancelled();
+        return row.state() == StepState.BEGUN && BegunStep.of(row).progress().isCancelled();
     }
 
     /**
@@ -36,7 +36,9 @@ record WaitingStep(StepLog log, int number, Undo undo) {
      * @param cancels whether the workflow is being cancelled, so that a step that still waits is given up
      */
     String run(Connection connection, Row begun, Callable<String> work, boolean cancels) throws Exception {
-        StepProgress before = StepProgress.ofColumn(begun.result());
+        BegunStep stored = BegunStep.of(begun);
+        StepProgress before = stored.progress();
+        undo.resume(stored.sagas());
         WriteCounter writes = before.hasNoWrites()
                 ? new WriteCounter(connection, log.table().dialect(), log.call())
                 : null;
@@ -47,7 +49,7 @@ record WaitingStep(StepLog log, int number, Undo undo) {
             // After the flush of an ORM.
             log.transactions().beforeCommit(() -> {
                 StepProgress now = writes == null ? before : progress(writes, counts);
-                if (now == StepProgress.UNCHANGED && (before == StepProgress.STARTED || undo.hasStartedTransaction())) {
+                if (now == StepProgress.UNCHANGED && (before == StepProgress.STARTED || hasStartedSaga())) {
                     now = StepProgress.STARTED;
                 }
                 if (cancels && hasSkippedSaga(now)) {
@@ -55,18 +57,23 @@ record WaitingStep(StepLog log, int number, Undo undo) {
                 } else if (cancels && !undo.awaitsOwnTransaction()) {
                     now = now.cancelled(undo.needsResult());
                 }
-                if (now != before) {
+                BegunStep next = stored.next(now, undo.startedTransactions());
+                if (!next.equals(stored)) {
                     log.table().update(connection, log.call(),
-                            new Row(number, begun.name(), StepState.BEGUN, now.column()));
+                            new Row(number, begun.name(), StepState.BEGUN, next.column()));
                 }
             });
             throw waits;
         }
     }
 
+    private boolean hasStartedSaga() {
+        return !undo.startedTransactions().isEmpty();
+    }
+
     /** Whether an earlier run has started a Saga that this one has not reached. */
     private boolean hasSkippedSaga(StepProgress progress) {
-        return progress == StepProgress.STARTED && !undo.hasStartedTransaction();
+        return progress == StepProgress.STARTED && !hasStartedSaga();
     }
 
     private StepProgress progress(WriteCounter writes, UpdateCounts counts) {
@@ -79,7 +86,8 @@ record WaitingStep(StepLog log, int number, Undo undo) {
 
     /** A rejection rolls back only the last run. A step that has started a Saga usually rejects because that has compensated itself. */
     void rejected(Row begun) throws Exception {
-        StepProgress progress = StepProgress.ofColumn(begun.result());
+        BegunStep stored = BegunStep.of(begun);
+        StepProgress progress = stored.progress();
         if (progress == StepProgress.UNCOUNTED) {
             throw new IllegalStateException("step \"" + begun.name() + "\" of " + log.call() + " rejects after it has"
                     + " waited, and the database does not tell whether it had written, so its undo may or may not be due."
@@ -90,7 +98,7 @@ record WaitingStep(StepLog log, int number, Undo undo) {
                     + " reaching the Saga that an earlier run has started, which may be confirmed. It needs manual"
                     + " review. Decide in one step, and start the Saga in the next one");
         }
-        if (undo.needsResult() || undo.hasStartedTransaction()) {
+        if (undo.needsResult() || hasStartedSaga() || !stored.sagas().isEmpty()) {
             if (progress == StepProgress.WRITTEN) {
                 throw new IllegalStateException("step \"" + begun.name() + "\" of " + log.call() + " rejects after it"
                         + " has written and waited, and its undo needs a result or a confirmed Saga. It needs manual"
@@ -105,7 +113,7 @@ record WaitingStep(StepLog log, int number, Undo undo) {
 
     /** Runs the undo of a cancelled step, and records the step as rejected. */
     void takeBack(Row cancelled, Duration askAgain) throws Exception {
-        boolean hasWritten = StepProgress.ofColumn(cancelled.result()) == StepProgress.CANCELLED_WRITTEN;
+        boolean hasWritten = BegunStep.of(cancelled).progress() == StepProgress.CANCELLED_WRITTEN;
         if (!hasWritten && !undo.needsResult()) {
             undoOutsideDatabase(askAgain);
         }

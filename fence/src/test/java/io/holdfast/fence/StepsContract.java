@@ -434,8 +434,8 @@ abstract class StepsContract {
             }
 
             @Override
-            public boolean hasStartedTransaction() {
-                return true;
+            public List<String> startedTransactions() {
+                return List.of("seat");
             }
         });
         assertThatThrownBy(() -> act(gid, code)).isInstanceOf(OngoingException.class);

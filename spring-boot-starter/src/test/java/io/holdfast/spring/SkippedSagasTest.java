@@ -48,6 +48,53 @@ class SkippedSagasTest {
         }
     }
 
+    /** Its row tells later runs that the Saga is started. */
+    static class Payout extends Banks.Till {
+        private final Holdfast holdfast;
+        volatile boolean isStarted;
+        volatile RuntimeException later = new OngoingException();
+
+        Payout(DataSource db, Holdfast holdfast) {
+            super(db);
+            this.holdfast = holdfast;
+        }
+
+        @Override
+        public void pay(int amount) {
+            step("pay", () -> {
+                if (isStarted) {
+                    throw later;
+                }
+                Banks.move(db, "free", "spent", amount);
+                holdfast.saga().then(holdfast.branch(MessagesTest.Mail.class)::send, "bill").start();
+                isStarted = true;
+                throw new OngoingException();
+            }, () -> Banks.move(db, "spent", "free", amount));
+        }
+
+        @Override
+        public void refund(int amount) {
+            // The undo refunds.
+        }
+    }
+
+    @Test
+    void aStepThatHasWrittenIsNotUndoneWhileTheSagaOfAnEarlierRunIsPending() {
+        Banks.withWorkflow(Banks.database()).withPropertyValues("holdfast.wait=1ms").withBean(Payout.class)
+                .run(context -> {
+                    assertThat(Banks.deliverPayment(context, 30)).isInstanceOf(Answer.Ongoing.class);
+                    Object paid = Banks.account(context);
+                    assertThat(paid).isNotEqualTo(Banks.UNTOUCHED);
+
+                    assertThat(Banks.deliver(context, Operation.COMPENSATE, 30)).isInstanceOf(Answer.Ongoing.class);
+                    ((Payout) AdviceChain.singletonTarget(context.getBean(Payout.class))).later = new RejectedException(
+                            "frozen");
+                    assertThat(Banks.deliver(context, Operation.COMPENSATE, 30)).asString()
+                            .contains("has started a Saga");
+                    assertThat(Banks.account(context)).isEqualTo(paid);
+                });
+    }
+
     private static void afterAWait(boolean isNamed, RuntimeException guard, Consumer<ApplicationContext> test) {
         Banks.withWorkflow(Banks.database()).withPropertyValues("holdfast.wait=1ms").withBean(Checkout.class)
                 .run(context -> {
@@ -77,9 +124,10 @@ class SkippedSagasTest {
     }
 
     @Test
-    void aRejectionAfterANamedSagaNeedsManualReview() {
+    void aRejectionAfterANamedSagaFails() {
         afterAWait(true, new RejectedException("frozen"),
-                context -> assertThat(Banks.deliverPayment(context, 30)).asString().contains("manual review"));
+                context -> assertThat(Banks.deliverPayment(context, 30)).asString()
+                        .contains("rejects after it has started a Saga"));
     }
 
     @Test
