@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Hashes of the captured values of a step that look like generated ids. Stored as one line before its result, unless there are none. */
+/** Hashes of the captured values of a step that look like generated ids, and of its numbers. Stored as one line before its result, unless there are none. */
 record StepIds(List<String> hashes) {
 
     private static final String MARK = "=";
@@ -15,16 +15,24 @@ record StepIds(List<String> hashes) {
     private static final Pattern ID = Pattern.compile("[\\w-]{0,32}?(\\d{10}|\\p{XDigit}{12})[\\w-]{0,32}");
     private static final long CLOCK_MILLIS = Duration.ofDays(365).toMillis();
 
-    static StepIds among(List<Object> values) {
-        List<String> hashes = values.stream().filter(StepIds::isId).limit(MAX_IDS + 1L)
-                .map(id -> CapturedValues.hash(Stream.of(id), HASH_CHARS)).toList();
-        return new StepIds(hashes.size() > MAX_IDS ? List.of() : hashes);
+    /** @param variables the part of the values that is not in the fields of objects, which may be rows that the workflow changes */
+    static StepIds among(List<Object> values, List<Object> variables) {
+        List<Object> ids = values.stream().filter(StepIds::isId).limit(MAX_IDS + 1L).toList();
+        List<Object> numbers = variables.stream()
+                .filter(value -> value instanceof Number && !isTime(value) && !isId(value)).toList();
+        Stream<Object> hashed = ids.size() + numbers.size() <= MAX_IDS
+                ? Stream.concat(ids.stream(), numbers.stream())
+                : ids.size() <= MAX_IDS ? ids.stream() : Stream.empty();
+        return new StepIds(hashed.map(value -> CapturedValues.hash(Stream.of(value), HASH_CHARS)).toList());
+    }
+
+    private static boolean isId(Object value) {
+        return !isTime(value) && ID.matcher(CapturedValues.text(value)).matches();
     }
 
     /** A time may differ harmlessly. */
-    private static boolean isId(Object value) {
-        return !(value instanceof Long millis && Math.abs(millis - System.currentTimeMillis()) < CLOCK_MILLIS)
-                && ID.matcher(CapturedValues.text(value)).matches();
+    private static boolean isTime(Object value) {
+        return value instanceof Long millis && Math.abs(millis - System.currentTimeMillis()) < CLOCK_MILLIS;
     }
 
     static StepIds in(String stored) {

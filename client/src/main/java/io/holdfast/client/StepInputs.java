@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects a replay that passes other values to its steps than the run that has recorded them, as a loop over a set does in another process.
  * Values may differ harmlessly, for example if they are read between steps, so only these cases are refused: a step has the values of another
- * recorded one; a step in a loop, or an undo, has other scalars than when the step ran; a new step has an id that an earlier one
+ * recorded one; a step in a loop, or an undo, has other scalars than when the step ran; a new step has an id or number that an earlier one
  * did not have when it ran. Belongs to one run of a workflow.
  */
 final class StepInputs {
@@ -64,10 +64,11 @@ final class StepInputs {
 
         static Input of(String name, Object work, @Nullable Object undo, Predicate<Field> isReadByUndo) {
             List<Object> withFields = CapturedValues.withDataFields(work);
+            List<Object> variables = CapturedValues.withIds(work, field -> false);
             return new Input(name, undo == null ? Undoing.ABSENT : Undoing.PRESENT,
                     CapturedValues.hash(withFields.stream(), 2 * HASH_CHARS),
-                    Scalars.of(CapturedValues.withIds(work, field -> false)),
-                    Scalars.of(CapturedValues.withIds(undo, isReadByUndo)), StepIds.among(withFields));
+                    Scalars.of(variables),
+                    Scalars.of(CapturedValues.withIds(undo, isReadByUndo)), StepIds.among(withFields, variables));
         }
 
         /** The text that is stored for a step. */
@@ -145,7 +146,8 @@ final class StepInputs {
         hasRunAStep = true;
         if (input.ids().hashes().stream().anyMatch(unstableIds::contains)) {
             throw refusal(
-                    "step \"" + input.name() + "\" shares an id with an earlier step, which ran with another one");
+                    "step \"" + input.name()
+                            + "\" shares an id or number with an earlier step, which ran with another one");
         }
         requireNotRecorded(input);
     }

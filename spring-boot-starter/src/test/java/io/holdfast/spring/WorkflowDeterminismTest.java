@@ -302,6 +302,28 @@ class WorkflowDeterminismTest {
         }
     }
 
+    static class ReadsAChangedSetting extends Base {
+        ReadsAChangedSetting(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            long fee = 10L + runs.get();
+            step("debit", () -> effects.add("debit " + fee));
+            if (runs.incrementAndGet() == 1) {
+                throw new OngoingException();
+            }
+            step("credit", () -> effects.add("credit " + fee));
+        }
+    }
+
+    @Test
+    void twoStepsDoNotBookDifferentValuesOfOneAmount() {
+        assertThat(deliver(ReadsAChangedSetting.class, 1, Operation.ACTION, "debit 10")).asString()
+                .contains("shares an id or number");
+    }
+
     /** Returns the last response. */
     private static Answer deliver(Class<? extends Base> workflow, int amount, Operation second, String... effects) {
         AtomicReference<Answer> last = new AtomicReference<>();
