@@ -22,6 +22,10 @@ final class Lookups {
         return outcome(link, gid) != null;
     }
 
+    static boolean isMessage(Link link, String gid) {
+        return Boolean.TRUE.equals(ifKnown(() -> link.hasBranch(gid, CommitCheck.STEP)));
+    }
+
     /** Null if the coordinator does not know the transaction, or that has no such label. */
     static @Nullable String label(Link link, String gid, String name) {
         return ifKnown(() -> link.label(gid, name));

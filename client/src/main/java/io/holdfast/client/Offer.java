@@ -153,7 +153,7 @@ final class Offer implements Participant {
         Operation operation = request.operation();
         try {
             expiredActions.refuse(request);
-            return answer(request, pass(request));
+            return answer(request, passValid(request));
         } catch (OngoingException e) {
             return new Answer.Ongoing(e.askAgain());
         } catch (RejectedException e) {
@@ -165,6 +165,18 @@ final class Offer implements Participant {
                     .log("a participant has failed: {} of branch {} in transaction {}", operation.wireName(),
                             request.branchId(), request.gid());
             return new Answer.Failed(Reasons.withDatabaseError(e));
+        }
+    }
+
+    private Passage passValid(BranchRequest request) throws Exception {
+        try {
+            return pass(request);
+        } catch (RejectedException invalid) {
+            if (invalid.getCause() instanceof InvalidPayloadException && Lookups.isMessage(link, request.gid())) {
+                throw new IllegalStateException("the payload of a committed message is invalid: " + invalid.getMessage()
+                        + ". It is retried until a release accepts it, or an operator cancels it", invalid);
+            }
+            throw invalid;
         }
     }
 
@@ -278,6 +290,10 @@ final class Offer implements Participant {
         }
         @Nullable
         Object[] arguments = Contract.arguments(method, request.payload());
+        if (arguments.length == 1 && method.equals(contract.forward()) && !isWorkflow()) {
+            Payloads.requireRepeatable(request.payload(), Payloads.type(method.getGenericParameterTypes()[0]),
+                    arguments[0]);
+        }
         AtomicBoolean hasPassed = new AtomicBoolean();
         return advice.invoke(participant, method, arguments, remainder -> {
             // A rollback does not restore the argument that a retry by advice passes again.

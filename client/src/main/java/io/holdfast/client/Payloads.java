@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -180,6 +181,26 @@ final class Payloads {
         }
     }
 
+    /**
+     * For a Try or action, whose Cancel or Compensate reads the payload again.
+     *
+     * @param value what {@link #read} has returned
+     * @throws IllegalArgumentException if another read would generate another value for a field that the payload lacks
+     */
+    static void requireRepeatable(byte[] payload, JavaType type, @Nullable Object value) {
+        if (value == null || type.isPrimitive() || value instanceof String) {
+            return;
+        }
+        try {
+            if (!Arrays.equals(payload, JSON.writeValueAsBytes(value))) {
+                MissingFields.requireNoneGenerated(JSON.readTree(payload), JSON.valueToTree(value),
+                        JSON.valueToTree(JSON.readValue(payload, type)), type);
+            }
+        } catch (JacksonException cannotBeWritten) {
+            // A participant only has to read its payloads.
+        }
+    }
+
     /** Accepts {@code 12.0} for a whole number. */
     private static void requireNoFractionLost(byte[] payload, JavaType type) {
         ByteArrayOutputStream normalized = new ByteArrayOutputStream();
@@ -209,11 +230,12 @@ final class Payloads {
             throw unknownFields(sent, type.toCanonical());
         }
         requireKnownParts(sent, known, type);
+        MissingFields.requireNoneRenamed(sent, JSON.valueToTree(value),
+                tree -> COMPLETE_JSON.valueToTree(JSON.treeToValue(tree, type)), type);
         return value;
     }
 
     private static void requireKnownParts(JsonNode sent, JsonNode known, JavaType type) {
-        requireNoRenamedNumber(sent, known, type);
         BiConsumer<JsonNode, JsonNode> check = (part, read) -> {
             if (part.isObject() && !part.isEmpty() && hasOtherFields(read, part)
                     && read.values().stream().map(JsonNode::toString).allMatch(ABSENT.asMatchPredicate())) {
@@ -223,25 +245,6 @@ final class Payloads {
         };
         sent.propertyNames().forEach(name -> check.accept(sent.path(name), known.path(name)));
         IntStream.range(0, sent.isArray() ? sent.size() : 0).forEach(i -> check.accept(sent.path(i), known.path(i)));
-    }
-
-    /** An amount that another release has renamed would be read as 0. */
-    private static void requireNoRenamedNumber(JsonNode sent, JsonNode known, JavaType type) {
-        for (String unknown : sent.propertyNames()) {
-            JsonNode number = sent.path(unknown);
-            // The value of an alias has arrived under another name.
-            if (!known.has(unknown) && number.isNumber() && number.doubleValue() != 0 && known.properties().stream()
-                    .noneMatch(field -> !sent.has(field.getKey()) && field.getValue().isNumber()
-                            && field.getValue().doubleValue() == number.doubleValue())) {
-                known.propertyNames().stream().filter(name -> !sent.has(name) && known.path(name).isNumber()
-                        && known.path(name).doubleValue() == 0).findFirst().ifPresent(missing -> {
-                            throw new IllegalArgumentException("a payload has the unknown number " + unknown
-                                    + " and lacks the number " + missing + " of " + type.toCanonical()
-                                    + ". If another release has renamed it, this one needs @JsonAlias. Otherwise"
-                                    + " keep the field " + unknown + " until its transactions have ended");
-                        });
-            }
-        }
     }
 
     private static boolean hasOtherFields(JsonNode known, JsonNode sent) {

@@ -143,6 +143,11 @@ public class EngineLink implements Link {
     }
 
     @Override
+    public boolean hasBranch(String gid, String branchId) {
+        return view(gid).transaction().branches().stream().anyMatch(branch -> branch.branchId().equals(branchId));
+    }
+
+    @Override
     public Timeline timeline(String gid) {
         Transaction transaction = view(gid).transaction();
         return new Timeline(transaction.terms().createdWallMillis(), transaction.decidedWallMillis());

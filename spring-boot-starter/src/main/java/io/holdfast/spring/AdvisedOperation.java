@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.api.RejectedException;
 import io.holdfast.client.CurrentScope;
+import io.holdfast.client.InvalidPayloadException;
 import io.holdfast.client.ParticipantAdvice.Gate;
 import io.holdfast.spring.AdviceChain.Link;
 import java.lang.reflect.Method;
@@ -113,7 +113,9 @@ final class AdvisedOperation {
             }
         } catch (Exception e) {
             if (!call.isRetriedInside) {
-                throw isAction && !call.hasReachedMethod && isInvalidInput(e) ? rejection(e) : e;
+                throw isAction && !call.hasReachedMethod && isInvalidInput(e)
+                        ? InvalidPayloadException.rejection(e)
+                        : e;
             }
         }
         return new Call(gate).run(innermost, arguments);
@@ -122,13 +124,6 @@ final class AdvisedOperation {
     private static boolean isInvalidInput(Exception thrown) {
         return Stream.<Class<?>>iterate(thrown.getClass(), type -> type != Object.class, Class::getSuperclass)
                 .anyMatch(type -> INVALID_INPUT.contains(type.getName()));
-    }
-
-    /** Retrying an action cannot make its payload valid. */
-    private static RejectedException rejection(Exception invalid) {
-        RejectedException rejection = new RejectedException("invalid", String.valueOf(invalid.getMessage()));
-        rejection.initCause(invalid);
-        return rejection;
     }
 
     private static @Nullable Object proceed(MethodInvocation invocation) throws Exception {

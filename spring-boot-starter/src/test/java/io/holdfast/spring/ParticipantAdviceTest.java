@@ -6,15 +6,23 @@ import static io.holdfast.spring.Banks.account;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
+import io.holdfast.client.BranchMethod;
+import io.holdfast.client.Client;
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
+import io.holdfast.client.link.BranchRequest;
 import io.holdfast.fence.Fence;
 import io.holdfast.spring.Banks.Bank;
 import io.holdfast.spring.Banks.Till;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -45,8 +53,10 @@ import org.springframework.security.access.prepost.PreAuthorize;
 import org.springframework.security.authentication.TestingAuthenticationToken;
 import org.springframework.security.config.annotation.method.configuration.EnableMethodSecurity;
 import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.validation.annotation.Validated;
 import org.springframework.validation.beanvalidation.MethodValidationPostProcessor;
 
@@ -90,6 +100,21 @@ class ParticipantAdviceTest {
             assertThatThrownBy(Banks.pay(context, -30)::get).isInstanceOf(RejectedException.class);
             assertThat(Banks.hold(context, 30)).isInstanceOf(Outcome.Confirmed.class);
             assertThat(account(context)).isEqualTo(PAID);
+        });
+    }
+
+    @Test
+    void aCommittedMessageIsNotDroppedByValidation() {
+        Banks.with(ClassValidation.class, ValidatedTill.class).run(context -> {
+            Banks.Payment payment = context.getBean(Holdfast.class).branch(Banks.Payment.class);
+            new TransactionTemplate(context.getBean(PlatformTransactionManager.class)).executeWithoutResult(
+                    status -> context.getBean(Messages.class).then(payment::pay, -30).gid("refund").send());
+
+            assertThat(Objects.requireNonNull(context.getBean(Client.class).participant("payment"))
+                    .call(new BranchRequest("refund", "payment.1", Operation.ACTION, "branch:payment",
+                            BranchMethod.payload(-30), Duration.ofSeconds(20))))
+                    .asString().contains("a committed message is invalid");
+            assertThat(context.getBean(Holdfast.class).ask("refund")).isInstanceOf(Outcome.Pending.class);
         });
     }
 

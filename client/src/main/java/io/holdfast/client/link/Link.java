@@ -41,6 +41,9 @@ public interface Link extends AutoCloseable {
     @Nullable
     String label(String gid, String name);
 
+    /** Whether a transaction has a branch with this id. */
+    boolean hasBranch(String gid, String branchId);
+
     /** When a transaction began and was decided. */
     Timeline timeline(String gid);
 

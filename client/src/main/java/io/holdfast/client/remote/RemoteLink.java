@@ -437,6 +437,12 @@ final class RemoteLink implements Link {
     }
 
     @Override
+    public boolean hasBranch(String gid, String branchId) {
+        return ask(ANSWER_LIMIT, stub -> stub.get(GetRequest.newBuilder().setGid(gid).build())).getBranchesList()
+                .stream().anyMatch(branch -> branch.getBranchId().equals(branchId));
+    }
+
+    @Override
     public Timeline timeline(String gid) {
         TransactionSummary summary = ask(ANSWER_LIMIT, stub -> stub.get(GetRequest.newBuilder().setGid(gid).build()))
                 .getSummary();
