@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,25 @@ public final class ShardedConnections {
     /** Whether {@link #requireAtomic} would take a read on another shard for a write. */
     public static boolean countsReads(Connection connection) throws SQLException {
         return isSharded(connection) && Dialect.of(connection) == Dialect.MARIADB;
+    }
+
+    /** The isolation level of a transaction. ShardingSphere reports READ UNCOMMITTED until it has used a database. */
+    public static int isolationOfShard(Connection transaction) throws SQLException {
+        if (isSharded(transaction)) {
+            try (Statement statement = transaction.createStatement()) {
+                statement.execute("select 1");
+            }
+            Optional<Connection> physical = opened(transaction).stream().findFirst();
+            if (physical.isPresent()) {
+                return physical.get().getTransactionIsolation();
+            }
+        }
+        return transaction.getTransactionIsolation();
+    }
+
+    /** Whether each connection is a new one of ShardingSphere, which keeps no settings of earlier ones. */
+    public static boolean isUnpooled(DataSource database) {
+        return database.getClass().getName().startsWith("org.apache.shardingsphere.");
     }
 
     /** The data source to which a hint of the calling thread sends every statement; empty for none. */

@@ -1,40 +1,136 @@
 package io.holdfast.spring;
 
+import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.support.TransactionOperations;
 
-/** The isolation that the {@code @Transactional} methods and templates below an operation declare. They join the transaction of its fence, and Spring ignores it. */
-final class CalledIsolation {
+/**
+ * The isolation that the {@code @Transactional} methods and templates below an operation declare. They join the transaction of its fence, and
+ * Spring ignores it. Levels are the constants of {@link TransactionDefinition}.
+ *
+ * @param strictest the strictest declared level
+ */
+record CalledIsolation(int strictest, FreshReads freshReads) {
 
-    private CalledIsolation() {
+    /** Code that declares READ COMMITTED may read what has committed while it waited for a lock. A snapshot would hide that. */
+    enum FreshReads {
+        NOT_NEEDED,
+        NEEDED_BY_ALL,
+        /** The other code may depend on a snapshot, or on the gap locks of InnoDB. */
+        NEEDED_BY_SOME
     }
 
-    /** The strictest level, as a constant of {@link TransactionDefinition}. */
-    static int of(ParticipantDefinition definition, Object participant, Collection<Method> operations) {
+    static final CalledIsolation NONE = new CalledIsolation(TransactionDefinition.ISOLATION_DEFAULT,
+            FreshReads.NOT_NEEDED);
+
+    private static final TransactionAttributeSource SOURCE = new AnnotationTransactionAttributeSource(false);
+    private static final String CONSTANTS = TransactionDefinition.class.getName();
+    private static final Map<String, Integer> STRICT_LEVELS = Map.of(
+            "ISOLATION_REPEATABLE_READ", TransactionDefinition.ISOLATION_REPEATABLE_READ,
+            "ISOLATION_SERIALIZABLE", TransactionDefinition.ISOLATION_SERIALIZABLE);
+
+    /** The field that a call has named before the compiler replaced it with its value, if the call sets a strict level. */
+    static Optional<ClassCode.Member> inlinedConstant(ClassCode.Member call, int number, @Nullable String text) {
+        return !call.name().startsWith("setIsolationLevel")
+                || !call.owner().startsWith("org.springframework.transaction.")
+                        ? Optional.empty()
+                        : STRICT_LEVELS.entrySet().stream()
+                                .filter(level -> call.name().endsWith("Name")
+                                        ? level.getKey().equals(text)
+                                        : level.getValue() == number)
+                                .map(level -> new ClassCode.Member(CONSTANTS, level.getKey(), true)).findFirst();
+    }
+
+    static CalledIsolation of(ParticipantDefinition definition, Object participant, Collection<Method> operations) {
         ReachableCode code = new ReachableCode(definition.beans(), participant);
-        TransactionAttributeSource source = new AnnotationTransactionAttributeSource(false);
         try {
-            Stream<TransactionDefinition> declared = operations.stream()
-                    .flatMap(operation -> code.from(operation).stream())
-                    .filter(call -> !call.type().getName().startsWith("java."))
-                    .flatMap(call -> call.method().stream()
-                            .flatMap(method -> Stream.ofNullable(source.getTransactionAttribute(method, call.type()))));
-            Stream<TransactionDefinition> ofTemplates = operations.stream()
-                    .flatMap(operation -> code.fieldsOf(operation, TransactionOperations.class).stream())
-                    .flatMap(field -> field.value() instanceof TransactionDefinition template
-                            ? Stream.of(template)
-                            : Stream.empty());
-            return Stream.concat(declared, ofTemplates)
-                    .filter(attribute -> !DeclaredTransaction.leavesTransaction(attribute))
-                    .mapToInt(TransactionDefinition::getIsolationLevel).max()
-                    .orElse(TransactionDefinition.ISOLATION_DEFAULT);
+            List<CodeRegion> regions = operations.stream().map(code::regionOf).toList();
+            List<Call> calls = regions.stream().flatMap(region -> region.calls().stream()).toList();
+            List<Integer> programmatic = Stream.concat(
+                    operations.stream().flatMap(operation -> ofTemplates(code, operation)),
+                    regions.stream().flatMap(CodeRegion::fields).filter(field -> field.owner().equals(CONSTANTS))
+                            .flatMap(field -> Stream.ofNullable(STRICT_LEVELS.get(field.signature()))))
+                    .toList();
+            int strictest = Stream.concat(programmatic.stream(), calls.stream().flatMap(CalledIsolation::declaredBy))
+                    .max(Integer::compare).orElse(TransactionDefinition.ISOLATION_DEFAULT);
+            return new CalledIsolation(strictest, programmatic.contains(TransactionDefinition.ISOLATION_READ_COMMITTED)
+                    ? FreshReads.NEEDED_BY_SOME
+                    : freshReads(code, calls));
         } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
-            return TransactionDefinition.ISOLATION_DEFAULT;
+            return NONE;
         }
+    }
+
+    private static Stream<Integer> ofTemplates(ReachableCode code, Method operation) {
+        return code.fieldsOf(operation, TransactionOperations.class).stream()
+                .flatMap(field -> field.value() instanceof TransactionDefinition template
+                        ? joining(template)
+                        : Stream.empty());
+    }
+
+    private static Stream<Integer> declaredBy(Call call) {
+        return call.type().getName().startsWith("java.")
+                ? Stream.empty()
+                : call.method().stream()
+                        .flatMap(method -> Stream.ofNullable(SOURCE.getTransactionAttribute(method, call.type())))
+                        .flatMap(CalledIsolation::joining);
+    }
+
+    private static Stream<Integer> joining(TransactionDefinition declared) {
+        return DeclaredTransaction.leavesTransaction(declared)
+                ? Stream.empty()
+                : Stream.of(declared.getIsolationLevel());
+    }
+
+    private static FreshReads freshReads(ReachableCode code, List<Call> calls) {
+        Set<String> covered = calls.stream()
+                .filter(call -> declaredBy(call)
+                        .anyMatch(level -> level == TransactionDefinition.ISOLATION_READ_COMMITTED))
+                .flatMap(call -> Stream.concat(Stream.of(call), code.regionOf(call).calls().stream()))
+                .map(CalledIsolation::target).collect(Collectors.toSet());
+        if (covered.isEmpty()) {
+            return FreshReads.NOT_NEEDED;
+        }
+        return calls.stream().filter(call -> !covered.contains(target(call)))
+                .anyMatch(call -> WritingCalls.isQuery(call) || WritingCalls.isQueryOfAnyEntity(call)
+                        || WritingCalls.beginsTransaction(call))
+                                ? FreshReads.NEEDED_BY_SOME
+                                : FreshReads.NEEDED_BY_ALL;
+    }
+
+    private static String target(Call call) {
+        return WritingCalls.receiverOf(call).getName() + "." + call.signature();
+    }
+
+    /** For an operation that is itself {@code @Transactional}: without a fence its methods would have its snapshot too. */
+    CalledIsolation withinTransaction() {
+        return new CalledIsolation(strictest, FreshReads.NOT_NEEDED);
+    }
+
+    /** Whether the level of the pool may not fit. */
+    boolean isDemanding() {
+        return strictest > TransactionDefinition.ISOLATION_READ_COMMITTED || freshReads != FreshReads.NOT_NEEDED;
+    }
+
+    /** The level at which all the methods are correct. SERIALIZABLE satisfies both those that need a snapshot and those that must not have one. */
+    int levelOn(int ofPool) {
+        int level = Math.max(ofPool, strictest);
+        if (level != TransactionDefinition.ISOLATION_REPEATABLE_READ || freshReads == FreshReads.NOT_NEEDED) {
+            return level;
+        }
+        return freshReads == FreshReads.NEEDED_BY_ALL && strictest < level
+                ? TransactionDefinition.ISOLATION_READ_COMMITTED
+                : TransactionDefinition.ISOLATION_SERIALIZABLE;
     }
 }

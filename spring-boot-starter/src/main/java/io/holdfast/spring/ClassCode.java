@@ -307,6 +307,8 @@ final class ClassCode {
         private Body pending = Body.empty("");
         /** The text constant that no call has taken yet. */
         private @Nullable String label;
+        /** The last constant, if that was a small number. */
+        private int number;
 
         /** How many try blocks begin at a label, less those that end there. */
         private final Map<Label, Integer> handlers = new HashMap<>();
@@ -325,6 +327,12 @@ final class ClassCode {
         @Override
         public void visitInsn(int opcode) {
             section.onInstruction(opcode);
+            number = opcode - Opcodes.ICONST_0;
+        }
+
+        @Override
+        public void visitIntInsn(int opcode, int operand) {
+            number = operand;
         }
 
         @Override
@@ -369,6 +377,7 @@ final class ClassCode {
                 Member callee = new Member(className(owner), name + descriptor, opcode == Opcodes.INVOKESTATIC);
                 body.calls().add(callee);
                 section.onCall(callee);
+                CalledIsolation.inlinedConstant(callee, number, label).ifPresent(body.fields()::add);
                 if (openHandlers > 0) {
                     body.guarded().add(callee);
                 }

@@ -33,14 +33,14 @@ import org.springframework.util.StringUtils;
  * @param manager           the one that the operation names; null for the default
  * @param namedManagers     those that any operation of the participant names, by qualifier
  * @param requiresAtomicity whether other writing transactions are refused while the operation runs
- * @param calledIsolation   the strictest level of the methods that it calls
+ * @param calledIsolation   that of the methods that it calls
  */
 record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
         @Nullable PlatformTransactionManager manager, Map<String, PlatformTransactionManager> namedManagers,
-        boolean requiresAtomicity, int calledIsolation) {
+        boolean requiresAtomicity, CalledIsolation calledIsolation) {
 
     private static final DeclaredTransaction NONE = new DeclaredTransaction(TransactionDefinition.withDefaults(),
-            false, null, Map.of(), false, TransactionDefinition.ISOLATION_DEFAULT);
+            false, null, Map.of(), false, CalledIsolation.NONE);
     private static final ThreadLocal<DeclaredTransaction> OPENING = new ThreadLocal<>();
 
     /** @throws WrongSetupException if the attributes would separate the operation's writes from the fence row */
@@ -53,7 +53,7 @@ record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
                 managers.put(qualifier, manager(definition, chain, other, qualifier));
             }
         }
-        int called = CalledIsolation.of(definition, chain.target(), List.of(operation));
+        CalledIsolation called = CalledIsolation.of(definition, chain.target(), List.of(operation));
         TransactionAttribute attribute = attribute(chain, operation);
         if (attribute == null) {
             return new DeclaredTransaction(NONE.attributes, false, null, managers, definition.requiresAtomicity(),
@@ -62,7 +62,8 @@ record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
         verify(definition, chain, operation, attribute);
         return new DeclaredTransaction(attribute,
                 attribute.isReadOnly() && !ParticipantDefinition.isPhaseTwo(operation),
-                managers.get(attribute.getQualifier()), managers, definition.requiresAtomicity(), called);
+                managers.get(attribute.getQualifier()), managers, definition.requiresAtomicity(),
+                called.withinTransaction());
     }
 
     /** For each transaction of a workflow. Its Compensate also runs steps and undos, so all operations count. */

@@ -39,12 +39,13 @@ record JoiningIsolationCheck(TransactionAttributeSource source) implements Trans
         if (declared != null && declared.getIsolationLevel() > TransactionDefinition.ISOLATION_READ_COMMITTED
                 && Library.JDBC.isPresent() && VerifiedTransactions.isRunning()
                 && !DeclaredTransaction.leavesTransaction(declared)
-                && !StringUtils.hasText(declared.getQualifier())
+                // A query may use the manager of another database.
+                && !(declared.isReadOnly() && StringUtils.hasText(declared.getQualifier()))
                 && isAboveOpenTransaction(declared.getIsolationLevel())) {
             throw new IllegalTransactionStateException(method.getDeclaringClass().getSimpleName() + "."
                     + method.getName()
                     + " declares a stricter isolation than the transaction of the branch has, which it would join."
-                    + " Declare that isolation on the operation, or on the pool");
+                    + " Declare that isolation on the pool, or on the operation unless it is a workflow");
         }
         return declared;
     }

@@ -40,7 +40,7 @@ final class SpringTransactions implements Transactions {
     private final boolean isPrepared;
     /** Applies unless the operation requires atomicity. */
     private final SecondTransaction second;
-    private volatile int isolationOfPool = TransactionDefinition.ISOLATION_DEFAULT;
+    private final FenceIsolation isolation;
     private @Nullable List<DataSource> others;
 
     private SpringTransactions(PlatformTransactionManager manager, DataSource database, ListableBeanFactory beans,
@@ -50,6 +50,7 @@ final class SpringTransactions implements Transactions {
         this.manager = manager;
         this.database = database;
         this.beans = beans;
+        isolation = new FenceIsolation(database);
     }
 
     /** With the manager of this database: an application may have others, for another database or for messages. */
@@ -147,27 +148,10 @@ final class SpringTransactions implements Transactions {
         return BetweenSteps.begin(database, others());
     }
 
-    /** Raises the isolation of the pool if a called method needs more. The first such transaction finds out what the pool has. */
     private TransactionStatus begin(PlatformTransactionManager chosen, DeclaredTransaction declared, Duration timeout)
             throws SQLException {
         DefaultTransactionDefinition definition = definition(declared.attributes(), timeout);
-        if (definition.getIsolationLevel() != TransactionDefinition.ISOLATION_DEFAULT
-                || declared.calledIsolation() <= TransactionDefinition.ISOLATION_READ_COMMITTED) {
-            return chosen.getTransaction(definition);
-        }
-        if (isolationOfPool == TransactionDefinition.ISOLATION_DEFAULT) {
-            TransactionStatus probe = chosen.getTransaction(definition);
-            try {
-                Connection connection = DataSourceUtils.getConnection(database);
-                isolationOfPool = connection.getTransactionIsolation();
-                DataSourceUtils.releaseConnection(connection, database);
-            } finally {
-                chosen.rollback(probe);
-            }
-        }
-        if (isolationOfPool < declared.calledIsolation()) {
-            definition.setIsolationLevel(declared.calledIsolation());
-        }
+        definition.setIsolationLevel(isolation.levelFor(declared, chosen, definition));
         return chosen.getTransaction(definition);
     }
 
@@ -176,7 +160,6 @@ final class SpringTransactions implements Transactions {
                 TransactionDefinition.PROPAGATION_REQUIRES_NEW);
         int limit = declared.getTimeout() < 0 ? Integer.MAX_VALUE : declared.getTimeout();
         definition.setTimeout((int) Math.max(1, Math.min(limit, timeout.plusMillis(999).toSeconds())));
-        definition.setIsolationLevel(declared.getIsolationLevel());
         return definition;
     }
 

@@ -12,6 +12,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationListener;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -33,6 +34,12 @@ class CalledIsolationTest {
 
         @Transactional(isolation = Isolation.REPEATABLE_READ)
         public void book() {
+            levels.add(db.<Integer>execute(Connection::getTransactionIsolation));
+        }
+
+        @Transactional(isolation = Isolation.READ_COMMITTED)
+        public void spend() {
+            db.queryForList("select * from account");
             levels.add(db.<Integer>execute(Connection::getTransactionIsolation));
         }
 
@@ -97,6 +104,24 @@ class CalledIsolationTest {
         }
     }
 
+    static class WithANewTemplate extends Banks.Till {
+        private final PlatformTransactionManager manager;
+
+        WithANewTemplate(DataSource db, PlatformTransactionManager manager) {
+            super(db);
+            this.manager = manager;
+        }
+
+        @Override
+        public void pay(int amount) {
+            TransactionTemplate template = new TransactionTemplate(manager);
+            template.setIsolationLevel(Connection.TRANSACTION_REPEATABLE_READ);
+            template.executeWithoutResult(
+                    status -> assertThat(new JdbcTemplate(db).<Integer>execute(Connection::getTransactionIsolation))
+                            .isEqualTo(Connection.TRANSACTION_REPEATABLE_READ));
+        }
+    }
+
     @Test
     void aMethodThatStartUpDoesNotFindIsRefused() {
         Banks.with(Ledger.class, ThroughAnEvent.class).run(context -> {
@@ -106,9 +131,10 @@ class CalledIsolationTest {
         });
     }
 
-    @Test
-    void aTemplateCountsToo() {
-        Banks.with(WithATemplate.class)
+    @ParameterizedTest
+    @ValueSource(classes = {WithATemplate.class, WithANewTemplate.class})
+    void aTemplateCountsToo(Class<?> participant) {
+        Banks.with(participant)
                 .run(context -> assertThat(Banks.deliverPayment(context, 30)).isInstanceOf(Answer.Done.class));
     }
 
@@ -124,6 +150,47 @@ class CalledIsolationTest {
                         Banks.pay(context, 30).get();
                         assertThat(context.getBean(Ledger.class).levels()).containsExactly(expected.value());
                     });
+        }
+    }
+
+    static class OnlyFreshReads extends Banks.Till {
+        final Ledger ledger;
+
+        OnlyFreshReads(DataSource db, Ledger ledger) {
+            super(db);
+            this.ledger = ledger;
+        }
+
+        @Override
+        public void pay(int amount) {
+            ledger.spend();
+        }
+    }
+
+    static class AlsoOwnReads extends OnlyFreshReads {
+        AlsoOwnReads(DataSource db, Ledger ledger) {
+            super(db, ledger);
+        }
+
+        @Override
+        public void pay(int amount) {
+            new JdbcTemplate(db).queryForObject("select free from account for update", Integer.class);
+            ledger.spend();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OnlyFreshReads, REPEATABLE_READ, READ_COMMITTED", "AlsoOwnReads, REPEATABLE_READ, SERIALIZABLE",
+            "AlsoOwnReads, READ_COMMITTED, READ_COMMITTED"})
+    void aMethodThatDeclaresReadCommittedGetsNoSnapshot(String participant, Isolation ofPool, Isolation expected)
+            throws Exception {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setDataSource(Banks.database());
+            pool.setTransactionIsolation("TRANSACTION_" + ofPool);
+            Banks.on(pool, Ledger.class, Class.forName(getClass().getName() + "$" + participant)).run(context -> {
+                Banks.pay(context, 30).get();
+                assertThat(context.getBean(Ledger.class).levels()).containsExactly(expected.value());
+            });
         }
     }
 }

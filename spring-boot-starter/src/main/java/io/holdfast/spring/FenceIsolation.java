@@ -1,0 +1,67 @@
+package io.holdfast.spring;
+
+import io.holdfast.fence.ShardedConnections;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+
+/** Chooses the isolation level for the transactions of a fence. Thread-safe. */
+final class FenceIsolation {
+
+    private final DataSource database;
+    private volatile int ofPool = TransactionDefinition.ISOLATION_DEFAULT;
+    /** Whether a connection would keep READ UNCOMMITTED after a transaction with a level of its own. */
+    private volatile boolean isResetWrongly;
+
+    FenceIsolation(DataSource database) {
+        this.database = database;
+    }
+
+    /**
+     * {@link TransactionDefinition#ISOLATION_DEFAULT} if the level of the pool fits. The first operation that needs to know it finds that out.
+     *
+     * @param probe begins a new transaction at that level
+     */
+    int levelFor(DeclaredTransaction operation, PlatformTransactionManager manager, TransactionDefinition probe)
+            throws SQLException {
+        int declared = operation.attributes().getIsolationLevel();
+        boolean isDeclared = declared != TransactionDefinition.ISOLATION_DEFAULT;
+        if (isDeclared ? !ShardedConnections.arePossible() : !operation.calledIsolation().isDemanding()) {
+            return declared;
+        }
+        if (ofPool == TransactionDefinition.ISOLATION_DEFAULT) {
+            readPool(manager, probe);
+        }
+        int level = isDeclared ? declared : operation.calledIsolation().levelOn(ofPool);
+        if (level == ofPool && (!isDeclared || isResetWrongly)) {
+            return TransactionDefinition.ISOLATION_DEFAULT;
+        }
+        if (isResetWrongly) {
+            throw new IllegalStateException("this operation needs another isolation level than its pool has."
+                    + " ShardingSphere reports READ UNCOMMITTED as its default, which the connection would have"
+                    + " afterwards. Set the level of the databases on the pool around ShardingSphere, for example with"
+                    + " spring.datasource.hikari.transaction-isolation=TRANSACTION_REPEATABLE_READ");
+        }
+        return level;
+    }
+
+    private void readPool(PlatformTransactionManager manager, TransactionDefinition probe) throws SQLException {
+        TransactionStatus transaction = manager.getTransaction(probe);
+        Connection connection = DataSourceUtils.getConnection(database);
+        try {
+            int reported = connection.getTransactionIsolation();
+            int actual = ShardedConnections.isolationOfShard(connection);
+            // PostgreSQL has no dirty reads.
+            isResetWrongly = reported != actual && !ShardedConnections.isUnpooled(database)
+                    && (actual > Connection.TRANSACTION_READ_COMMITTED || ShardedConnections.countsReads(connection));
+            ofPool = actual;
+        } finally {
+            DataSourceUtils.releaseConnection(connection, database);
+            manager.rollback(transaction);
+        }
+    }
+}
