@@ -48,6 +48,28 @@ class RequestInAHelper :
 
 @Service
 @RefusedBy("T12")
+class RequestInASecondCoroutine :
+    Caller(),
+    Refused {
+    @GlobalTransaction fun order() {
+        runBlocking(Dispatchers.IO + TransactionElement.current()) { bank.get() }
+        runBlocking { onIo { bank.pay() } }
+    }
+}
+
+@Service
+@RefusedBy("T12")
+class RequestOnASecondDispatcher :
+    Caller(),
+    Refused {
+    @GlobalTransaction fun order() {
+        runBlocking(TransactionElement.current()) { bank.get() }
+        runBlocking(Dispatchers.IO) { bank.pay() }
+    }
+}
+
+@Service
+@RefusedBy("T12")
 class RequestInABlockingHelper :
     Caller(),
     Refused {

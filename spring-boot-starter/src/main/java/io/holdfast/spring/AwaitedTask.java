@@ -14,12 +14,29 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Code that runs on another thread than an operation or body, which waits for it.
- *
- * @param path the methods that lead to the handoff, for messages
  */
-record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
+record AwaitedTask(Lambdas lambdas, Handoff handoff, CodeRegion region) {
 
     private static final Set<String> SHARED_DISPATCHERS = Set.of("getIO", "getDefault");
+
+    AwaitedTask(ReachableCode code, Lambdas lambdas, Handoff handoff) {
+        this(lambdas, handoff, code.regionOf(lambdas));
+    }
+
+    /** The methods that lead to the handoff, for messages. */
+    String path() {
+        return lambdas.path();
+    }
+
+    List<Call> calls() {
+        return region.calls();
+    }
+
+    /** Whether a helper or an executor may pass it to {@code propagating}. Otherwise it is written where its thread takes it. */
+    boolean mayBeWrapped() {
+        ClassCode.Task task = lambdas.task();
+        return task.handoff() != Handoff.THREAD && !usesCommonPool(task);
+    }
 
     static List<AwaitedTask> of(ReachableCode code, Method operation) {
         List<Lambdas> all = code.lambdasOf(operation);
@@ -34,7 +51,7 @@ record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
         if (body.calls().stream().anyMatch(call -> call.methodName().equals("flowOn"))
                 || code.fieldsOf(method, Object.class).stream().anyMatch(DispatcherFields::carriesNothing)) {
             all.stream().filter(lambdas -> lambdas.task().callee().name().startsWith("runBlocking")).forEach(
-                    lambdas -> tasks.add(new AwaitedTask(lambdas.path(), Handoff.COROUTINE, lambdas.calls().get())));
+                    lambdas -> tasks.add(new AwaitedTask(code, lambdas, Handoff.COROUTINE)));
         }
         return withoutUnknownBlocks(tasks, all);
     }
@@ -48,21 +65,23 @@ record AwaitedTask(String path, Handoff handoff, List<Call> calls) {
                 continue;
             }
             if (!handoff.isAsynchronous() || Handoff.waits(lambdas.context()) || waitsInHelper(lambdas, all)) {
-                tasks.add(new AwaitedTask(lambdas.path(), handoff, lambdas.calls().get()));
+                tasks.add(new AwaitedTask(code, lambdas, handoff));
             } else if (code.futuresOf(method).isAwaited(lambdas.entry())) {
                 boolean isUntraced = handoff == Handoff.TASK && !mayCarry(lambdas.task(), code, method);
-                tasks.add(new AwaitedTask(lambdas.path(), isUntraced ? Handoff.UNTRACED_TASK : handoff,
-                        lambdas.calls().get()));
+                tasks.add(new AwaitedTask(code, lambdas, isUntraced ? Handoff.UNTRACED_TASK : handoff));
             }
         }
         return tasks;
     }
 
     private static boolean mayCarry(ClassCode.Task task, ReachableCode code, Method method) {
-        boolean usesCommonPool = task.callee().owner().equals(CompletableFuture.class.getName())
-                && !task.callee().signature().contains("/Executor;");
-        return !usesCommonPool && code.fieldsOf(method, Executor.class).stream()
+        return !usesCommonPool(task) && code.fieldsOf(method, Executor.class).stream()
                 .anyMatch(field -> JoinedTasks.mayCarry(field.value()));
+    }
+
+    private static boolean usesCommonPool(ClassCode.Task task) {
+        return task.callee().owner().equals(CompletableFuture.class.getName())
+                && !task.callee().signature().contains("/Executor;");
     }
 
     /** A block of {@code independently} that is not written at its call may contain any effect of its task. */

@@ -1,12 +1,10 @@
 package io.holdfast.spring;
 
-import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -23,8 +21,6 @@ final class AwaitedTaskCheck {
             + " after a cancel";
     private static final String ADD_ELEMENT = "Write runBlocking(TransactionElement.current()) in the body";
     private static final String ENTITY_MANAGER = "jakarta.persistence.EntityManager";
-    private static final Pattern REQUEST_WITH_EFFECT = Pattern.compile("post.*|put.*|patch.*|delete.*");
-
     private static final Pattern COLLECTION_CHANGE = Pattern.compile(
             "(java\\.util\\.(Collection|List|Set|Map)|kotlin\\.collections\\.CollectionsKt)\\.(add|remove|retain|put|clear).*");
 
@@ -55,45 +51,75 @@ final class AwaitedTaskCheck {
 
     /** @param refusesWrites whether a body may write only through branches */
     static void verifyBody(ReachableCode code, Method method, CodeRegion body, boolean refusesWrites) {
-        List<Call> calls = body.calls();
-        boolean carriesCoroutines = !withElement(body).isEmpty();
-        if (carriesCoroutines) {
+        if (!withElement(body).isEmpty()) {
             requireEarlyElement(code, method, body);
         }
-        boolean carriesThreads = calls.stream().anyMatch(call -> call.type() == TransactionContext.class);
         for (AwaitedTask task : AwaitedTask.ofBody(code, method, body)) {
-            for (Call call : task.calls()) {
-                if (refusesWrites && writes(task, call)) {
+            if (refusesWrites) {
+                task.calls().stream().filter(call -> writes(task, call)).findFirst().ifPresent(call -> {
                     throw refusal(task, call, "outside a branch, so the write would remain after a cancel",
                             "Make the write a branch");
-                }
-                if (task.handoff() == Handoff.COROUTINE && !carriesCoroutines && mayReserve(call)) {
-                    throw refusal(task, call, WITHOUT_TRANSACTION, ADD_ELEMENT);
-                }
-                if (task.handoff() == Handoff.COROUTINE_IN_OTHER_SCOPE && mayReserve(call)) {
-                    throw refusal(task, call, WITHOUT_TRANSACTION,
-                            "Pass TransactionElement.current() to its builder, such as async or mono");
-                }
-                if ((task.handoff() == Handoff.THREAD || task.handoff() == Handoff.UNTRACED_TASK) && !carriesThreads
-                        && mayReserve(call)) {
-                    throw refusal(task, call, WITHOUT_TRANSACTION, "Wrap its task in TransactionContext.propagating");
-                }
-            }
-            if (refusesWrites) {
+                });
                 requireNoDetachedChange(task, body);
             }
+            switch (task.handoff()) {
+                case COROUTINE, COROUTINE_WITHOUT_CONTEXT -> {
+                    if (lacksElement(task, code, method, body)) {
+                        requireNoReservation(task, body, ADD_ELEMENT);
+                    }
+                }
+                case COROUTINE_IN_OTHER_SCOPE -> requireNoReservation(task, body,
+                        "Pass TransactionElement.current() to its builder, such as async or mono");
+                case THREAD, UNTRACED_TASK -> {
+                    if (!usesContext(body, "send|headers")
+                            && !(task.mayBeWrapped() && usesContext(body, "propagating"))) {
+                        requireNoReservation(task, body, "Wrap its task in TransactionContext.propagating");
+                    }
+                }
+                default -> {
+                    // It carries the transaction, or is recognized at run time.
+                }
+            }
         }
+    }
+
+    private static boolean usesContext(CodeRegion body, String methods) {
+        return body.calls().stream()
+                .anyMatch(call -> call.type() == TransactionContext.class && call.methodName().matches(methods));
+    }
+
+    private static void requireNoReservation(AwaitedTask task, CodeRegion body, String action) {
+        ReservingCalls.firstIn(task.region(), body).ifPresent(call -> {
+            throw refusal(task, call, WITHOUT_TRANSACTION, action);
+        });
+    }
+
+    /** Each {@code runBlocking} begins with an empty context, whatever the others of the body have. */
+    private static boolean lacksElement(AwaitedTask task, ReachableCode code, Method method, CodeRegion body) {
+        return withElement(body).isEmpty() || code.lambdasOf(method).stream()
+                .filter(outer -> body.passes(outer.task())
+                        && (outer.task().handoff() == Handoff.COROUTINE_WITHOUT_CONTEXT
+                                || outer.task().callee().name().matches("runBlockingK?\\$default")))
+                .anyMatch(outer -> {
+                    CodeRegion coroutine = code.regionOf(outer);
+                    return !mayHaveElement(coroutine) && (outer.task().equals(task.lambdas().task())
+                            || coroutine.passes(task.lambdas().task()));
+                });
+    }
+
+    private static boolean mayHaveElement(CodeRegion region) {
+        return !withElement(region).isEmpty()
+                || region.bodies().stream().anyMatch(body -> body.obtained().contains(CoroutineBuilders.ELEMENT));
     }
 
     /** An element that is obtained only after a change of the thread has no transaction to carry. */
     private static void requireEarlyElement(ReachableCode code, Method method, CodeRegion body) {
         for (ReachableCode.Lambdas lambdas : code.lambdasOf(method)) {
-            if (lambdas.task().handoff() == Handoff.COROUTINE && body.passes(lambdas.task())
+            Handoff handoff = lambdas.task().handoff();
+            if ((handoff == Handoff.COROUTINE || handoff == Handoff.COROUTINE_WITHOUT_CONTEXT)
+                    && body.passes(lambdas.task())
                     && withElement(code.regionOf(lambdas)).containsAll(withElement(body))) {
-                AwaitedTask task = new AwaitedTask(lambdas.path(), Handoff.COROUTINE, lambdas.calls().get());
-                task.calls().stream().filter(AwaitedTaskCheck::mayReserve).findFirst().ifPresent(call -> {
-                    throw refusal(task, call, WITHOUT_TRANSACTION, ADD_ELEMENT);
-                });
+                requireNoReservation(new AwaitedTask(code, lambdas, handoff), body, ADD_ELEMENT);
             }
         }
     }
@@ -151,7 +177,7 @@ final class AwaitedTaskCheck {
     }
 
     private static boolean accesses(Call call, Class<?> entity) {
-        return call.methodName().equals("findByIdOrNull") || call.type().getName().equals(ENTITY_MANAGER)
+        return WritingCalls.isQueryOfAnyEntity(call) || call.type().getName().equals(ENTITY_MANAGER)
                 || (WritingCalls.isQuery(call) || WritingCalls.includes(call))
                         && WritingCalls.entitiesOf(call).anyMatch(entity::isAssignableFrom);
     }
@@ -159,15 +185,6 @@ final class AwaitedTaskCheck {
     private static boolean writes(AwaitedTask task, Call call) {
         return WritingCalls.includes(call)
                 || WritingCalls.changesEntity(call) && task.calls().stream().anyMatch(WritingCalls::beginsTransaction);
-    }
-
-    private static boolean mayReserve(Call call) {
-        List<String> annotations = WritingCalls.annotations(call).stream().map(Class::getSimpleName).toList();
-        return annotations.contains(GlobalTransaction.class.getSimpleName())
-                || NonTransactionalClientCheck.clientOf(call) != null
-                        && (REQUEST_WITH_EFFECT.matcher(call.methodName()).matches() || annotations.stream()
-                                .anyMatch(
-                                        name -> REQUEST_WITH_EFFECT.matcher(name.toLowerCase(Locale.ROOT)).matches()));
     }
 
     private static WrongSetupException refusal(AwaitedTask task, Call call, String problem, String action) {

@@ -14,6 +14,8 @@ final class CoroutineBuilders {
     private boolean hasCallersContext;
     /** An element that selects no thread. */
     private boolean hasElement;
+    /** The method combines contexts, and may keep the result in a variable. */
+    private boolean hasSum;
     /** A coroutine keeps its own scope in an untyped field of its state. */
     private boolean hasReadState;
 
@@ -35,6 +37,7 @@ final class CoroutineBuilders {
         hasReadState = name.startsWith("L$");
         boolean isCallers = type.equals(ELEMENT) || name.equals("getContext") && type.equals(CONTEXT);
         hasCallersContext |= isCallers;
+        hasSum |= type.equals(CONTEXT);
         hasElement |= isCallers || type.equals("kotlinx.coroutines.NonCancellable");
         if (dispatcher == null && (isDispatcher(type) || type.equals(CONTEXT) && name.matches("(access\\$)?get.*")
                 && !isCallers)) {
@@ -67,7 +70,12 @@ final class CoroutineBuilders {
                 // The context may be a parameter or a variable.
                 return built(dispatcher != null || hasElement ? dispatcher : Handoff.COROUTINE_ON_OWN_DISPATCHER);
             }
-            case "runBlocking", "runBlockingK", "runInterruptible" -> {
+            case "runBlocking", "runBlockingK" -> {
+                return built(
+                        dispatcher == Handoff.COROUTINE && !hasSum ? Handoff.COROUTINE_WITHOUT_CONTEXT : dispatcher);
+            }
+            case "plus" -> hasSum = true;
+            case "runInterruptible" -> {
                 return built(dispatcher);
             }
             case "async", "launch", "future", "produce", "actor" -> {

@@ -135,7 +135,7 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep,
     /** Whether a step may use another instance than the one of its workflow. */
     private static boolean obtains(ReachableCode code, CodeRegion work, Class<?> type) {
         return work.created().anyMatch(type.getName()::equals) && !copiesInstanceOf(work, type) || work.calls().stream()
-                .anyMatch(call -> call.methodName().equals("findByIdOrNull")
+                .anyMatch(call -> WritingCalls.isQueryOfAnyEntity(call)
                         ? mayUseRepositoryOf(code, work, type)
                         : WritingCalls.isQuery(call) && mayReturn(WritingCalls.receiverOf(call), type));
     }

@@ -15,6 +15,8 @@ enum Handoff {
     THREAD("a thread"),
     /** With a shared dispatcher, and a builder whose result the caller awaits. */
     COROUTINE("a coroutine on another dispatcher"),
+    /** A {@code runBlocking} whose only context is a shared dispatcher. */
+    COROUTINE_WITHOUT_CONTEXT("a coroutine on another dispatcher"),
     /** With a context of the application, which may carry the transaction. */
     COROUTINE_ON_OWN_DISPATCHER("a coroutine on another dispatcher"),
     /** It inherits nothing from the coroutine that starts it. */

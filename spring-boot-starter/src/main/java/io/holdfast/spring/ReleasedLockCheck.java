@@ -79,7 +79,7 @@ final class ReleasedLockCheck {
     }
 
     private static boolean readsAndWrites(List<Call> calls) {
-        return calls.stream().anyMatch(call -> WritingCalls.isQuery(call) || call.methodName().equals("findByIdOrNull"))
+        return calls.stream().anyMatch(call -> WritingCalls.isQuery(call) || WritingCalls.isQueryOfAnyEntity(call))
                 && calls.stream().anyMatch(call -> WritingCalls.includes(call) || WritingCalls.changesEntity(call));
     }
 }

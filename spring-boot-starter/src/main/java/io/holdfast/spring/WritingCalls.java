@@ -66,6 +66,11 @@ final class WritingCalls {
                 : QUERY.matcher(call.methodName()).matches() && types.stream().anyMatch(LIBRARIES::containsKey);
     }
 
+    /** Kotlin's extension of a repository: a static method, whose call does not tell the entity. */
+    static boolean isQueryOfAnyEntity(Call call) {
+        return call.methodName().equals("findByIdOrNull");
+    }
+
     /** A repository or mapper names its entity as a type argument. */
     static Stream<Class<?>> entitiesOf(Call call) {
         return entitiesOf(receiverOf(call));

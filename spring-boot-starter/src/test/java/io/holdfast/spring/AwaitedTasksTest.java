@@ -38,6 +38,7 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.data.repository.Repository;
+import org.springframework.http.HttpMethod;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -46,6 +47,9 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionOperations;
 import org.springframework.web.client.RestClient;
+import org.springframework.web.client.support.RestClientAdapter;
+import org.springframework.web.service.annotation.HttpExchange;
+import org.springframework.web.service.invoker.HttpServiceProxyFactory;
 
 /** Start-up refuses effects on other threads for which a body or an operation waits, and accepts the harmless uses of threads. */
 class AwaitedTasksTest {
@@ -246,6 +250,14 @@ class AwaitedTasksTest {
             return CompletableFuture.supplyAsync(() -> bank.post());
         }
 
+        CompletableFuture<?> send(HttpMethod method) {
+            return CompletableFuture.supplyAsync(() -> bank.method(method));
+        }
+
+        CompletableFuture<?> query() {
+            return CompletableFuture.supplyAsync(() -> bank.method(HttpMethod.GET));
+        }
+
         CompletableFuture<?> payOnASpringExecutor() {
             return CompletableFuture.supplyAsync(() -> bank.post(), springExecutor);
         }
@@ -270,6 +282,44 @@ class AwaitedTasksTest {
         }
     }
 
+    static class BodyWithAnHttpMethod {
+        final Adapter adapter = new Adapter();
+
+        @GlobalTransaction
+        public void order() {
+            adapter.send(HttpMethod.POST).join();
+        }
+    }
+
+    static class BodyThatLogsItsGid {
+        final Adapter adapter = new Adapter();
+
+        @GlobalTransaction
+        public void order() {
+            System.out.println(TransactionContext.current().gid());
+            TransactionContext.propagating(() -> System.out.println("audit")).run();
+            adapter.pay().join();
+        }
+    }
+
+    interface Wallets {
+        @HttpExchange(method = "POST", url = "/charge")
+        void charge();
+    }
+
+    static class BodyWithADeclarativeClient {
+        final Wallets wallets = HttpServiceProxyFactory.builderFor(RestClientAdapter.create(RestClient.create()))
+                .build()
+                .createClient(Wallets.class);
+
+        @GlobalTransaction
+        public void order() throws InterruptedException {
+            Thread payment = new Thread(() -> wallets.charge());
+            payment.start();
+            payment.join();
+        }
+    }
+
     static class WritesThroughTwoAdapters extends Base implements Refills {
         final Facade facade = new Facade(new Adapter());
 
@@ -285,6 +335,12 @@ class AwaitedTasksTest {
         @GlobalTransaction
         public void carries() {
             adapter.payOnASpringExecutor().join();
+        }
+
+        @GlobalTransaction
+        public void queries() {
+            adapter.query().join();
+            adapter.bank.method(HttpMethod.POST);
         }
 
         @GlobalTransaction
@@ -438,7 +494,8 @@ class AwaitedTasksTest {
             WritesThroughAHelper.class, WritesBesideAnAuditLog.class,
             BodyWithAThread.class, BodyWithAnExecutor.class,
             BodyWithACoroutine.class, BodyWithAStaticDispatcher.class, BodyWithAnAdapter.class,
-            WritesThroughTwoAdapters.class})
+            WritesThroughTwoAdapters.class, BodyWithAnHttpMethod.class, BodyThatLogsItsGid.class,
+            BodyWithADeclarativeClient.class})
     void anAwaitedEffectIsRefused(Class<?> bean) {
         application(bean).run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T12]")
                 .hasStackTraceContaining(bean.getSimpleName()));
