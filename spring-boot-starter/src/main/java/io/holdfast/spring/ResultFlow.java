@@ -14,10 +14,14 @@ import org.springframework.asm.Opcodes;
 import org.springframework.asm.SpringAsmInfo;
 
 /**
- * Follows the number or boolean that a call returns through the instructions of one method, and collects its uses. Whatever a statement
+ * Follows the value that a call returns through the instructions of one method, and collects its uses. Whatever a statement
  * computes from it counts as that result, until the statement returns, stores, tests or drops it.
  */
 final class ResultFlow extends MethodVisitor {
+
+    /** The descriptors of methods that return a count or a boolean. */
+    static final Pattern COUNT = Pattern.compile(".*\\)(I|Z|Ljava/lang/(Integer|Boolean);)");
+    static final Pattern OBJECT = Pattern.compile(".*\\)L.*");
 
     private static final Pattern LOGGER = Pattern.compile("java/io/PrintStream|.*[/$](K?Logger|Log)");
     private static final Pattern COLLECTING = Pattern.compile("java/util/.*\\.(add|put|offer|merge|set).*");
@@ -31,6 +35,7 @@ final class ResultFlow extends MethodVisitor {
     private record Test(int assignedAt, int testedAt) {}
 
     private final String callee;
+    private final Pattern descriptors;
     private final int line;
     private final VariableScopes scopes;
     private final Set<ResultUse> uses;
@@ -49,9 +54,10 @@ final class ResultFlow extends MethodVisitor {
     private Position position = Position.ABSENT;
 
     /** @param line that of the call; negative if it is unknown */
-    ResultFlow(String callee, int line, VariableScopes scopes, Set<ResultUse> uses) {
+    ResultFlow(String callee, Pattern descriptors, int line, VariableScopes scopes, Set<ResultUse> uses) {
         super(SpringAsmInfo.ASM_VERSION);
         this.callee = callee;
+        this.descriptors = descriptors;
         this.line = line;
         this.scopes = scopes;
         this.uses = uses;
@@ -81,7 +87,7 @@ final class ResultFlow extends MethodVisitor {
         } else {
             compute();
         }
-        if (isInLine && name.equals(callee) && descriptor.matches(".*\\)(I|Z|Ljava/lang/(Integer|Boolean);)")) {
+        if (isInLine && name.equals(callee) && descriptors.matcher(descriptor).matches()) {
             position = Position.ON_STACK;
         }
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
@@ -30,48 +31,77 @@ enum ResultUse {
 
     /** Whether any caller examines it; false if that is not known. Reads class files, so it is for rare events. */
     static boolean isExamined() {
-        return isExamined(stack());
+        return examiner(stack()) >= 0;
     }
 
     /** As {@link #isExamined()}, without the callers that get the result only after the commit. */
     static boolean isExaminedInTransaction() {
+        return examiner(stackOfTransaction()) >= 0;
+    }
+
+    /** Whether the method that examines it returns an object, such as a status, that its caller in the transaction discards. */
+    static boolean isOutcomeDiscarded() {
+        List<StackFrame> stack = stackOfTransaction();
+        int examiner = examiner(stack);
+        for (int i = examiner + 1; examiner >= 0 && i < stack.size(); i++) {
+            if (isCaller(stack, i)) {
+                Set<ResultUse> uses = in(stack.get(i), stack.get(i - 1).getMethodName(), ResultFlow.OBJECT);
+                if (!uses.contains(RETURNED) && !stack.get(i).getClassName().contains("$$")) {
+                    return isLost(uses);
+                }
+            }
+        }
+        return false;
+    }
+
+    private static List<StackFrame> stackOfTransaction() {
         List<StackFrame> stack = stack();
         int boundary = stack.size() - 1;
         while (boundary >= 0 && !TRANSACTION_BOUNDARIES.contains(stack.get(boundary).getClassName())) {
             boundary--;
         }
-        return isExamined(boundary < 0 ? stack : stack.subList(0, boundary));
+        return boundary < 0 ? stack : stack.subList(0, boundary);
     }
 
     private static List<StackFrame> stack() {
         return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).walk(frames -> frames.toList());
     }
 
-    private static boolean isExamined(List<StackFrame> stack) {
+    /** The index of the last frame that decides on it; negative if there is none. */
+    private static int examiner(List<StackFrame> stack) {
         int entry = 0;
         while (entry < stack.size() && !Proxy.isProxyClass(stack.get(entry).getDeclaringClass())) {
             entry++;
         }
-        boolean isExamined = false;
+        int examiner = -1;
         for (int i = entry + 1; i < stack.size(); i++) {
-            Class<?> type = stack.get(i).getDeclaringClass();
-            if (isFilter(type) && !stack.get(i - 1).getClassName().startsWith("java.util.stream.")) {
-                return true;
+            if (isFilter(stack.get(i).getDeclaringClass())
+                    && !stack.get(i - 1).getClassName().startsWith("java.util.stream.")) {
+                return stack.size() - 1;
             }
-            // An aspect passes the result on.
-            if (ReachableCode.isApplication(type) && !stack.get(i - 1).getMethodName().equals("proceed")) {
-                Set<ResultUse> uses = in(stack.get(i), stack.get(i - 1).getMethodName());
-                if (uses.isEmpty() || uses.contains(DISCARDED) || uses.equals(Set.of(STORED))) {
-                    return isExamined && uses.isEmpty();
+            if (isCaller(stack, i)) {
+                Set<ResultUse> uses = in(stack.get(i), stack.get(i - 1).getMethodName(), ResultFlow.COUNT);
+                if (uses.isEmpty() || isLost(uses)) {
+                    return uses.isEmpty() ? examiner : -1;
                 }
-                isExamined |= uses.contains(EXAMINED);
+                examiner = examiner >= 0 || uses.contains(EXAMINED) ? i : -1;
                 // A helper that returns true or false leaves the decision to its caller.
-                if (isExamined && !stack.get(i).getDescriptor().matches(".*\\)(Z|Ljava/lang/Boolean;)")) {
-                    return true;
+                if (examiner >= 0 && !stack.get(i).getDescriptor().matches(".*\\)(Z|Ljava/lang/Boolean;)")) {
+                    return examiner;
                 }
             }
         }
-        return isExamined;
+        return examiner;
+    }
+
+    /** An aspect passes the result on. */
+    private static boolean isCaller(List<StackFrame> stack, int index) {
+        return ReachableCode.isApplication(stack.get(index).getDeclaringClass())
+                && !stack.get(index - 1).getMethodName().equals("proceed");
+    }
+
+    private static boolean isLost(Set<ResultUse> uses) {
+        return uses.contains(DISCARDED) || uses.equals(Set.of(STORED));
     }
 
     /** The stage of a stream that calls the predicate of {@code filter}, and then the next stage. */
@@ -82,11 +112,11 @@ enum ResultUse {
     }
 
     /** Of the calls with that name in the line of the frame. */
-    private static Set<ResultUse> in(StackFrame frame, String callee) {
+    private static Set<ResultUse> in(StackFrame frame, String callee, Pattern descriptors) {
         Map<String, VariableScopes> scopes = new HashMap<>();
         read(frame, descriptor -> scopes.computeIfAbsent(descriptor, overload -> new VariableScopes()));
         Set<ResultUse> uses = EnumSet.noneOf(ResultUse.class);
-        read(frame, descriptor -> new ResultFlow(callee, frame.getLineNumber(),
+        read(frame, descriptor -> new ResultFlow(callee, descriptors, frame.getLineNumber(),
                 scopes.getOrDefault(descriptor, new VariableScopes()), uses));
         return uses;
     }

@@ -65,6 +65,8 @@ final class VersionConflicts implements TransactionSynchronization {
     private Owner owner;
     /** Conflicts that the application has seen, until it repeats the update. */
     private final Set<Target> seen = new LinkedHashSet<>();
+    /** Those of them that a helper has reported with an object which its caller discards. */
+    private final Set<Target> unreported = new LinkedHashSet<>();
     /** Those since the last query. Any entity of such a row is stale, or a copy of one. */
     private final Set<Row> notReloaded = new LinkedHashSet<>();
     /** The versions that updates with a wrapper have missed since the last query. A copy of their entity has a later one. */
@@ -164,7 +166,7 @@ final class VersionConflicts implements TransactionSynchronization {
         }
         Stream<Target> lost = switch (owner) {
             case APPLICATION -> Stream.empty();
-            case SENDER -> ignored.stream();
+            case SENDER -> Stream.concat(ignored.stream(), unreported.stream());
             case OPERATION -> Stream.concat(ignored.stream(), seen.stream());
         };
         lost.findFirst().ifPresent(target -> {
@@ -201,12 +203,16 @@ final class VersionConflicts implements TransactionSynchronization {
             lacksCounts = true;
         } else if (rows == 0) {
             (isReturned && isExamined() ? seen : ignored).add(row);
+            if (owner != Owner.OPERATION && ResultUse.isOutcomeDiscarded()) {
+                unreported.add(row);
+            }
             notReloaded.add(row);
             markStale(entity, version);
         } else if (rows > 0 && (stale.containsKey(entity) || notReloaded.contains(row))) {
             ignored.add(row);
         } else if (rows > 0) {
             seen.remove(row);
+            unreported.remove(row);
         }
         // No later check follows a listener.
         if (isCommitting) {

@@ -27,9 +27,11 @@ class ResultUseTest {
 
     private final List<Object> sent = new ArrayList<>();
     private boolean isExamined;
+    private boolean isOutcomeDiscarded;
     private final IntSupplier update = (IntSupplier) Proxy.newProxyInstance(getClass().getClassLoader(),
             new Class<?>[]{IntSupplier.class}, (proxy, method, arguments) -> {
                 isExamined = ResultUse.isExaminedInTransaction();
+                isOutcomeDiscarded = ResultUse.isOutcomeDiscarded();
                 return 0;
             });
 
@@ -220,5 +222,33 @@ class ResultUseTest {
             sent.add(update.getAsInt());
             return sent;
         })).isTrue();
+    }
+
+    private Response debit() {
+        if (update.getAsInt() == 0) {
+            return new Response(false);
+        }
+        return new Response(true);
+    }
+
+    private Response charge() {
+        return debit();
+    }
+
+    @Test
+    void theCallerOfAHelperMayDiscardItsResultObject() {
+        assertThat(examines(() -> {
+            charge();
+            return sent.add("message");
+        })).isTrue();
+        assertThat(isOutcomeDiscarded).isTrue();
+
+        assertThat(examines(() -> {
+            Response response = charge();
+            return response.isSuccess() ? "sent" : "skipped";
+        })).isTrue();
+        assertThat(isOutcomeDiscarded).isFalse();
+        assertThat(examines(() -> charge())).isTrue();
+        assertThat(isOutcomeDiscarded).isFalse();
     }
 }
