@@ -11,7 +11,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +37,7 @@ public final class ShardedConnections {
         return type.startsWith("org.apache.shardingsphere.") && type.endsWith(".TableNotFoundException");
     }
 
-    static boolean isSharded(Connection connection) throws SQLException {
+    public static boolean isSharded(Connection connection) throws SQLException {
         return DRIVER != null && connection.isWrapperFor(DRIVER);
     }
 
@@ -59,11 +58,6 @@ public final class ShardedConnections {
             }
         }
         return transaction.getTransactionIsolation();
-    }
-
-    /** Whether each connection is a new one of ShardingSphere, which keeps no settings of earlier ones. */
-    public static boolean isUnpooled(DataSource database) {
-        return database.getClass().getName().startsWith("org.apache.shardingsphere.");
     }
 
     /** The data source to which a hint of the calling thread sends every statement; empty for none. */

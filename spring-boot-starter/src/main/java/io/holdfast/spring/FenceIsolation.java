@@ -3,8 +3,12 @@ package io.holdfast.spring;
 import io.holdfast.fence.ShardedConnections;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
@@ -53,15 +57,24 @@ final class FenceIsolation {
         TransactionStatus transaction = manager.getTransaction(probe);
         Connection connection = DataSourceUtils.getConnection(database);
         try {
-            int reported = connection.getTransactionIsolation();
             int actual = ShardedConnections.isolationOfShard(connection);
             // PostgreSQL has no dirty reads.
-            isResetWrongly = reported != actual && !ShardedConnections.isUnpooled(database)
+            isResetWrongly = ShardedConnections.isSharded(connection) && isPoolWithoutLevel(database)
                     && (actual > Connection.TRANSACTION_READ_COMMITTED || ShardedConnections.countsReads(connection));
             ofPool = actual;
         } finally {
             DataSourceUtils.releaseConnection(connection, database);
             manager.rollback(transaction);
         }
+    }
+
+    /** Such a pool takes the level that its first connection reports. The properties are those of HikariCP, and of Druid, DBCP and Tomcat. */
+    private static boolean isPoolWithoutLevel(DataSource source) {
+        if (source instanceof DelegatingDataSource wrapper && wrapper.getTargetDataSource() != null) {
+            return isPoolWithoutLevel(wrapper.getTargetDataSource());
+        }
+        BeanWrapper pool = PropertyAccessorFactory.forBeanPropertyAccess(source);
+        return Stream.of("transactionIsolation", "defaultTransactionIsolation").filter(pool::isReadableProperty)
+                .anyMatch(name -> String.valueOf(pool.getPropertyValue(name)).matches("null|-1"));
     }
 }
