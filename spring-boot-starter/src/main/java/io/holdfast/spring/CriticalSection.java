@@ -11,6 +11,7 @@ final class CriticalSection {
 
     /** A lock, or a helper that manages locks. */
     private static final Pattern LOCK = Pattern.compile(".*(Lock|Mutex)[^.]*");
+    private static final Pattern NAMED_AFTER_LOCK = Pattern.compile(".*[lL]ock.*");
     private static final Pattern ACQUIRING = Pattern
             .compile("(try)?([lL]ock|[aA]cquire|[oO]btain)(Lock|Interruptibly|\\$default)?");
     private static final Pattern RELEASING = Pattern.compile("un[lL]ock(\\$default)?|release(Lock)?|close");
@@ -38,7 +39,7 @@ final class CriticalSection {
     }
 
     void onCall(ClassCode.Member call) {
-        boolean isLock = LOCK.matcher(call.owner()).matches();
+        boolean isLock = LOCK.matcher(call.owner()).matches() || NAMED_AFTER_LOCK.matcher(call.name()).matches();
         if (isSynchronized) {
             locked.add(call);
         } else if (isLock && ACQUIRING.matcher(call.name()).matches()) {

@@ -12,11 +12,17 @@ record ListenerWrites(Connection connection) implements TransactionSynchronizati
 
     private static final Logger LOG = LoggerFactory.getLogger(ListenerWrites.class);
 
-    /** Called when the operation has returned, so that this follows its listeners. */
+    /** Called when the operation has returned. A callback before the commit may still add listeners, which this has to follow. */
     static void register(Connection connection) {
-        if (TransactionSynchronizationManager.isSynchronizationActive()
-                && ApplicationCallbacks.firstAfterCommit() != null) {
-            TransactionSynchronizationManager.registerSynchronization(new ListenerWrites(connection));
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void beforeCommit(boolean isReadOnly) {
+                    if (ApplicationCallbacks.firstAfterCommit() != null) {
+                        TransactionSynchronizationManager.registerSynchronization(new ListenerWrites(connection));
+                    }
+                }
+            });
         }
     }
 

@@ -171,6 +171,31 @@ class ReleasedLocksTest {
         }
     }
 
+    static class RedisHelper {
+        void tryLock() {
+            // It would set a key.
+        }
+
+        void unlock() {
+            // It would delete that key.
+        }
+    }
+
+    static class WithARedisHelper extends Base {
+        private final RedisHelper redis = new RedisHelper();
+
+        WithARedisHelper(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            redis.tryLock();
+            payIfUntouched(amount);
+            redis.unlock();
+        }
+    }
+
     static class LockService {
         private final Lock lock = new ReentrantLock();
 
@@ -234,7 +259,8 @@ class ReleasedLocksTest {
 
     @ParameterizedTest
     @ValueSource(classes = {SynchronizedMethod.class, SynchronizedBlock.class, LockingHelper.class, LockedChains.class,
-            LockedMapper.class, LockedWithAnAuditLog.class, WithALockService.class, WithAHandle.class})
+            LockedMapper.class, LockedWithAnAuditLog.class, WithALockService.class, WithAHandle.class,
+            WithARedisHelper.class})
     void aReadAndAWriteUnderALockAreRefused(Class<?> participant) {
         Banks.with(participant)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast P13]"));

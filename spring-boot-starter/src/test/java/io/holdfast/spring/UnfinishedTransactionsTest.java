@@ -9,6 +9,8 @@ import io.holdfast.client.Workflow;
 import java.io.IOException;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -74,6 +76,22 @@ class UnfinishedTransactionsTest {
         }
     }
 
+    static class AddsThatListenerBeforeItsCommit extends WritesAfterItsCommit {
+        AddsThatListenerBeforeItsCommit(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void beforeCommit(boolean isReadOnly) {
+                    AddsThatListenerBeforeItsCommit.super.pay(amount);
+                }
+            });
+        }
+    }
+
     private static void failBeforeCommit() {
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
@@ -120,12 +138,13 @@ class UnfinishedTransactionsTest {
         });
     }
 
-    @Test
-    void theWritesOfAListenerCommitInAPoolWithoutAutoCommit() {
+    @ParameterizedTest
+    @ValueSource(classes = {WritesAfterItsCommit.class, AddsThatListenerBeforeItsCommit.class})
+    void theWritesOfAListenerCommitInAPoolWithoutAutoCommit(Class<?> participant) {
         try (HikariDataSource pool = new HikariDataSource()) {
             pool.setDataSource(Banks.database());
             pool.setAutoCommit(false);
-            Banks.on(pool, WritesAfterItsCommit.class).run(context -> {
+            Banks.on(pool, participant).run(context -> {
                 Banks.deliverPayment(context, 30);
                 assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
             });
