@@ -6,13 +6,11 @@ import io.holdfast.api.RejectedException;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.StepInputs.Input;
 import io.holdfast.fence.RecordedSteps;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One call of {@link Workflow#step}: runs the step and its undo in their scopes, and converts the result. For one thread. */
+/** One call of {@link Workflow#step}: runs the step in its scope, or replays it. For one thread. */
 final class WorkflowStep<T extends @Nullable Object> {
 
     private final RecordedSteps steps;
@@ -20,7 +18,7 @@ final class WorkflowStep<T extends @Nullable Object> {
     private final int number;
     private final BranchScope scope;
     private final String name;
-    private final Class<T> type;
+    private final StepResults<T> results;
     private final Callable<T> work;
 
     WorkflowStep(RecordedSteps steps, BranchScope workflow, String name, Class<T> type, Callable<T> work) {
@@ -29,7 +27,7 @@ final class WorkflowStep<T extends @Nullable Object> {
         this.number = steps.next();
         this.scope = workflow.step(number);
         this.name = name;
-        this.type = type;
+        this.results = new StepResults<>(name, type);
         this.work = work;
     }
 
@@ -42,7 +40,7 @@ final class WorkflowStep<T extends @Nullable Object> {
             String json = run();
             RecordedReads reads = RecordedReads.of(steps.checks().values(scope.sagas().hasStartedOrSent()));
             return input.stored(scope.sagas().notes(reads).stored(json));
-        }, undo == null ? null : undoneBy(undo, input)));
+        }, undo == null ? null : new StepUndo<>(steps, workflow, scope, results, input, undo, this::variables)));
         try {
             if (steps.takesBack()) {
                 StepInputs.requireSameUndoing(input, stored);
@@ -55,8 +53,8 @@ final class WorkflowStep<T extends @Nullable Object> {
             if (number == 1) {
                 steps.checks().atEnd(inputs::requireLastStepDone);
             }
-            T result = read(stored);
-            DetachedResult detached = new DetachedResult(name, result, () -> read(stored), false);
+            T result = results.read(stored);
+            DetachedResult detached = new DetachedResult(name, result, () -> results.read(stored), false);
             if (detached.isPossible()) {
                 steps.checks().atEnd(() -> detached.requireSaved(steps));
                 steps.checks().beforeMerge(entity -> detached.requireNoStaleCopy(entity, steps));
@@ -66,6 +64,10 @@ final class WorkflowStep<T extends @Nullable Object> {
             steps.endWith(e);
             throw e;
         }
+    }
+
+    private StepVariables variables() {
+        return new StepVariables(new CapturedState(work, workflow.participant(), steps));
     }
 
     /** The step runs again, so a key or Saga that it has used keeps its position. */
@@ -80,9 +82,9 @@ final class WorkflowStep<T extends @Nullable Object> {
         scope.requireNoFaultBefore(rejection);
     }
 
-    /** Returns the result as JSON. A result that a later run could not restore is refused in this one. */
+    /** Returns the result as JSON. */
     private String run() throws Exception {
-        CapturedState variables = new CapturedState(work, workflow.participant(), steps);
+        StepVariables variables = variables();
         ThreadLocalValues threadLocals = new ThreadLocalValues(workflow.threadLocals());
         T result;
         try {
@@ -90,7 +92,7 @@ final class WorkflowStep<T extends @Nullable Object> {
         } catch (RejectedException recorded) {
             requireUnchanged(threadLocals);
             requireNoFaultBefore(recorded);
-            requireUnchanged(variables, "step");
+            variables.requireUnchanged("step", name);
             requireNoHiddenWait();
             requireNoSaga(recorded);
             requireNoSkippedSaga();
@@ -100,7 +102,7 @@ final class WorkflowStep<T extends @Nullable Object> {
             keepPositionIfUsed();
             if (e instanceof OngoingException) {
                 scope.runFinalChecks();
-                requireUnchanged(variables, "step");
+                variables.requireUnchanged("step", name);
                 requireNoSkippedSaga();
                 if (!steps.takesBack()) {
                     steps.checks().verifyStep();
@@ -112,17 +114,10 @@ final class WorkflowStep<T extends @Nullable Object> {
         requireNoHiddenWait();
         scope.runFinalChecks();
         steps.flush();
-        requireUnchanged(variables, "step");
+        variables.requireUnchanged("step", name);
         requireNoSkippedSaga();
         verifyReads();
-        try {
-            // No text at all means a step without a result.
-            return result == null && type != Void.class
-                    ? "null"
-                    : new String(Payloads.snapshot(result, type).json(), StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) {
-            throw unreadable(e);
-        }
+        return results.write(result);
     }
 
     /**
@@ -132,47 +127,13 @@ final class WorkflowStep<T extends @Nullable Object> {
     private void verifyReads() {
         if (!steps.takesBack()) {
             steps.checks().verifyStep();
-        } else if (type == Void.class && !scope.sagas().hasStarted()) {
+        } else if (results.type() == Void.class && !scope.sagas().hasStarted()) {
             try {
                 steps.checks().verifyStep();
             } catch (IllegalStateException changed) {
                 throw new RecordedSteps.RepeatException(new OngoingException(steps.askAgain()));
             }
         }
-    }
-
-    private void requireUnchanged(CapturedState variables, String subject) {
-        Object changed = variables.changed();
-        if (changed != null) {
-            throw new IllegalStateException(subject + " \"" + name + "\" changes a variable or object of its workflow ("
-                    + simpleName(changed)
-                    + "). A later run skips the step, and would not see the"
-                    + " change. Load or create the object in the step, and return what later steps need");
-        }
-    }
-
-    /** An undo sees the last values of what it has captured. */
-    private void requireNotOverwritten(@Nullable CapturedState atStep) {
-        Object overwritten = atStep == null
-                ? null
-                : atStep.overwritten(new CapturedState(work, workflow.participant(), steps));
-        if (overwritten != null) {
-            throw new IllegalStateException("the undo of step \"" + name + "\" has captured a variable or object ("
-                    + simpleName(overwritten) + ") that has changed since the step, and could revert another value."
-                    + " Copy what it needs into constants before the step");
-        }
-    }
-
-    private static String simpleName(Object value) {
-        if (value.getClass().getName().startsWith("kotlin.jvm.internal.Ref$")) {
-            return "a local var";
-        }
-        if (value.getClass().getName().startsWith("com.baomidou.mybatisplus.core.conditions.")) {
-            return "a wrapper of MyBatis-Plus";
-        }
-        return value.getClass().isArray()
-                ? "an array"
-                : value.getClass().getName().replaceFirst(".*[.$](?=\\p{L})", "");
     }
 
     private void requireUnchanged(ThreadLocalValues threadLocals) {
@@ -225,119 +186,4 @@ final class WorkflowStep<T extends @Nullable Object> {
         }
     }
 
-    @SuppressWarnings({"unchecked", "NullAway"}) // a step that returns null has a type that allows it
-    private T read(String result) {
-        if (type != Void.class && StepInputs.hadNoResult(result)) {
-            throw new IllegalStateException(
-                    "step \"" + name + "\" had no result when it ran, and has one in this code. It"
-                            + " waits for an instance with the former code. Give a changed workflow another branch");
-        }
-        try {
-            return (T) Payloads.read(StepInputs.json(result).getBytes(StandardCharsets.UTF_8), Payloads.type(type));
-        } catch (IllegalArgumentException e) {
-            throw unreadable(e);
-        }
-    }
-
-    private IllegalStateException unreadable(IllegalArgumentException cause) {
-        return new IllegalStateException("the result of step \"" + name + "\" cannot be read: " + cause.getMessage()
-                + (type.getTypeParameters().length > 0 ? ". Wrap a generic type in a record" : ""),
-                cause);
-    }
-
-    private void accept(Consumer<? super T> undo, T result) {
-        try {
-            undo.accept(result);
-        } catch (NullPointerException e) {
-            throw result != null || type == Void.class
-                    ? e
-                    : new IllegalStateException(
-                            "step \"" + name + "\" has returned null, which its undo does not accept."
-                                    + " Deploy an undo that does",
-                            e);
-        }
-    }
-
-    private RecordedSteps.Undo undoneBy(Consumer<? super T> undo, Input input) {
-        BranchScope ofUndo = workflow.undo(number);
-        Tenants.Restorer tenant = Tenants.current();
-        StepInputs inputs = workflow.stepInputs();
-        CapturedState atStep = steps.collectsUndos() ? new CapturedState(undo, workflow.participant(), steps) : null;
-        return new RecordedSteps.Undo() {
-            private boolean hasChangedEntity;
-
-            @Override
-            public boolean takesEntity() {
-                return Fingerprint.isEntity(type);
-            }
-
-            @Override
-            public boolean hasChangedEntity() {
-                return hasChangedEntity;
-            }
-
-            @Override
-            public void enclose(Callable<?> transactions) throws Exception {
-                tenant.call(() -> Scope.call(ofUndo, transactions::call));
-            }
-
-            @Override
-            public void run(String result) throws Exception {
-                StepInputs.requireSameUndo(input, result);
-                requireNotOverwritten(atStep);
-                ofUndo.sagas().undoing(inputs.unconfirmedSagas(result));
-                runIn(ofUndo, result);
-            }
-
-            private void runIn(BranchScope undoScope, String result) throws Exception {
-                Scope.call(undoScope, () -> {
-                    CapturedState variables = new CapturedState(undo, workflow.participant(), steps);
-                    T argument = read(result);
-                    accept(undo, argument);
-                    undoScope.runFinalChecks();
-                    undoScope.sagas().requireNoUndecided();
-                    new DetachedResult(name, argument, () -> read(result), true).requireSaved(steps);
-                    hasChangedEntity = takesEntity() && !PayloadComparison.isExact(read(result), argument);
-                    requireUnchanged(variables, "the undo of step");
-                    return number;
-                });
-            }
-
-            @Override
-            public void runEmpty() throws Exception {
-                try {
-                    runIn(workflow.emptyUndo(number), "");
-                } catch (BranchScope.NothingToUndoException ended) {
-                    // The step has started no transaction that this one could compensate.
-                }
-            }
-
-            @Override
-            public boolean needsResult() {
-                return type != Void.class;
-            }
-
-            @Override
-            public void resume(List<String> gids) {
-                scope.resumeWith(gids);
-            }
-
-            @Override
-            public List<String> startedTransactions() {
-                return scope.sagas().started();
-            }
-
-            @Override
-            public boolean areEarlierTransactionsCancelled() {
-                return scope.sagas().hasEarlier() && scope.sagas().areCancelled() && scope.skippedSaga() == null;
-            }
-
-            @Override
-            public boolean awaitsOwnTransaction() {
-                // A run that was rolled back may have started one that this run has not reached.
-                return !scope.sagas().areConfirmed() || inputs.isWithoutUndo(scope.sagas().pending())
-                        || steps.mayRepeatLostRun() && scope.skippedSaga() != null;
-            }
-        };
-    }
 }

@@ -1,0 +1,40 @@
+package io.holdfast.client;
+
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the result of the step with this name to and from its stored text. */
+record StepResults<T extends @Nullable Object>(String name, Class<T> type) {
+
+    /** A result that a later run could not restore is refused in this one. */
+    String write(T result) {
+        try {
+            // No text at all means a step without a result.
+            return result == null && type != Void.class
+                    ? "null"
+                    : new String(Payloads.snapshot(result, type).json(), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw unreadable(e);
+        }
+    }
+
+    @SuppressWarnings({"unchecked", "NullAway"}) // a step that returns null has a type that allows it
+    T read(String result) {
+        if (type != Void.class && StepInputs.hadNoResult(result)) {
+            throw new IllegalStateException(
+                    "step \"" + name + "\" had no result when it ran, and has one in this code. It"
+                            + " waits for an instance with the former code. Give a changed workflow another branch");
+        }
+        try {
+            return (T) Payloads.read(StepInputs.json(result).getBytes(StandardCharsets.UTF_8), Payloads.type(type));
+        } catch (IllegalArgumentException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private IllegalStateException unreadable(IllegalArgumentException cause) {
+        return new IllegalStateException("the result of step \"" + name + "\" cannot be read: " + cause.getMessage()
+                + (type.getTypeParameters().length > 0 ? ". Wrap a generic type in a record" : ""),
+                cause);
+    }
+}
