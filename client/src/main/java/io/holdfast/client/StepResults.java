@@ -1,18 +1,23 @@
 package io.holdfast.client;
 
+import java.lang.invoke.MethodType;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the result of the step with this name to and from its stored text. */
 record StepResults<T extends @Nullable Object>(String name, Class<T> type) {
 
+    /** Begins the line before the JSON, which would fit other types too: 1050 cents would be read as a decimal amount. */
+    private static final String TYPE = ":";
+
     /** A result that a later run could not restore is refused in this one. */
     String write(T result) {
         try {
-            // No text at all means a step without a result.
-            return result == null && type != Void.class
+            String json = result == null && type != Void.class
                     ? "null"
                     : new String(Payloads.snapshot(result, type).json(), StandardCharsets.UTF_8);
+            // No text at all means a step without a result.
+            return json.isEmpty() ? json : typeLine() + json;
         } catch (IllegalArgumentException e) {
             throw unreadable(e);
         }
@@ -25,11 +30,22 @@ record StepResults<T extends @Nullable Object>(String name, Class<T> type) {
                     "step \"" + name + "\" had no result when it ran, and has one in this code. It"
                             + " waits for an instance with the former code. Give a changed workflow another branch");
         }
+        String text = StepInputs.json(result);
+        int jsonAt = text.startsWith(TYPE) ? text.indexOf('\n') + 1 : 0;
+        if (jsonAt > 0 && type != Void.class && !text.startsWith(typeLine())) {
+            throw new IllegalStateException("step \"" + name + "\" had a result of the type "
+                    + text.substring(TYPE.length(), jsonAt).strip() + " when it ran, and has another in this code. It"
+                    + " waits for an instance with the former code. Give a changed workflow another branch");
+        }
         try {
-            return (T) Payloads.read(StepInputs.json(result).getBytes(StandardCharsets.UTF_8), Payloads.type(type));
+            return (T) Payloads.read(text.substring(jsonAt).getBytes(StandardCharsets.UTF_8), Payloads.type(type));
         } catch (IllegalArgumentException e) {
             throw unreadable(e);
         }
+    }
+
+    private String typeLine() {
+        return TYPE + MethodType.methodType(type).wrap().returnType().getSimpleName() + "\n";
     }
 
     private IllegalStateException unreadable(IllegalArgumentException cause) {
