@@ -168,7 +168,7 @@ final class BranchScope extends Scope {
         return derived(positions.peek(offset)).ofTransaction();
     }
 
-    /** Of a step whose work has ended: a Saga that only an earlier run has started, and that is not cancelled; null for none. */
+    /** Of a step or operation that has ended: a Saga that only an earlier run has started, and that is not cancelled; null for none. */
     @Nullable
     String skippedSaga() {
         String next = gidAfterLast(1);

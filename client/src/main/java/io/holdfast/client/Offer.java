@@ -270,6 +270,7 @@ final class Offer implements Participant {
             scope.attempts().requireAllReached();
             throw rejection;
         }
+        requireNoSkippedSaga(scope);
         scope.attempts().requireAllReached();
         scope.runFinalChecks();
         if (request.operation() == Operation.CANCEL || request.operation() == Operation.COMPENSATE) {
@@ -279,6 +280,18 @@ final class Offer implements Participant {
             var unused = contract.result(result);
         }
         return result;
+    }
+
+    /** A rollback has reverted the data of an earlier attempt, but not its Saga. */
+    private void requireNoSkippedSaga(BranchScope scope) {
+        Method method = scope.isCalledUntilDone() ? contract.operations().get(scope.operation()) : null;
+        String skipped = method != null && advice.startsSagasInOneTransaction(method) ? scope.skippedSaga() : null;
+        if (skipped != null) {
+            throw new IllegalStateException("an earlier attempt of this " + scope.operation().wireName()
+                    + " has started Saga " + skipped + " and was rolled back, and this one takes another path although"
+                    + " that Saga is not cancelled. Send a message instead, which commits with the data. If it is meant"
+                    + " so, name the Saga with gid(...)");
+        }
     }
 
     @SuppressWarnings("NullAway") // it does not infer the type of the lambda

@@ -53,6 +53,11 @@ public interface ParticipantAdvice {
         return false;
     }
 
+    /** Whether this operation is known to start a Saga in the transaction of its fence, and to commit only its last attempt. */
+    default boolean startsSagasInOneTransaction(Method operation) {
+        return false;
+    }
+
     /** Whether the application has declared that the participant uses more than the database of its fence. */
     default boolean mayUseOtherSystems() {
         return false;

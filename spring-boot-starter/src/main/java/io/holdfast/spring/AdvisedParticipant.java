@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopContext;
 import org.springframework.util.ReflectionUtils;
@@ -28,6 +29,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
     private volatile UndoReads undoReads = UndoReads.NONE;
     private volatile DecidingReads decidingReads = DecidingReads.NONE;
+    private volatile Set<Method> sagaStarters = Set.of();
 
     /**
      * @param bean  the participant with its advice
@@ -99,6 +101,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
             threadLocals = WorkflowThreadLocals.of(definition, chain.target());
             undoReads = UndoReads.of(definition, chain.target());
             decidingReads = DecidingReads.of(definition, chain.target());
+            sagaStarters = SagaStarters.of(definition, chain.target());
         }
         Instance created = new Instance(chain, chain.hasFixedTarget(), chain.exposesProxy(), operations);
         instance = created;
@@ -138,6 +141,11 @@ final class AdvisedParticipant implements ParticipantAdvice {
     @Override
     public List<ThreadLocal<?>> threadLocals() {
         return threadLocals.read();
+    }
+
+    @Override
+    public boolean startsSagasInOneTransaction(Method operation) {
+        return sagaStarters.contains(operation);
     }
 
     @Override

@@ -30,6 +30,7 @@ import io.holdfast.fence.MessageMarkers;
 import io.holdfast.spring.MessagesTest.Mail;
 import io.holdfast.spring.MessagesTest.Post;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -477,6 +478,21 @@ class MessagesFromBranchesTest {
         });
         assertThat(deliver(Operation.ACTION)).contains("Ongoing");
         assertThat(deliver(Operation.ACTION)).contains(response);
+    }
+
+    @Test
+    void theTypeOfARecordedResultCannotChange() {
+        offerTrip(Fence.steps(database), () -> {
+            if (runs.incrementAndGet() == 2) {
+                step("debit", BigDecimal.class, () -> new BigDecimal("10.50"));
+            } else {
+                assertThat(step("debit", Long.class, () -> 1050L)).isEqualTo(1050);
+            }
+            throw new OngoingException();
+        });
+        assertThat(deliver(Operation.ACTION)).contains("Ongoing");
+        assertThat(deliver(Operation.ACTION)).contains("had a result of the type Long");
+        assertThat(deliver(Operation.ACTION)).contains("Ongoing");
     }
 
     @Test

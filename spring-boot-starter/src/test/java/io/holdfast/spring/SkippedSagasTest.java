@@ -13,9 +13,11 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.ApplicationContext;
 
-/** A step has waited for its Saga, and a guard keeps its next run from reaching that Saga. */
+/** A step or operation has started a Saga, and a guard keeps its next run from reaching that Saga. */
 class SkippedSagasTest {
 
     /** No participant takes its mail, so that Saga stays pending. */
@@ -134,5 +136,50 @@ class SkippedSagasTest {
     void aCancellationWaitsForAStepThatMissesItsNamedSaga() {
         afterAWait(true, new OngoingException(), context -> assertThat(Banks.deliver(context, Operation.COMPENSATE, 30))
                 .isInstanceOf(Answer.Ongoing.class));
+    }
+
+    /** Its first refund starts a Saga and fails, and its data then shows nothing to refund. */
+    static class Refunds extends Banks.Till {
+        private final Holdfast holdfast;
+        volatile boolean isStarted;
+
+        Refunds(DataSource db, Holdfast holdfast) {
+            super(db);
+            this.holdfast = holdfast;
+        }
+
+        @Override
+        public void refund(int amount) {
+            if (!isStarted) {
+                isStarted = true;
+                holdfast.saga().then(holdfast.branch(MessagesTest.Mail.class)::send, "refund").start();
+                throw firstFailure();
+            }
+        }
+
+        RuntimeException firstFailure() {
+            return new IllegalStateException("lock timeout");
+        }
+    }
+
+    static class WaitingRefunds extends Refunds {
+        WaitingRefunds(DataSource db, Holdfast holdfast) {
+            super(db, holdfast);
+        }
+
+        @Override
+        RuntimeException firstFailure() {
+            return new OngoingException();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Refunds, was rolled back", "WaitingRefunds, Done"})
+    void aCompensateSkipsOnlyTheSagaOfACommittedAttempt(String participant, String response) throws Exception {
+        Banks.with(Class.forName(getClass().getName() + "$" + participant)).run(context -> {
+            assertThat(Banks.deliverPayment(context, 30)).isInstanceOf(Answer.Done.class);
+            assertThat(Banks.deliver(context, Operation.COMPENSATE, 30)).isNotInstanceOf(Answer.Done.class);
+            assertThat(Banks.deliver(context, Operation.COMPENSATE, 30)).asString().contains(response);
+        });
     }
 }

@@ -1,0 +1,35 @@
+package io.holdfast.spring;
+
+import io.holdfast.api.OngoingException;
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.ParticipantAdvice;
+import java.lang.reflect.Method;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Finds in class files the operations for {@link ParticipantAdvice#startsSagasInOneTransaction}. */
+final class SagaStarters {
+
+    private SagaStarters() {
+    }
+
+    static Set<Method> of(ParticipantDefinition definition, Object participant) {
+        if (definition.style() != FenceStyle.TRANSACTION) {
+            return Set.of();
+        }
+        ReachableCode code = new ReachableCode(definition.beans(), participant);
+        try {
+            return definition.operations().stream().filter(ParticipantDefinition::isPhaseTwo)
+                    .filter(operation -> startsWithoutWaiting(code.regionOf(operation))).collect(Collectors.toSet());
+        } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
+            return Set.of();
+        }
+    }
+
+    /** An attempt that waits commits, so a later one may rightly skip its Saga. */
+    private static boolean startsWithoutWaiting(CodeRegion region) {
+        return region.bodies().stream().flatMap(body -> body.calls().stream())
+                .anyMatch(call -> call.owner().equals(Holdfast.class.getName()) && call.name().equals("saga"))
+                && region.created().noneMatch(OngoingException.class.getName()::equals);
+    }
+}
