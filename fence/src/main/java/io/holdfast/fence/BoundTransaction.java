@@ -69,7 +69,7 @@ final class BoundTransaction {
     /** The connection for the business method. */
     Connection connection() throws SQLException {
         if (guarded == null) {
-            guarded = GuardedConnection.of(TimedConnection.of(connection, deadlineNanos), () -> {
+            guarded = GuardedConnection.of(TimedConnection.of(connection, deadlineNanos), sql -> {
             });
         }
         return guarded;

@@ -7,6 +7,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -30,16 +31,16 @@ public final class GuardedConnection implements InvocationHandler {
 
     private final Connection connection;
     private final Pattern commits;
-    private final Runnable beforeStatement;
+    private final Consumer<String> beforeStatement;
 
-    private GuardedConnection(Connection connection, Pattern commits, Runnable beforeStatement) {
+    private GuardedConnection(Connection connection, Pattern commits, Consumer<String> beforeStatement) {
         this.connection = connection;
         this.commits = commits;
         this.beforeStatement = beforeStatement;
     }
 
     /** @param beforeStatement may refuse a statement by throwing */
-    public static Connection of(Connection connection, Runnable beforeStatement) throws SQLException {
+    public static Connection of(Connection connection, Consumer<String> beforeStatement) throws SQLException {
         return TimedConnection.proxy(Dialect.of(connection) == Dialect.POSTGRESQL
                 ? new GuardedConnection(connection, COMMITS, beforeStatement)
                 : new GuardedConnection(RollbackObserver.acrossShards(connection), COMMITS_IMPLICITLY,
@@ -115,7 +116,7 @@ public final class GuardedConnection implements InvocationHandler {
 
     private void check(Object @Nullable [] arguments) {
         if (arguments != null && arguments[0] instanceof String sql) {
-            beforeStatement.run();
+            beforeStatement.accept(sql);
             RouteSwitchCheck route = RouteSwitchCheck.current();
             if (route != null) {
                 route.beforeStatement(sql);

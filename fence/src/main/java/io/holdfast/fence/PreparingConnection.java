@@ -25,7 +25,7 @@ final class PreparingConnection implements InvocationHandler {
     }
 
     static Connection of(Connection connection, XaTry transaction) throws SQLException {
-        return TimedConnection.proxy(new PreparingConnection(GuardedConnection.of(connection, () -> {
+        return TimedConnection.proxy(new PreparingConnection(GuardedConnection.of(connection, sql -> {
         }), transaction));
     }
 

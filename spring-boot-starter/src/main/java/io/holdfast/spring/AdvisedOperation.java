@@ -167,9 +167,18 @@ final class AdvisedOperation {
             if (transaction == null) {
                 return gate.pass(remainder);
             }
+            try {
+                return pass(transaction, remainder);
+            } catch (EarlySnapshot.HidesRowsException hasRaisedIsolation) {
+                return pass(transaction, remainder);
+            }
+        }
+
+        private @Nullable Object pass(DeclaredTransaction declared, Callable<@Nullable Object> remainder)
+                throws Exception {
             return definition.style() == FenceStyle.STEPS
-                    ? transaction.passWithSteps(gate, remainder)
-                    : transaction.pass(gate, remainder);
+                    ? declared.passWithSteps(gate, remainder)
+                    : declared.pass(gate, remainder);
         }
 
         private @Nullable Object insideFence(MethodInvocation invocation) throws Exception {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,17 +17,15 @@ import org.springframework.transaction.support.TransactionOperations;
 
 /**
  * The isolation that the {@code @Transactional} methods and templates below an operation declare. They join the transaction of its fence, and
- * Spring ignores it. Levels are the constants of {@link TransactionDefinition}.
- *
- * @param strictest the strictest declared level
+ * Spring ignores it. Levels are the constants of {@link TransactionDefinition}. Thread-safe.
  */
-record CalledIsolation(int strictest, FreshReads freshReads) {
+final class CalledIsolation {
 
     /**
      * Code that declares READ COMMITTED, or begins its transaction with a lock, may read what has committed while it waited for that lock. An
      * earlier snapshot would hide that.
      */
-    enum FreshReads {
+    private enum FreshReads {
         NOT_NEEDED,
         NEEDED_BY_ALL,
         /** The other code may depend on a snapshot, or on the gap locks of InnoDB. */
@@ -36,13 +33,24 @@ record CalledIsolation(int strictest, FreshReads freshReads) {
     }
 
     static final CalledIsolation NONE = new CalledIsolation(TransactionDefinition.ISOLATION_DEFAULT,
-            FreshReads.NOT_NEEDED);
+            FreshReads.NOT_NEEDED, false);
 
     private static final TransactionAttributeSource SOURCE = new AnnotationTransactionAttributeSource(false);
     private static final String CONSTANTS = TransactionDefinition.class.getName();
     private static final Map<String, Integer> STRICT_LEVELS = Map.of(
             "ISOLATION_REPEATABLE_READ", TransactionDefinition.ISOLATION_REPEATABLE_READ,
             "ISOLATION_SERIALIZABLE", TransactionDefinition.ISOLATION_SERIALIZABLE);
+
+    private final int strictest;
+    /** Whether the methods would have transactions of their own without a fence. */
+    private final boolean areSeparate;
+    private volatile FreshReads freshReads;
+
+    private CalledIsolation(int strictest, FreshReads freshReads, boolean areSeparate) {
+        this.strictest = strictest;
+        this.freshReads = freshReads;
+        this.areSeparate = areSeparate;
+    }
 
     /** The field that a call has named before the compiler replaced it with its value, if the call sets a strict level. */
     static Optional<ClassCode.Member> inlinedConstant(ClassCode.Member call, int number, @Nullable String text) {
@@ -70,9 +78,9 @@ record CalledIsolation(int strictest, FreshReads freshReads) {
                     .max(Integer::compare).orElse(TransactionDefinition.ISOLATION_DEFAULT);
             return new CalledIsolation(strictest, programmatic.contains(TransactionDefinition.ISOLATION_READ_COMMITTED)
                     ? FreshReads.NEEDED_BY_SOME
-                    : freshReads(code, operations, calls));
+                    : freshReads(code, calls), true);
         } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
-            return NONE;
+            return new CalledIsolation(TransactionDefinition.ISOLATION_DEFAULT, FreshReads.NOT_NEEDED, true);
         }
     }
 
@@ -97,16 +105,14 @@ record CalledIsolation(int strictest, FreshReads freshReads) {
                 : Stream.of(declared.getIsolationLevel());
     }
 
-    private static FreshReads freshReads(ReachableCode code, Collection<Method> operations, List<Call> calls) {
+    private static FreshReads freshReads(ReachableCode code, List<Call> calls) {
         Set<String> covered = calls.stream()
                 .filter(call -> declaredBy(call)
                         .anyMatch(level -> level == TransactionDefinition.ISOLATION_READ_COMMITTED))
                 .flatMap(call -> Stream.concat(Stream.of(call), code.regionOf(call).calls().stream()))
                 .map(CalledIsolation::target).collect(Collectors.toSet());
         if (covered.isEmpty()) {
-            return operations.stream().anyMatch(operation -> readsBesideLockingMethod(code, operation))
-                    ? FreshReads.NEEDED_BY_SOME
-                    : FreshReads.NOT_NEEDED;
+            return FreshReads.NOT_NEEDED;
         }
         return calls.stream().filter(call -> !covered.contains(target(call)))
                 .anyMatch(call -> WritingCalls.isAnyQuery(call)
@@ -115,27 +121,19 @@ record CalledIsolation(int strictest, FreshReads freshReads) {
                                 : FreshReads.NEEDED_BY_ALL;
     }
 
-    /** In a transaction of its own, such a method would take its snapshot after its lock. */
-    private static boolean readsBesideLockingMethod(ReachableCode code, Method operation) {
-        Predicate<Call> isLocking = call -> declaredBy(call).findAny().isPresent()
-                && LockingReads.areFollowedByQueries(code.regionOf(call));
-        List<Call> outside = code.from(operation, isLocking);
-        long locking = outside.stream().filter(isLocking).count();
-        return locking > 1 || locking == 1 && outside.stream().anyMatch(WritingCalls::isAnyQuery);
-    }
-
     private static String target(Call call) {
         return WritingCalls.receiverOf(call).getName() + "." + call.signature();
     }
 
     /** For an operation that is itself {@code @Transactional}: without a fence its methods would have its snapshot too. */
     CalledIsolation withinTransaction() {
-        return new CalledIsolation(strictest, FreshReads.NOT_NEEDED);
+        return new CalledIsolation(strictest, FreshReads.NOT_NEEDED, false);
     }
 
-    /** Whether the level of the pool may not fit. */
-    boolean isDemanding() {
-        return strictest > TransactionDefinition.ISOLATION_READ_COMMITTED || freshReads != FreshReads.NOT_NEEDED;
+    /** For a transaction with REPEATABLE READ; null if its calls would share a snapshot in any case. */
+    @Nullable
+    EarlySnapshot watchSnapshot() {
+        return areSeparate ? new EarlySnapshot(() -> freshReads = FreshReads.NEEDED_BY_SOME) : null;
     }
 
     /** The level at which all the methods are correct. SERIALIZABLE satisfies both those that need a snapshot and those that must not have one. */

@@ -23,24 +23,49 @@ final class CalledTransactions {
     private final @Nullable EntitiesBetweenCalls entities = Library.HIBERNATE.isPresent()
             ? new EntitiesBetweenCalls()
             : null;
+    private final @Nullable EarlySnapshot snapshot;
+    private final boolean isOneCall;
     private boolean isInCall;
 
-    private CalledTransactions() {
+    /**
+     * @param snapshot  null unless the transaction has REPEATABLE READ
+     * @param isOneCall whether the operation is {@code @Transactional} itself
+     */
+    CalledTransactions(@Nullable EarlySnapshot snapshot, boolean isOneCall) {
+        this.snapshot = snapshot;
+        this.isOneCall = isOneCall;
     }
 
-    /** Runs the body of a fence's transaction. */
-    static <T> T within(Body<T> body, Connection connection) throws Exception {
+    /** Runs the body of the fence's transaction. */
+    <T> T during(Body<T> body, Connection connection) throws Exception {
         CalledTransactions outer = CURRENT.get();
-        CalledTransactions calls = new CalledTransactions();
-        CURRENT.set(calls);
+        CURRENT.set(this);
+        T result;
         try {
-            T result = body.run(connection);
-            if (calls.entities != null) {
-                calls.entities.afterLastCall();
+            result = body.run(connection);
+            if (entities != null) {
+                entities.afterLastCall();
             }
-            return result;
+        } catch (Exception e) {
+            requireUsableSnapshot();
+            throw e;
         } finally {
             CURRENT.set(outer);
+        }
+        requireUsableSnapshot();
+        return result;
+    }
+
+    private void requireUsableSnapshot() {
+        if (snapshot != null) {
+            snapshot.requireNotFound();
+        }
+    }
+
+    static void beforeStatement(String sql) {
+        CalledTransactions calls = CURRENT.get();
+        if (calls != null && calls.snapshot != null) {
+            calls.snapshot.beforeStatement(sql);
         }
     }
 
@@ -62,6 +87,11 @@ final class CalledTransactions {
         if (isInCall) {
             return proceed(kind, call);
         }
+        // The fence does not enforce the readOnly attribute of an operation for JPA.
+        return runOutermost(isOneCall ? TransactionalCall.WRITING_METHOD : kind, call);
+    }
+
+    private @Nullable Object runOutermost(TransactionalCall kind, MethodInvocation call) throws Throwable {
         isInCall = true;
         try {
             if (Library.MYBATIS_SPRING.isPresent()) {
@@ -69,6 +99,9 @@ final class CalledTransactions {
             }
             if (entities != null) {
                 entities.before(kind);
+            }
+            if (snapshot != null) {
+                snapshot.beginCall();
             }
             Object result = proceed(kind, call);
             if (kind.writes()) {
@@ -80,6 +113,12 @@ final class CalledTransactions {
             return result;
         } finally {
             isInCall = false;
+            if (entities != null) {
+                entities.endCall();
+            }
+            if (snapshot != null) {
+                snapshot.endCall();
+            }
         }
     }
 

@@ -340,7 +340,6 @@ final class ClassCode {
             if (constant instanceof String text) {
                 label = text;
             }
-            LockingReads.inConstant(constant).ifPresent(body.fields()::add);
         }
 
         @Override
@@ -409,7 +408,6 @@ final class ClassCode {
         public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
             label = name.startsWith("makeConcat") ? null : label;
             for (Object argument : arguments) {
-                LockingReads.inConstant(argument).ifPresent(body.fields()::add);
                 if (argument instanceof Handle target && target.getTag() >= Opcodes.H_INVOKEVIRTUAL) {
                     Member lambda = new Member(className(target.getOwner()), target.getName() + target.getDesc(),
                             target.getTag() == Opcodes.H_INVOKESTATIC);

@@ -60,10 +60,11 @@ record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
                     called);
         }
         verify(definition, chain, operation, attribute);
+        boolean isOneCall = attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_SUPPORTS;
         return new DeclaredTransaction(attribute,
                 attribute.isReadOnly() && !ParticipantDefinition.isPhaseTwo(operation),
                 managers.get(attribute.getQualifier()), managers, definition.requiresAtomicity(),
-                called.withinTransaction());
+                isOneCall ? called.withinTransaction() : called);
     }
 
     /** For each transaction of a workflow. Its Compensate also runs steps and undos, so all operations count. */
@@ -124,6 +125,12 @@ record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
                 }
             }
         }
+    }
+
+    /** Whether the operation has a transaction also without its fence. */
+    boolean isTransactional() {
+        return attributes instanceof TransactionAttribute
+                && attributes.getPropagationBehavior() != TransactionDefinition.PROPAGATION_SUPPORTS;
     }
 
     /** Whether a method suspends the transaction of its caller. */

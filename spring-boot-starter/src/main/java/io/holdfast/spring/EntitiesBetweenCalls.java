@@ -2,9 +2,11 @@ package io.holdfast.spring;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
@@ -15,6 +17,9 @@ import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.FlushEntityEvent;
 import org.hibernate.event.spi.LoadEvent;
 import org.hibernate.event.spi.LoadEventListener;
+import org.hibernate.event.spi.MergeContext;
+import org.hibernate.event.spi.MergeEvent;
+import org.hibernate.event.spi.MergeEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.OptimisticLockingFailureException;
@@ -37,14 +42,37 @@ final class EntitiesBetweenCalls {
     /** The call in which each entity was last read or inserted. */
     private final Map<Object, Long> readIn = new IdentityHashMap<>();
     private long call;
+    private long firstLoadingCall = Long.MAX_VALUE;
     private long lastBypassingCall;
     private boolean isComparing;
+    private TransactionalCall running = TransactionalCall.NONE;
+    private @Nullable ReadOnlyCall readOnly;
 
     static void watch(EventListenerRegistry events) {
         events.appendListeners(EventType.LOAD, (event, type) -> {
             EntitiesBetweenCalls entities = CalledTransactions.entities();
             if (entities != null && LoadEventListener.GET.equals(type)) {
                 entities.onFind(event);
+            }
+        });
+        events.appendListeners(EventType.INIT_COLLECTION, event -> {
+            EntitiesBetweenCalls entities = CalledTransactions.entities();
+            if (entities != null && entities.hasEarlierCalls() && event.getCollection().wasInitialized()) {
+                entities.reload(elementsOf(event.getCollection()).toList(), event.getSession());
+            }
+        });
+        events.prependListeners(EventType.MERGE, new MergeEventListener() {
+            @Override
+            public void onMerge(MergeEvent event) {
+                EntitiesBetweenCalls entities = CalledTransactions.entities();
+                if (entities != null && entities.running == TransactionalCall.ENTITY_WRITE) {
+                    ImmutableEntities.beforeMerge(event.getOriginal(), event.getSession());
+                }
+            }
+
+            @Override
+            public void onMerge(MergeEvent event, MergeContext cascading) {
+                // Only the argument of a repository counts.
             }
         });
         events.prependListeners(EventType.FLUSH_ENTITY, event -> {
@@ -59,6 +87,10 @@ final class EntitiesBetweenCalls {
         EntitiesBetweenCalls entities = CalledTransactions.entities();
         if (entities != null && !entities.isComparing) {
             entities.readIn.put(entity, entities.call);
+            entities.firstLoadingCall = Math.min(entities.firstLoadingCall, entities.call);
+            if (entities.readOnly != null) {
+                entities.readOnly.add(entity);
+            }
         }
     }
 
@@ -69,13 +101,24 @@ final class EntitiesBetweenCalls {
             lastBypassingCall = call + 1;
         }
         call++;
+        running = kind;
+        readOnly = kind == TransactionalCall.READING_METHOD ? new ReadOnlyCall() : null;
     }
 
+    /** If the call has returned. */
     void after(TransactionalCall kind) {
+        if (readOnly != null) {
+            sessions().forEach(readOnly::requireUnchanged);
+        }
         if (kind.writes()) {
             flush(kind == TransactionalCall.ENTITY_WRITE ? MAX_FLUSHED_BY_SAVE : Integer.MAX_VALUE);
         }
+    }
+
+    void endCall() {
         call++;
+        running = TransactionalCall.NONE;
+        readOnly = null;
     }
 
     /** The flush of the commit would come too late for {@link #beforeUpdate}. */
@@ -115,20 +158,27 @@ final class EntitiesBetweenCalls {
         return STACK.walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith("org.hibernate.")));
     }
 
+    /** Whether the application may get an entity of an earlier call. */
+    private boolean hasEarlierCalls() {
+        return firstLoadingCall < call && !isComparing;
+    }
+
     private void onFind(LoadEvent event) {
         Object found = event.getResult();
-        if (found != null && !isComparing && event.getInstanceToLoad() == null && !reload(found, event.getSession())) {
+        if (found != null && hasEarlierCalls() && event.getInstanceToLoad() == null
+                && reload(List.of(found), event.getSession()).stream()
+                        .anyMatch(deleted -> isSameObject(deleted, found))) {
             event.setResult(null);
         }
     }
 
     /** Reloads the entities in the result of a repository. */
     void reload(@Nullable Object result) {
-        if (readIn.isEmpty() || isComparing) {
+        if (!hasEarlierCalls()) {
             return;
         }
         for (SharedSessionContractImplementor session : sessions()) {
-            rowsOf(result).forEach(row -> reload(row, session));
+            reload(rowsOf(result), session);
         }
     }
 
@@ -139,27 +189,29 @@ final class EntitiesBetweenCalls {
                 : QueryResult.rowsOf(result);
     }
 
-    /** With the entities that it refers to. Returns false if its row is deleted. */
-    private boolean reload(@Nullable Object row, SharedSessionContractImplementor session) {
-        List<Object> earlier = new ArrayList<>();
-        collect(row, session, earlier, true);
+    /** With the entities that they refer to. Returns those whose rows are deleted. */
+    private List<Object> reload(List<?> rows, SharedSessionContractImplementor session) {
+        List<Object> earlier = ofEarlierCalls(rows, session);
         if (earlier.isEmpty()) {
-            return true;
+            return List.of();
         }
         isComparing = true;
         try (StoredCopies copies = new StoredCopies(session)) {
-            boolean exists = true;
+            List<Object> deleted = new ArrayList<>();
             for (Object entity : earlier) {
                 EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
                 Object copy = entry == null ? null : copies.of(entry);
-                if (entry != null && copy != null) {
-                    update(entity, entry, copy, session);
-                } else if (isSameObject(entity, row)) {
+                if (entry == null || copy == null) {
                     readIn.put(entity, -1L);
-                    exists = false;
+                    deleted.add(entity);
+                    continue;
                 }
+                if (readOnly != null && !EntityState.isChanged(entity, entry, session)) {
+                    readOnly.add(entity);
+                }
+                update(entity, entry, copy, session);
             }
-            return exists;
+            return deleted;
         } finally {
             isComparing = false;
         }
@@ -170,29 +222,34 @@ final class EntitiesBetweenCalls {
         return entity == Hibernate.unproxy(row);
     }
 
-    /** Finds the entities of earlier calls, and counts them as read in this one. */
-    private void collect(@Nullable Object value, SharedSessionContractImplementor session, List<Object> earlier,
-            boolean isResult) {
-        Object entity = value == null || !Hibernate.isInitialized(value) ? null : Hibernate.unproxy(value);
-        EntityEntry entry = entity == null || !readIn.containsKey(entity)
-                ? null
-                : session.getPersistenceContextInternal().getEntry(entity);
-        if (entity == null || entry == null || !EntityState.isLoaded(entry)) {
-            return;
+    /** Finds the entities of earlier calls among these and their loaded associations, and counts them as read in this one. */
+    private List<Object> ofEarlierCalls(List<?> rows, SharedSessionContractImplementor session) {
+        List<Object> earlier = new ArrayList<>();
+        Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+        List<@Nullable Object> reached = new ArrayList<>(rows);
+        for (int next = 0; next < reached.size(); next++) {
+            Object value = reached.get(next);
+            Object entity = value == null || !Hibernate.isInitialized(value) ? null : Hibernate.unproxy(value);
+            EntityEntry entry = entity == null || !readIn.containsKey(entity) || !visited.add(entity)
+                    ? null
+                    : session.getPersistenceContextInternal().getEntry(entity);
+            if (entity != null && entry != null && EntityState.isLoaded(entry)) {
+                if (!Long.valueOf(call).equals(readIn.put(entity, call))) {
+                    earlier.add(entity);
+                }
+                addAssociations(entity, entry.getPersister(), reached);
+            }
         }
-        if (!Long.valueOf(call).equals(readIn.put(entity, call))) {
-            earlier.add(entity);
-        } else if (!isResult) {
-            return;
-        }
-        EntityPersister persister = entry.getPersister();
+        return earlier;
+    }
+
+    private static void addAssociations(Object entity, EntityPersister persister, List<@Nullable Object> reached) {
         Object[] values = persister.getValues(entity);
         for (int i = 0; i < values.length; i++) {
             if (persister.getPropertyTypes()[i].isEntityType()) {
-                collect(values[i], session, earlier, false);
-            } else if (isResult && persister.getPropertyTypes()[i].isCollectionType()
-                    && Hibernate.isInitialized(values[i])) {
-                elementsOf(values[i]).forEach(element -> collect(element, session, earlier, false));
+                reached.add(values[i]);
+            } else if (persister.getPropertyTypes()[i].isCollectionType() && Hibernate.isInitialized(values[i])) {
+                elementsOf(values[i]).forEach(reached::add);
             }
         }
     }
@@ -226,6 +283,9 @@ final class EntitiesBetweenCalls {
         Object entity = event.getEntity();
         EntityEntry entry = event.getEntityEntry();
         SharedSessionContractImplementor session = event.getSession();
+        if (readOnly != null && !isComparing) {
+            readOnly.requireUnchanged(entity, session);
+        }
         if (isComparing || readIn.getOrDefault(entity, call) >= lastBypassingCall || !EntityState.isLoaded(entry)
                 || !EntityState.isChanged(entity, entry, session)) {
             return;

@@ -26,7 +26,7 @@ final class FenceIsolation {
     }
 
     /**
-     * {@link TransactionDefinition#ISOLATION_DEFAULT} if the level of the pool fits. The first operation that needs to know it finds that out.
+     * {@link TransactionDefinition#ISOLATION_DEFAULT} if the level of the pool fits. The first operation finds that out.
      *
      * @param probe begins a new transaction at that level
      */
@@ -34,7 +34,7 @@ final class FenceIsolation {
             throws SQLException {
         int declared = operation.attributes().getIsolationLevel();
         boolean isDeclared = declared != TransactionDefinition.ISOLATION_DEFAULT;
-        if (isDeclared ? !ShardedConnections.arePossible() : !operation.calledIsolation().isDemanding()) {
+        if (isDeclared && !ShardedConnections.arePossible()) {
             return declared;
         }
         if (ofPool == TransactionDefinition.ISOLATION_DEFAULT) {
@@ -51,6 +51,14 @@ final class FenceIsolation {
                     + " spring.datasource.hikari.transaction-isolation=TRANSACTION_REPEATABLE_READ");
         }
         return level;
+    }
+
+    /** Of a transaction whose level this has chosen. */
+    boolean isRepeatableRead(TransactionDefinition transaction) {
+        int level = transaction.getIsolationLevel();
+        return (level == TransactionDefinition.ISOLATION_DEFAULT
+                ? ofPool
+                : level) == TransactionDefinition.ISOLATION_REPEATABLE_READ;
     }
 
     private void readPool(PlatformTransactionManager manager, TransactionDefinition probe) throws SQLException {

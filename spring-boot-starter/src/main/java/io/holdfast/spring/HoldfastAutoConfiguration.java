@@ -187,8 +187,8 @@ public class HoldfastAutoConfiguration {
 
         @Bean
         @ConditionalOnClass(name = {"org.springframework.orm.jpa.EntityManagerHolder", "org.hibernate.Session"})
-        static BeanPostProcessor holdfastBodyWritesOfHibernate() {
-            return new BodyWritesOfHibernate();
+        static BeanPostProcessor holdfastStatementsOfHibernate() {
+            return new StatementsOfHibernate();
         }
 
         @Bean

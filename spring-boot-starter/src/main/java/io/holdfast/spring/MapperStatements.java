@@ -20,14 +20,6 @@ final class MapperStatements {
         return statementsOf(call).anyMatch(statement -> statement.getSqlCommandType() != SqlCommandType.SELECT);
     }
 
-    static boolean locks(Call call) {
-        try {
-            return statementsOf(call).anyMatch(statement -> SqlText.locks(statement.getBoundSql(null).getSql()));
-        } catch (RuntimeException needsParameters) {
-            return false;
-        }
-    }
-
     private static Stream<MappedStatement> statementsOf(Call call) {
         DirectFieldAccessor handler = new DirectFieldAccessor(
                 Proxy.getInvocationHandler(AdviceChain.singletonTarget(Objects.requireNonNull(call.receiver()))));

@@ -115,11 +115,6 @@ final class ReachableCode {
         return follow(callsOf(entry(operation)));
     }
 
-    /** As {@link #from(Method)}, without what only certain calls lead to. */
-    List<Call> from(Method operation, Predicate<Call> isEnd) {
-        return follow(callsOf(entry(operation)), isEnd);
-    }
-
     /** The lambdas in all code that an operation reaches. */
     List<Lambdas> lambdasOf(Method operation) {
         List<Lambdas> found = new ArrayList<>();
@@ -298,10 +293,6 @@ final class ReachableCode {
     }
 
     private List<Call> follow(List<Call> first) {
-        return follow(first, call -> false);
-    }
-
-    private List<Call> follow(List<Call> first, Predicate<Call> isEnd) {
         List<Call> found = new ArrayList<>();
         Map<Object, Set<String>> entered = new IdentityHashMap<>();
         Deque<List<Call>> open = new ArrayDeque<>(List.of(first));
@@ -310,7 +301,7 @@ final class ReachableCode {
                 Object identity = call.receiver() == null ? call.type() : call.receiver();
                 if (entered.computeIfAbsent(identity, key -> new HashSet<>()).add(call.signature())) {
                     found.add(call);
-                    if (isApplicationCode(call) && !isEnd.test(call)) {
+                    if (isApplicationCode(call)) {
                         open.add(callsOf(call));
                     }
                 }

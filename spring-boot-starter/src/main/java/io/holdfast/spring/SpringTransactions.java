@@ -3,7 +3,6 @@ package io.holdfast.spring;
 import io.holdfast.fence.PreparingDataSource;
 import io.holdfast.fence.Transactions;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -112,7 +111,12 @@ final class SpringTransactions implements Transactions {
         PlatformTransactionManager chosen = isPrepared
                 ? manager
                 : Objects.requireNonNullElse(declared.manager(), manager);
-        TransactionStatus transaction = begin(chosen, declared, timeout);
+        DefaultTransactionDefinition definition = definition(declared.attributes(), timeout);
+        definition.setIsolationLevel(isolation.levelFor(declared, chosen, definition));
+        CalledTransactions calls = new CalledTransactions(isolation.isRepeatableRead(definition)
+                ? declared.calledIsolation().watchSnapshot()
+                : null, declared.isTransactional());
+        TransactionStatus transaction = chosen.getTransaction(definition);
         try (OtherDatabases closed = OtherDatabases.closed(database, others(),
                 declared.requiresAtomicity() ? SecondTransaction.REFUSED_IN_OPERATION : second)) {
             MyBatisCaches.register(isPrepared);
@@ -126,7 +130,7 @@ final class SpringTransactions implements Transactions {
             }
             T result;
             try {
-                result = CalledTransactions.within(body, connection);
+                result = calls.during(body, connection);
             } finally {
                 DataSourceUtils.releaseConnection(connection, database);
             }
@@ -146,13 +150,6 @@ final class SpringTransactions implements Transactions {
     @Override
     public Runnable rejectWrites() {
         return BetweenSteps.begin(database, others());
-    }
-
-    private TransactionStatus begin(PlatformTransactionManager chosen, DeclaredTransaction declared, Duration timeout)
-            throws SQLException {
-        DefaultTransactionDefinition definition = definition(declared.attributes(), timeout);
-        definition.setIsolationLevel(isolation.levelFor(declared, chosen, definition));
-        return chosen.getTransaction(definition);
     }
 
     private static DefaultTransactionDefinition definition(TransactionDefinition declared, Duration timeout) {

@@ -75,8 +75,9 @@ final class VerifiedTransactions implements Transactions {
             }
             Connection bound = holder.getConnection();
             BoundConnections.replace(holder,
-                    GuardedConnection.of(bound, () -> {
+                    GuardedConnection.of(bound, sql -> {
                         requireNoDynamicTransaction();
+                        CalledTransactions.beforeStatement(sql);
                         if (requireTenant != null) {
                             requireTenant.run();
                         }

@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.api.RejectedException;
 import io.holdfast.client.Workflow;
 import io.holdfast.client.link.Answer;
 import java.sql.Connection;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationListener;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -25,10 +27,16 @@ import org.springframework.transaction.support.TransactionTemplate;
 class CalledIsolationTest {
 
     static class Ledger {
-        private final List<Integer> levels = new CopyOnWriteArrayList<>();
+        private final List<Integer> levels;
         private final JdbcTemplate db;
 
+        @Autowired
         Ledger(DataSource db) {
+            this(db, new CopyOnWriteArrayList<>());
+        }
+
+        Ledger(DataSource db, List<Integer> levels) {
+            this.levels = levels;
             this.db = new JdbcTemplate(db);
         }
 
@@ -46,6 +54,12 @@ class CalledIsolationTest {
         @Transactional
         public void charge() {
             db.queryForList("select * from account for update");
+            spend(db.queryForList("select * from account").size());
+        }
+
+        @Transactional
+        public void touch() {
+            db.update("update account set free = free");
             spend(db.queryForList("select * from account").size());
         }
 
@@ -216,8 +230,105 @@ class CalledIsolationTest {
         }
     }
 
+    static class LocksInALoop extends LocksFirst {
+        LocksInALoop(DataSource db, Ledger ledger) {
+            super(db, ledger);
+        }
+
+        @Override
+        public void pay(int amount) {
+            for (int item = 0; item < 2; item++) {
+                ledger.levels().clear();
+                ledger.charge();
+            }
+        }
+    }
+
+    static class HidesTheRestart extends LocksFirst {
+        HidesTheRestart(DataSource db, Ledger ledger) {
+            super(db, ledger);
+        }
+
+        @Override
+        public void pay(int amount) {
+            Banks.account(db);
+            try {
+                ledger.charge();
+            } catch (RuntimeException e) {
+                throw new RejectedException("cannot charge");
+            }
+        }
+    }
+
+    static class LocksByUpdate extends LocksFirst {
+        LocksByUpdate(DataSource db, Ledger ledger) {
+            super(db, ledger);
+        }
+
+        @Override
+        public void pay(int amount) {
+            Banks.account(db);
+            ledger.touch();
+        }
+    }
+
+    static class LocksInATemplate extends LocksFirst {
+        private final PlatformTransactionManager manager;
+
+        LocksInATemplate(DataSource db, Ledger ledger, PlatformTransactionManager manager) {
+            super(db, ledger);
+            this.manager = manager;
+        }
+
+        @Override
+        public void pay(int amount) {
+            Banks.account(db);
+            new TransactionTemplate(manager).executeWithoutResult(status -> new Ledger(db, ledger.levels()).charge());
+        }
+    }
+
+    static class RunsItsOwnStatements extends LocksFirst {
+        RunsItsOwnStatements(DataSource db, Ledger ledger) {
+            super(db, ledger);
+        }
+
+        @Override
+        public void pay(int amount) {
+            Banks.account(db);
+            new Ledger(db, ledger.levels()).touch();
+        }
+    }
+
+    static class IsOneTransaction extends ReadsBeforeTheLock {
+        IsOneTransaction(DataSource db, Ledger ledger) {
+            super(db, ledger);
+        }
+
+        @Override
+        @Transactional
+        public void pay(int amount) {
+            super.pay(amount);
+        }
+    }
+
+    static class LocksInAStep extends ReadsBeforeTheLock {
+        LocksInAStep(DataSource db, Ledger ledger) {
+            super(db, ledger);
+        }
+
+        @Override
+        public void pay(int amount) {
+            Workflow.step("charge", () -> super.pay(amount));
+        }
+    }
+
     @ParameterizedTest
-    @CsvSource({"LocksFirst, REPEATABLE_READ, REPEATABLE_READ", "ReadsBeforeTheLock, REPEATABLE_READ, SERIALIZABLE",
+    @CsvSource({"LocksInALoop, REPEATABLE_READ, SERIALIZABLE", "HidesTheRestart, REPEATABLE_READ, SERIALIZABLE",
+            "LocksByUpdate, REPEATABLE_READ, SERIALIZABLE", "LocksInATemplate, REPEATABLE_READ, SERIALIZABLE",
+            "RunsItsOwnStatements, REPEATABLE_READ, REPEATABLE_READ",
+            "IsOneTransaction, REPEATABLE_READ, REPEATABLE_READ",
+            "LocksInAStep, REPEATABLE_READ, SERIALIZABLE", "LocksFirst, REPEATABLE_READ, REPEATABLE_READ",
+            "ReadsBeforeTheLock, REPEATABLE_READ, SERIALIZABLE",
             "ReadsBeforeTheLock, READ_COMMITTED, READ_COMMITTED", "OnlyFreshReads, REPEATABLE_READ, READ_COMMITTED",
             "AlsoOwnReads, REPEATABLE_READ, SERIALIZABLE",
             "AlsoOwnReads, READ_COMMITTED, READ_COMMITTED"})
@@ -226,10 +337,13 @@ class CalledIsolationTest {
         try (HikariDataSource pool = new HikariDataSource()) {
             pool.setDataSource(Banks.database());
             pool.setTransactionIsolation("TRANSACTION_" + ofPool);
-            Banks.on(pool, Ledger.class, Class.forName(getClass().getName() + "$" + participant)).run(context -> {
-                Banks.pay(context, 30).get();
-                assertThat(context.getBean(Ledger.class).levels()).containsExactly(expected.value());
-            });
+            Banks.on(pool, Ledger.class, Class.forName(getClass().getName() + "$" + participant))
+                    .withPropertyValues(
+                            "holdfast.branches.payment.fence=" + (participant.endsWith("Step") ? "steps" : "local"))
+                    .run(context -> {
+                        assertThat(Banks.deliverPayment(context, 30)).isInstanceOf(Answer.Done.class);
+                        assertThat(context.getBean(Ledger.class).levels()).containsExactly(expected.value());
+                    });
         }
     }
 }

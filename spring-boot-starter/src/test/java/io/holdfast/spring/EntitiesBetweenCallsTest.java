@@ -11,6 +11,7 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.ManyToOne;
+import jakarta.persistence.OneToMany;
 import jakarta.persistence.Version;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +22,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.data.jpa.repository.JpaRepository;
@@ -45,6 +49,8 @@ class EntitiesBetweenCallsTest extends JpaApplication {
         public Instant used = Instant.EPOCH;
         @ElementCollection
         public List<String> notes = new ArrayList<>();
+        @OneToMany(mappedBy = "wallet")
+        public List<Card> cards = new ArrayList<>();
     }
 
     @Entity(name = "Card")
@@ -61,6 +67,23 @@ class EntitiesBetweenCallsTest extends JpaApplication {
         @JoinColumn(name = "owner", insertable = false, updatable = false)
         public @Nullable Wallet ownerWallet;
     }
+
+    @Entity(name = "Coupon")
+    static class Coupon {
+        @Id
+        public long id = 1;
+        public final int cents;
+
+        Coupon() {
+            this(0);
+        }
+
+        Coupon(int cents) {
+            this.cents = cents;
+        }
+    }
+
+    interface Coupons extends JpaRepository<Coupon, Long> {}
 
     interface Wallets extends JpaRepository<Wallet, Long> {
         @Query(value = "select * from Wallet for update", nativeQuery = true)
@@ -94,7 +117,7 @@ class EntitiesBetweenCallsTest extends JpaApplication {
     @EnableTransactionManagement
     static class Advice {}
 
-    private record Calls(Service service, Wallets wallets, EntityManager entities) {
+    private record Calls(Service service, Wallets wallets, Coupons coupons, EntityManager entities) {
         Wallet wallet() {
             return wallets.findById(1L).orElseThrow();
         }
@@ -107,27 +130,31 @@ class EntitiesBetweenCallsTest extends JpaApplication {
     private final JdbcTemplate sql = new JdbcTemplate(pool);
 
     private void check(String response, int balance, Program program) {
-        application(Wallet.class, Card.class).withUserConfiguration(Advice.class).withBean(Service.class)
+        application(Wallet.class, Card.class, Coupon.class).withUserConfiguration(Advice.class).withBean(Service.class)
                 .run(context -> {
                     EntityManager entities = entities(context);
-                    var repository = new JpaRepositoryFactoryBean<Wallets, Wallet, Long>(Wallets.class);
-                    repository.setEntityManager(entities);
-                    repository.setEntityPathResolver(context.getBeanProvider(EntityPathResolver.class));
-                    repository.setTransactionManager(context.getBeanNamesForType(
-                            PlatformTransactionManager.class)[0]);
-                    repository.setBeanFactory(context.getBeanFactory());
-                    repository.afterPropertiesSet();
+                    Calls calls = new Calls(context.getBean(Service.class), repository(context, Wallets.class),
+                            repository(context, Coupons.class), entities);
                     transaction(context).executeWithoutResult(status -> {
                         Card card = new Card();
                         card.wallet = new Wallet();
                         entities.persist(card.wallet);
                         entities.persist(card);
                     });
-                    code = () -> program
-                            .run(new Calls(context.getBean(Service.class), repository.getObject(), entities));
+                    code = () -> program.run(calls);
                     assertThat(deliver(context, Operation.ACTION)).asString().contains(response);
                     assertThat(sql.queryForObject("select cents from Wallet", Integer.class)).isEqualTo(balance);
                 });
+    }
+
+    private <R extends JpaRepository<T, Long>, T> R repository(ApplicationContext context, Class<R> type) {
+        var repository = new JpaRepositoryFactoryBean<R, T, Long>(type);
+        repository.setEntityManager(entities(context));
+        repository.setEntityPathResolver(context.getBeanProvider(EntityPathResolver.class));
+        repository.setTransactionManager(context.getBeanNamesForType(PlatformTransactionManager.class)[0]);
+        repository.setBeanFactory(context.getAutowireCapableBeanFactory());
+        repository.afterPropertiesSet();
+        return repository.getObject();
     }
 
     private void concurrently(String update) {
@@ -260,5 +287,63 @@ class EntitiesBetweenCallsTest extends JpaApplication {
             calls.wallets.credit();
             assertThat(calls.wallet().balance.cents).isZero();
         }));
+    }
+
+    @Test
+    void aLazyCollectionHasCurrentElements() {
+        check("Done", 5, calls -> {
+            Wallet wallet = calls.wallet();
+            calls.wallets.cards();
+            sql.update("update Card set spent = 5");
+            calls.service.write(() -> wallet.balance.cents = wallet.cards.get(0).spent);
+        });
+    }
+
+    @Test
+    void theCollectionOfAnAssociationIsReloaded() {
+        check("Done", 5, calls -> {
+            Card second = new Card();
+            second.id = 2;
+            second.wallet = calls.wallet();
+            calls.service.write(() -> calls.entities.persist(second));
+            assertThat(calls.wallet().cards).hasSize(2);
+            sql.update("update Card set spent = 5 where id = 2");
+            calls.service.write(() -> {
+                Wallet wallet = Objects.requireNonNull(calls.entities.find(Card.class, 1L).wallet);
+                wallet.cards.forEach(card -> wallet.balance.cents += card.spent);
+            });
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReadOnlyMethodCannotChangeWhatItLoads(boolean wasLoaded) {
+        check("a readOnly method has changed", 0, calls -> {
+            if (wasLoaded) {
+                calls.wallet();
+            }
+            calls.service.read(() -> calls.wallet().balance.cents += 30);
+        });
+    }
+
+    @Test
+    void aReadOnlyMethodMaySeeAnUnsavedChange() {
+        check("Done", 31, calls -> {
+            Wallet wallet = calls.wallet();
+            wallet.balance.cents += 30;
+            calls.service.read(calls::wallet);
+            calls.service.read(() -> wallet.balance.cents++);
+        });
+    }
+
+    @Test
+    void savingACopyKeepsTheFinalFieldsOfTheOriginal() {
+        check("Done", 30, calls -> {
+            sql.update("insert into Coupon (id, cents) values (1, 30)");
+            Coupon coupon = calls.coupons.findById(1L).orElseThrow();
+            calls.coupons.save(new Coupon(0));
+            calls.wallet().balance.cents += coupon.cents;
+            assertThat(sql.queryForObject("select cents from Coupon", Integer.class)).isZero();
+        });
     }
 }

@@ -10,8 +10,8 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
 import org.springframework.util.ClassUtils;
 
-/** Applies {@link BodyWrites} to Hibernate, whose native queries can write without a transaction, as {@code update ... returning} does. */
-final class BodyWritesOfHibernate implements BeanPostProcessor {
+/** Checks the statements of Hibernate, whose native queries can write without a transaction, as {@code update ... returning} does. */
+final class StatementsOfHibernate implements BeanPostProcessor {
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
@@ -29,6 +29,7 @@ final class BodyWritesOfHibernate implements BeanPostProcessor {
 
     private static void check(String sql) {
         BodyWrites.check(sql);
+        CalledTransactions.beforeStatement(sql);
         if (RecordedSteps.isBetweenSteps() && SqlText.mayChangeData(sql)) {
             throw BetweenSteps.refusal();
         }

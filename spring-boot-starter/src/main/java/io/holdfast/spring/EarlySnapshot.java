@@ -1,0 +1,80 @@
+package io.holdfast.spring;
+
+import java.util.regex.Pattern;
+import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * Follows the statements of a fence's transaction under REPEATABLE READ, where the first query takes the snapshot for all
+ * {@link CalledTransactions calls}. A call that begins with a lock or a write expects to read what has committed while it waited, and an
+ * earlier snapshot would hide that. Belongs to one transaction.
+ */
+final class EarlySnapshot {
+
+    private static final Pattern READS_TABLE = Pattern.compile("(?i)\\bfrom\\b");
+    private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
+    /** Ends the attempt, which is then repeated at a stricter level. */
+    static final class HidesRowsException extends ConcurrencyFailureException {
+        private static final long serialVersionUID = 1L;
+
+        private HidesRowsException() {
+            super("a called transaction would read the snapshot of an earlier query after its lock. The operation is"
+                    + " repeated with the isolation level SERIALIZABLE");
+        }
+    }
+
+    /** What the current call has run. */
+    private enum Progress {
+        BETWEEN_CALLS, NOTHING, ONLY_LOCKS, QUERY
+    }
+
+    private final Runnable onFound;
+    private Progress call = Progress.BETWEEN_CALLS;
+    private boolean isTaken;
+    /** Spring does not report where a template that joins begins and ends, so all of them count as one call. */
+    private boolean isLockedInTemplate;
+    private boolean isFound;
+
+    EarlySnapshot(Runnable onFound) {
+        this.onFound = onFound;
+    }
+
+    void beginCall() {
+        call = Progress.NOTHING;
+    }
+
+    void endCall() {
+        call = Progress.BETWEEN_CALLS;
+    }
+
+    /** @throws HidesRowsException instead of a query that could miss rows */
+    void beforeStatement(String sql) {
+        if (SqlText.mayChangeData(sql) || SqlText.locks(sql)) {
+            if (isTaken && call != Progress.QUERY) {
+                isLockedInTemplate = isLockedInTemplate || isInTemplate();
+                call = call == Progress.NOTHING ? Progress.ONLY_LOCKS : call;
+            }
+        } else if (READS_TABLE.matcher(sql).find()) {
+            if (call == Progress.ONLY_LOCKS || isLockedInTemplate && isInTemplate()) {
+                isFound = true;
+                onFound.run();
+                requireNotFound();
+            }
+            isTaken = true;
+            call = call == Progress.NOTHING ? Progress.QUERY : call;
+        }
+    }
+
+    /** The application may have caught the exception. */
+    void requireNotFound() {
+        if (isFound) {
+            throw new HidesRowsException();
+        }
+    }
+
+    private static boolean isInTemplate() {
+        return STACK.walk(frames -> frames.map(StackWalker.StackFrame::getDeclaringClass)
+                .takeWhile(type -> type != SpringTransactions.class).anyMatch(TransactionTemplate.class::equals));
+    }
+}
