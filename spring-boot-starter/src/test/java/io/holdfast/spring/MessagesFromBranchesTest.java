@@ -15,40 +15,25 @@ import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.api.State;
 import io.holdfast.api.Try;
-import io.holdfast.client.BranchMethod;
 import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
-import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.TransactionContext;
-import io.holdfast.client.link.BranchRequest;
 import io.holdfast.client.link.Link;
-import io.holdfast.client.link.NewBranch;
-import io.holdfast.client.link.NewTransaction;
 import io.holdfast.fence.Fence;
-import io.holdfast.fence.MessageMarkers;
-import io.holdfast.spring.MessagesTest.Mail;
-import io.holdfast.spring.MessagesTest.Post;
 import java.io.IOException;
-import java.math.BigDecimal;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,128 +42,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.web.client.RestTemplate;
 
 /** Messages and Sagas that branch operations, steps and undos start, in plain Java. */
-class MessagesFromBranchesTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration AT_ONCE = Duration.ofMillis(1);
-
-    @Branch("seats")
-    interface Seats {
-        @Try
-        void reserve(String seat);
-
-        @Confirm
-        void sell(String seat);
-
-        @Cancel
-        void release(String seat);
-    }
-
-    @Branch("trip")
-    interface Trip {
-        @Action
-        void book(String name);
-
-        @Compensate
-        void cancel(String name);
-    }
-
-    @Branch("shipping")
-    interface Shipping {
-        @Action
-        void ship(String name);
-
-        @Compensate
-        void recall(String name);
-    }
-
-    private final DataSource database = Databases.fresh();
-    private final Fence local = Fence.local(database);
-    private final Client client = (Client) Holdfast.connect(Map.of("holdfast.server", "embedded"));
-    private final Post post = new Post();
-    private final Mail mail = client.offer(Mail.class, post, local);
-    private final Messages messages = client.messages(local);
-    private final ConcurrentLinkedQueue<String> started = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger runs = new AtomicInteger();
-
-    @AfterEach
-    void close() {
-        client.close();
-    }
-
-    /** Joins the transaction of the fence if there is one, and commits its own otherwise. */
-    private String send(String text, boolean commits) {
-        try (Connection connection = Fence.joining(database).getConnection()) {
-            connection.setAutoCommit(false);
-            String gid = messages.then(mail::send, text).send(connection);
-            started.add(gid);
-            if (commits) {
-                connection.commit();
-            } else {
-                connection.rollback();
-            }
-            return gid;
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private void send(String text) {
-        send(text, true);
-    }
-
-    private void start(String text) {
-        started.add(client.saga().then(mail::send, text).start());
-    }
-
-    private void awaitEnd(String gid) {
-        assertThat(client.link().await(gid, Link.Until.FINISHED, TIMEOUT).state().isFinished()).as(gid).isTrue();
-    }
-
-    private void assertDelivered(String gid, String... texts) {
-        awaitEnd(gid);
-        Set<String> distinct = new LinkedHashSet<>(started);
-        distinct.forEach(this::awaitEnd);
-        assertThat(post.sent).containsExactlyInAnyOrder(texts);
-    }
-
-    private String order(Runnable reserve, Runnable sell) {
-        Seats seats = client.offer(Seats.class, new Seats() {
-            @Override
-            public void reserve(String seat) {
-                reserve.run();
-            }
-
-            @Override
-            public void sell(String seat) {
-                sell.run();
-            }
-
-            @Override
-            public void release(String seat) {
-                send("released");
-            }
-        }, local);
-        return client.tcc().and(seats::reserve, "1A").run().gid();
-    }
-
-    private String book(Fence fence, Runnable action) {
-        return client.saga().then(offerTrip(fence, action)::book, "Rome").start();
-    }
-
-    private Trip offerTrip(Fence fence, Runnable action) {
-        return client.offer(Trip.class, new Trip() {
-            @Override
-            public void book(String name) {
-                action.run();
-            }
-
-            @Override
-            public void cancel(String name) {
-                start("cancelled");
-            }
-        }, fence);
-    }
+class MessagesFromBranchesTest extends BranchApplication {
 
     record Quote(int price, @JsonIgnore int fee) {}
 
@@ -411,90 +275,6 @@ class MessagesFromBranchesTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"rejects, false", "pays otherwise, false", "rejects, true", "pays otherwise, true"})
-    void aStepCannotForgetTheSagaOfAnInterruptedRun(String rerun, boolean hasUndo) {
-        Runnable work = () -> {
-            if (runs.incrementAndGet() == 1) {
-                start("card");
-                throw new IllegalStateException("the database restarts");
-            }
-            if (rerun.equals("rejects")) {
-                throw new RejectedException("sold out");
-            }
-        };
-        offerTrip(Fence.steps(database), () -> {
-            if (hasUndo) {
-                step("pay", work, () -> start("refund"));
-            } else {
-                step("pay", work);
-            }
-        });
-        assertThat(deliver(Operation.ACTION)).contains("the database restarts");
-        assertThat(deliver(Operation.ACTION)).contains("takes another path");
-    }
-
-    private String deliver(Operation operation) {
-        return Objects.requireNonNull(client.participant("trip")).call(
-                new BranchRequest("order", "trip.1", operation, "branch:trip", BranchMethod.payload("Rome"), TIMEOUT))
-                .toString();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aStepThatHasUsedItsKeyKeepsItsPosition(boolean waits) {
-        offerTrip(Fence.steps(database), () -> {
-            int run = runs.incrementAndGet();
-            if (run == 2) {
-                step("audit", () -> started.add("a step of the next release"));
-            }
-            step("pay", () -> {
-                started.add(TransactionContext.current().key());
-                if (run == 1) {
-                    throw waits ? new OngoingException() : new IllegalStateException("the bank does not respond");
-                }
-            });
-        });
-        assertThat(deliver(Operation.ACTION)).doesNotContain("Done");
-        assertThat(deliver(Operation.ACTION)).contains("where \"pay\" is recorded");
-        assertThat(deliver(Operation.ACTION)).contains("Done");
-        assertThat(Set.copyOf(started)).hasSize(1);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"false, had no result when it ran", "true, Done"})
-    @SuppressWarnings("NullAway") // a class literal cannot be nullable
-    void aResultCannotBeAddedToARecordedStep(boolean hadNullResult, String response) {
-        offerTrip(Fence.steps(database), () -> {
-            int run = runs.incrementAndGet();
-            if (run == 1 && !hadNullResult) {
-                step("reserve", () -> started.add("reserved"));
-            } else {
-                assertThat(step("reserve", Long.class, () -> null)).isNull();
-            }
-            if (run == 1) {
-                throw new OngoingException();
-            }
-        });
-        assertThat(deliver(Operation.ACTION)).contains("Ongoing");
-        assertThat(deliver(Operation.ACTION)).contains(response);
-    }
-
-    @Test
-    void theTypeOfARecordedResultCannotChange() {
-        offerTrip(Fence.steps(database), () -> {
-            if (runs.incrementAndGet() == 2) {
-                step("debit", BigDecimal.class, () -> new BigDecimal("10.50"));
-            } else {
-                assertThat(step("debit", Long.class, () -> 1050L)).isEqualTo(1050);
-            }
-            throw new OngoingException();
-        });
-        assertThat(deliver(Operation.ACTION)).contains("Ongoing");
-        assertThat(deliver(Operation.ACTION)).contains("had a result of the type Long");
-        assertThat(deliver(Operation.ACTION)).contains("Ongoing");
-    }
-
     @Test
     void theFunctionOfAPlanStartsAndPostsNothing() {
         RestTemplate rest = new RestTemplate((uri, method) -> {
@@ -564,103 +344,5 @@ class MessagesFromBranchesTest {
         assertDelivered(gid, "charge", "refund", "cancelled");
         new JdbcTemplate(database).update("update holdfast_fence_steps set changed_at_millis = 0");
         assertThat(steps.clean()).isEqualTo(1);
-    }
-
-    private String fenceId() {
-        return Objects.requireNonNull(client.participant("mail")).fence();
-    }
-
-    /** Registers a transaction as earlier versions did. */
-    private void startedByEarlierVersion(int position, String text, NewBranch... first) {
-        String gid = "b-" + TransactionContext.current().key() + "-" + position;
-        NewBranch action = new NewBranch("mail.1", "branch:mail@" + fenceId(),
-                ('"' + text + '"').getBytes(StandardCharsets.UTF_8),
-                first.length == 0 ? List.of() : List.of(MessageMarkers.BRANCH_ID));
-        client.link().begin(new NewTransaction(gid, true, Duration.ZERO, Map.of(),
-                first.length == 0 ? List.of(action) : List.of(first[0], action), TIMEOUT));
-        started.add(gid);
-    }
-
-    private void sentByEarlierVersion(int position, String text) {
-        try (Connection connection = Fence.joining(database).getConnection()) {
-            MessageMarkers markers = new MessageMarkers(local);
-            markers.write("b-" + TransactionContext.current().key() + "-" + position, connection);
-            startedByEarlierVersion(position, text, new NewBranch(MessageMarkers.BRANCH_ID,
-                    "branch:holdfast-commit@" + fenceId(), new byte[0], List.of()));
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    @Test
-    void aConfirmThatIsOpenDuringAnUpgradeStartsNothingTwice() {
-        assertDelivered(order(() -> {
-        }, () -> {
-            if (runs.incrementAndGet() == 1) {
-                startedByEarlierVersion(1, "saga");
-                sentByEarlierVersion(2, "message");
-                throw new OngoingException(AT_ONCE);
-            }
-            start("saga");
-            send("message");
-        }), "saga", "message");
-    }
-
-    @Test
-    void norDoesOneThatSkipsAMessageWhichItHasSent() {
-        assertDelivered(order(() -> {
-        }, () -> {
-            if (runs.incrementAndGet() == 1) {
-                sentByEarlierVersion(1, "message");
-                startedByEarlierVersion(2, "saga");
-                startedByEarlierVersion(3, "saga");
-                throw new OngoingException(AT_ONCE);
-            }
-            start("saga");
-            start("saga");
-            start("new saga");
-        }), "message", "saga", "saga", "new saga");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void norDoesAStepWhoseSagaFollowsAMessage(boolean hasStartedIt) {
-        assertDelivered(book(Fence.steps(database), () -> step("pay", () -> {
-            if (runs.incrementAndGet() == 1) {
-                sentByEarlierVersion(1, "message");
-                if (hasStartedIt) {
-                    startedByEarlierVersion(2, "saga");
-                }
-                throw new OngoingException(AT_ONCE);
-            }
-            send("message");
-            start("saga");
-        })), "saga", "message");
-    }
-
-    @Test
-    void aConfirmAfterAnUpgradeMayRepeatTheContentOfItsTry() {
-        assertDelivered(order(() -> {
-            startedByEarlierVersion(1, "saga");
-            sentByEarlierVersion(2, "message");
-            long sentMillis = System.currentTimeMillis();
-            while (System.currentTimeMillis() <= sentMillis + 1) {
-                Thread.onSpinWait();
-            }
-        }, () -> {
-            start("saga");
-            send("message");
-        }), "saga", "message", "saga", "message");
-    }
-
-    @Test
-    void aConfirmAfterAnUpgradeIsNotMistakenForItsTry() {
-        assertDelivered(order(() -> {
-            startedByEarlierVersion(1, "saga of Try");
-            sentByEarlierVersion(2, "message of Try");
-        }, () -> {
-            start("saga");
-            send("message");
-        }), "saga of Try", "message of Try", "saga", "message");
     }
 }
