@@ -26,6 +26,7 @@ final class CalledTransactions {
     private final @Nullable EarlySnapshot snapshot;
     private final boolean isOneCall;
     private boolean isInCall;
+    private int repositoryQueries;
 
     /**
      * @param snapshot  null unless the transaction has REPEATABLE READ
@@ -73,6 +74,12 @@ final class CalledTransactions {
     static boolean isBetweenCalls() {
         CalledTransactions calls = CURRENT.get();
         return calls != null && !calls.isInCall;
+    }
+
+    /** Whether the running query is that of a repository, whose result is reloaded. */
+    static boolean isInRepositoryQuery() {
+        CalledTransactions calls = CURRENT.get();
+        return calls != null && calls.repositoryQueries > 0;
     }
 
     static @Nullable EntitiesBetweenCalls entities() {
@@ -123,10 +130,17 @@ final class CalledTransactions {
     }
 
     private @Nullable Object proceed(TransactionalCall kind, MethodInvocation call) throws Throwable {
-        Object result = call.proceed();
-        if (entities != null && kind.returnsRows()) {
-            entities.reload(result);
+        if (entities == null || !kind.returnsRows(call.getMethod())) {
+            return call.proceed();
         }
+        Object result;
+        repositoryQueries++;
+        try {
+            result = call.proceed();
+        } finally {
+            repositoryQueries--;
+        }
+        entities.reload(result);
         return result;
     }
 

@@ -2,7 +2,6 @@ package io.holdfast.spring;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +11,7 @@ import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.spi.Status;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.FlushEntityEvent;
@@ -20,11 +20,8 @@ import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.event.spi.MergeContext;
 import org.hibernate.event.spi.MergeEvent;
 import org.hibernate.event.spi.MergeEventListener;
-import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
-import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.dao.support.DataAccessUtils;
-import org.springframework.data.domain.Slice;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -37,10 +34,13 @@ final class EntitiesBetweenCalls {
 
     /** A flush examines every entity, so a loop that saves more would take quadratic time. */
     private static final int MAX_FLUSHED_BY_SAVE = 500;
+    /** Each costs a query. */
+    private static final int MAX_RELOADED_BEFORE_QUERY = 32;
     private static final StackWalker STACK = StackWalker.getInstance();
 
     /** The call in which each entity was last read or inserted. */
     private final Map<Object, Long> readIn = new IdentityHashMap<>();
+    private final EntityReloads reloads = new EntityReloads();
     private long call;
     private long firstLoadingCall = Long.MAX_VALUE;
     private long lastBypassingCall;
@@ -58,15 +58,21 @@ final class EntitiesBetweenCalls {
         events.appendListeners(EventType.INIT_COLLECTION, event -> {
             EntitiesBetweenCalls entities = CalledTransactions.entities();
             if (entities != null && entities.hasEarlierCalls() && event.getCollection().wasInitialized()) {
-                entities.reload(elementsOf(event.getCollection()).toList(), event.getSession());
+                entities.reload(EntityGraph.elementsOf(event.getCollection()), event.getSession());
+            }
+        });
+        events.appendListeners(EventType.AUTO_FLUSH, event -> {
+            EntitiesBetweenCalls entities = CalledTransactions.entities();
+            if (entities != null && entities.hasEarlierCalls() && !CalledTransactions.isInRepositoryQuery()) {
+                entities.beforeQuery(event.getQuerySpaces(), event.getSession());
             }
         });
         events.prependListeners(EventType.MERGE, new MergeEventListener() {
             @Override
             public void onMerge(MergeEvent event) {
                 EntitiesBetweenCalls entities = CalledTransactions.entities();
-                if (entities != null && entities.running == TransactionalCall.ENTITY_WRITE) {
-                    ImmutableEntities.beforeMerge(event.getOriginal(), event.getSession());
+                if (entities != null) {
+                    entities.beforeMerge(event.getOriginal(), event.getSession());
                 }
             }
 
@@ -123,7 +129,7 @@ final class EntitiesBetweenCalls {
 
     /** The flush of the commit would come too late for {@link #beforeUpdate}. */
     void afterLastCall() {
-        if (readIn.values().stream().anyMatch(read -> read < lastBypassingCall)) {
+        if (reloads.hasOutdated() || readIn.values().stream().anyMatch(read -> read < lastBypassingCall)) {
             flush(Integer.MAX_VALUE);
         }
     }
@@ -178,27 +184,60 @@ final class EntitiesBetweenCalls {
             return;
         }
         for (SharedSessionContractImplementor session : sessions()) {
-            reload(rowsOf(result), session);
+            reload(RepositoryRows.in(result), session);
         }
     }
 
-    /** Any other {@code Iterable} may be readable only once. */
-    private static List<?> rowsOf(@Nullable Object result) {
-        return result instanceof Iterable && !(result instanceof Collection || result instanceof Slice)
+    /** Hibernate does not report the rows of a query that it has in its session, so this reloads the entities of its tables beforehand. */
+    private void beforeQuery(@Nullable Set<?> tables, SharedSessionContractImplementor session) {
+        List<Object> candidates = tables == null
                 ? List.of()
-                : QueryResult.rowsOf(result);
+                : readIn.entrySet().stream()
+                        .filter(read -> read.getValue() < lastBypassingCall).map(Map.Entry::getKey)
+                        .filter(entity -> isStoredIn(tables, session.getPersistenceContextInternal().getEntry(entity)))
+                        .limit(MAX_RELOADED_BEFORE_QUERY + 1L).toList();
+        if (candidates.size() <= MAX_RELOADED_BEFORE_QUERY) {
+            // They do not count as read, because the query may be about to wait for their locks.
+            update(ofEarlierCalls(candidates, session), session);
+        }
+    }
+
+    private static boolean isStoredIn(Set<?> tables, @Nullable EntityEntry entry) {
+        return entry != null && Stream.of(entry.getPersister().getPropertySpaces()).anyMatch(tables::contains);
+    }
+
+    private void beforeMerge(Object original, SharedSessionContractImplementor session) {
+        Object entity = Hibernate.isInitialized(original) ? Hibernate.unproxy(original) : original;
+        EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
+        if (entry != null && entry.getStatus() == Status.READ_ONLY && entry.getPersister().isMutable()
+                && readIn.getOrDefault(entity, call) < call) {
+            // Hibernate saves a detached entity, but ignores a read-only one.
+            ((Session) session).evict(entity);
+        } else if (running == TransactionalCall.ENTITY_WRITE) {
+            ImmutableEntities.beforeMerge(original, session);
+        }
     }
 
     /** With the entities that they refer to. Returns those whose rows are deleted. */
-    private List<Object> reload(List<?> rows, SharedSessionContractImplementor session) {
+    private List<Object> reload(Collection<?> rows, SharedSessionContractImplementor session) {
         List<Object> earlier = ofEarlierCalls(rows, session);
-        if (earlier.isEmpty()) {
+        earlier.forEach(entity -> readIn.put(entity, call));
+        return update(earlier, session);
+    }
+
+    private List<Object> ofEarlierCalls(Collection<?> rows, SharedSessionContractImplementor session) {
+        return EntityGraph.from(rows, session).stream().map(EntityGraph.Node::entity)
+                .filter(entity -> readIn.getOrDefault(entity, call) != call).toList();
+    }
+
+    private List<Object> update(List<Object> entities, SharedSessionContractImplementor session) {
+        if (entities.isEmpty()) {
             return List.of();
         }
         isComparing = true;
         try (StoredCopies copies = new StoredCopies(session)) {
             List<Object> deleted = new ArrayList<>();
-            for (Object entity : earlier) {
+            for (Object entity : entities) {
                 EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
                 Object copy = entry == null ? null : copies.of(entry);
                 if (entry == null || copy == null) {
@@ -206,10 +245,11 @@ final class EntitiesBetweenCalls {
                     deleted.add(entity);
                     continue;
                 }
-                if (readOnly != null && !EntityState.isChanged(entity, entry, session)) {
+                if (readOnly != null
+                        && !(EntityState.isLoaded(entry) && EntityState.isChanged(entity, entry, session))) {
                     readOnly.add(entity);
                 }
-                update(entity, entry, copy, session);
+                reloads.reload(entity, entry, copy, session);
             }
             return deleted;
         } finally {
@@ -222,71 +262,19 @@ final class EntitiesBetweenCalls {
         return entity == Hibernate.unproxy(row);
     }
 
-    /** Finds the entities of earlier calls among these and their loaded associations, and counts them as read in this one. */
-    private List<Object> ofEarlierCalls(List<?> rows, SharedSessionContractImplementor session) {
-        List<Object> earlier = new ArrayList<>();
-        Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
-        List<@Nullable Object> reached = new ArrayList<>(rows);
-        for (int next = 0; next < reached.size(); next++) {
-            Object value = reached.get(next);
-            Object entity = value == null || !Hibernate.isInitialized(value) ? null : Hibernate.unproxy(value);
-            EntityEntry entry = entity == null || !readIn.containsKey(entity) || !visited.add(entity)
-                    ? null
-                    : session.getPersistenceContextInternal().getEntry(entity);
-            if (entity != null && entry != null && EntityState.isLoaded(entry)) {
-                if (!Long.valueOf(call).equals(readIn.put(entity, call))) {
-                    earlier.add(entity);
-                }
-                addAssociations(entity, entry.getPersister(), reached);
-            }
-        }
-        return earlier;
-    }
-
-    private static void addAssociations(Object entity, EntityPersister persister, List<@Nullable Object> reached) {
-        Object[] values = persister.getValues(entity);
-        for (int i = 0; i < values.length; i++) {
-            if (persister.getPropertyTypes()[i].isEntityType()) {
-                reached.add(values[i]);
-            } else if (persister.getPropertyTypes()[i].isCollectionType() && Hibernate.isInitialized(values[i])) {
-                elementsOf(values[i]).forEach(reached::add);
-            }
-        }
-    }
-
-    private static Stream<?> elementsOf(@Nullable Object collection) {
-        return collection instanceof Map<?, ?> map
-                ? map.values().stream()
-                : collection instanceof Collection<?> elements ? elements.stream() : Stream.empty();
-    }
-
-    /** An entity with a newer version gets its values, but a later update of it still fails: the operation may have used the earlier ones. */
-    private static void update(Object entity, EntityEntry entry, Object copy,
-            SharedSessionContractImplementor session) {
-        EntityPersister persister = entry.getPersister();
-        ReplacedAttributes replaced = new ReplacedAttributes(session, "a later query");
-        replaced.note(entity, persister);
-        boolean isMerged = EntityState.merge(entity, entry, copy, session);
-        if (!isMerged || !EntityState.hasSameAssociations(entity, copy, persister, session)) {
-            if (!EntityState.hasOtherVersion(entry, copy) && !EntityState.isChanged(entity, entry, session)
-                    && !(persister.hasCascades() && StaleEntities.hasChanges(session))) {
-                ((Session) session).refresh(entity);
-            } else if (!isMerged) {
-                throw conflict(entry);
-            }
-        }
-        replaced.watch();
-    }
-
     /** The safeguard for an entity that a call has got in another way, such as an argument or a query of the {@code EntityManager}. */
     private void beforeUpdate(FlushEntityEvent event) {
         Object entity = event.getEntity();
         EntityEntry entry = event.getEntityEntry();
         SharedSessionContractImplementor session = event.getSession();
-        if (readOnly != null && !isComparing) {
+        if (isComparing) {
+            return;
+        }
+        if (readOnly != null) {
             readOnly.requireUnchanged(entity, session);
         }
-        if (isComparing || readIn.getOrDefault(entity, call) >= lastBypassingCall || !EntityState.isLoaded(entry)
+        reloads.requireCurrentVersion(entity, entry, session);
+        if (readIn.getOrDefault(entity, call) >= lastBypassingCall || !EntityState.isLoaded(entry)
                 || !EntityState.isChanged(entity, entry, session)) {
             return;
         }
@@ -295,16 +283,10 @@ final class EntitiesBetweenCalls {
         try (StoredCopies copies = new StoredCopies(session)) {
             Object copy = copies.of(entry);
             if (copy != null && !EntityState.merge(entity, entry, copy, session)) {
-                throw conflict(entry);
+                throw EntityReloads.conflict(entry);
             }
         } finally {
             isComparing = false;
         }
-    }
-
-    private static OptimisticLockingFailureException conflict(EntityEntry entry) {
-        return new OptimisticLockingFailureException("the operation has changed " + entry.getEntityName() + " "
-                + entry.getId() + ", whose row has changed since an earlier call loaded it. All calls of an operation"
-                + " share one session: load the entity with find or a repository before you change it");
     }
 }

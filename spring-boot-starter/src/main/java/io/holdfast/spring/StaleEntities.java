@@ -54,7 +54,7 @@ final class StaleEntities {
                         && hasChanges(session));
     }
 
-    static boolean hasChanges(SharedSessionContractImplementor session) {
+    private static boolean hasChanges(SharedSessionContractImplementor session) {
         return loadedBy(session).entrySet().stream()
                 .anyMatch(one -> EntityState.isChanged(one.getKey(), one.getValue(), session));
     }

@@ -67,7 +67,8 @@ enum TransactionalCall {
         return this == WRITING_METHOD || this == MODIFYING_QUERY;
     }
 
-    boolean returnsRows() {
-        return this == QUERY || this == MODIFYING_QUERY;
+    /** Whether its result can be examined, which that of a stream cannot. */
+    boolean returnsRows(Method method) {
+        return (this == QUERY || this == MODIFYING_QUERY) && method.getReturnType() != Stream.class;
     }
 }

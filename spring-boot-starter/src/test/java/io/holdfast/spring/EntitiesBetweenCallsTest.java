@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.api.Operation;
+import jakarta.persistence.CascadeType;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embedded;
 import jakarta.persistence.Entity;
@@ -12,6 +13,9 @@ import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
+import jakarta.persistence.PostLoad;
+import jakarta.persistence.QueryHint;
+import jakarta.persistence.Transient;
 import jakarta.persistence.Version;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,16 +24,23 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.hibernate.annotations.Immutable;
+import org.hibernate.annotations.Subselect;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.data.domain.ScrollPosition;
+import org.springframework.data.domain.Window;
 import org.springframework.data.jpa.repository.JpaRepository;
 import org.springframework.data.jpa.repository.Modifying;
 import org.springframework.data.jpa.repository.Query;
+import org.springframework.data.jpa.repository.QueryHints;
 import org.springframework.data.jpa.repository.support.JpaRepositoryFactoryBean;
 import org.springframework.data.querydsl.EntityPathResolver;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -49,7 +60,7 @@ class EntitiesBetweenCallsTest extends JpaApplication {
         public Instant used = Instant.EPOCH;
         @ElementCollection
         public List<String> notes = new ArrayList<>();
-        @OneToMany(mappedBy = "wallet")
+        @OneToMany(mappedBy = "wallet", cascade = CascadeType.ALL)
         public List<Card> cards = new ArrayList<>();
     }
 
@@ -63,6 +74,8 @@ class EntitiesBetweenCallsTest extends JpaApplication {
         @ManyToOne
         public @Nullable Wallet wallet;
         public @Nullable Long owner;
+        @ElementCollection
+        public List<Integer> limits = new ArrayList<>();
         @ManyToOne
         @JoinColumn(name = "owner", insertable = false, updatable = false)
         public @Nullable Wallet ownerWallet;
@@ -73,6 +86,13 @@ class EntitiesBetweenCallsTest extends JpaApplication {
         @Id
         public long id = 1;
         public final int cents;
+        @Transient
+        public int doubled;
+
+        @PostLoad
+        void compute() {
+            doubled = 2 * cents;
+        }
 
         Coupon() {
             this(0);
@@ -83,11 +103,41 @@ class EntitiesBetweenCallsTest extends JpaApplication {
         }
     }
 
+    @Entity(name = "Balance")
+    @Immutable
+    @Subselect("select id, cents from Wallet")
+    static class Balance {
+        @Id
+        public long id;
+        public int cents;
+    }
+
+    public record Row(Wallet wallet, long id) {}
+
+    public interface Summary {
+        @Value("#{target.balance.cents}")
+        int getCents();
+    }
+
     interface Coupons extends JpaRepository<Coupon, Long> {}
 
     interface Wallets extends JpaRepository<Wallet, Long> {
         @Query(value = "select * from Wallet for update", nativeQuery = true)
         Wallet lock();
+
+        @Query("from Wallet")
+        @QueryHints(@QueryHint(name = "org.hibernate.readOnly", value = "true"))
+        Wallet readOnly();
+
+        @Query("select new io.holdfast.spring.EntitiesBetweenCallsTest$Row(w, w.id) from Wallet w")
+        Row row();
+
+        Summary findSummaryById(long id);
+
+        Window<Wallet> findFirst5ByOrderById(ScrollPosition position);
+
+        @Query("from Wallet")
+        Stream<Wallet> stream();
 
         @Query("from Card")
         List<Card> cards();
@@ -130,7 +180,8 @@ class EntitiesBetweenCallsTest extends JpaApplication {
     private final JdbcTemplate sql = new JdbcTemplate(pool);
 
     private void check(String response, int balance, Program program) {
-        application(Wallet.class, Card.class, Coupon.class).withUserConfiguration(Advice.class).withBean(Service.class)
+        application(Wallet.class, Card.class, Coupon.class, Balance.class).withUserConfiguration(Advice.class)
+                .withBean(Service.class)
                 .run(context -> {
                     EntityManager entities = entities(context);
                     Calls calls = new Calls(context.getBean(Service.class), repository(context, Wallets.class),
@@ -344,6 +395,82 @@ class EntitiesBetweenCallsTest extends JpaApplication {
             calls.coupons.save(new Coupon(0));
             calls.wallet().balance.cents += coupon.cents;
             assertThat(sql.queryForObject("select cents from Coupon", Integer.class)).isZero();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theReadOnlyHintOfAnEarlierCallHidesNoChange(boolean isSaved) {
+        check("Done", 30, calls -> {
+            Wallet wallet = calls.wallets.readOnly();
+            if (isSaved) {
+                wallet.balance.cents += 30;
+                calls.wallets.save(wallet);
+            } else {
+                calls.service.write(() -> calls.wallet().balance.cents += 30);
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"view", "hint", "row", "projection", "window", "stream", "entity manager"})
+    void everyKindOfQuerySeesAnEarlierWrite(String kind) {
+        check("Done", 30, calls -> {
+            Supplier<Integer> query = () -> switch (kind) {
+                case "view" -> calls.entities.find(Balance.class, 1L).cents;
+                case "hint" -> calls.wallets.readOnly().balance.cents;
+                case "row" -> calls.wallets.row().wallet().balance.cents;
+                case "projection" -> calls.wallets.findSummaryById(1).getCents();
+                case "window" ->
+                    calls.wallets.findFirst5ByOrderById(ScrollPosition.offset()).getContent().get(0).balance.cents;
+                case "stream" -> {
+                    try (Stream<Wallet> all = calls.wallets.stream()) {
+                        yield all.mapToInt(wallet -> wallet.balance.cents).sum();
+                    }
+                }
+                default -> calls.entities.createQuery("from Wallet", Wallet.class).getSingleResult().balance.cents;
+            };
+            assertThat(calls.service.read(query)).isZero();
+            calls.wallets.credit();
+            assertThat(calls.service.read(query)).isEqualTo(30);
+        });
+    }
+
+    @Test
+    void aCallbackComputesItsFieldAgain() {
+        check("Done", 0, calls -> {
+            sql.update("insert into Coupon (id, cents) values (1, 30)");
+            calls.coupons.findById(1L);
+            sql.update("update Coupon set cents = 5");
+            assertThat(calls.coupons.findById(1L).orElseThrow().doubled).isEqualTo(10);
+        });
+    }
+
+    @Test
+    void aCollectionIsReloadedDespiteANewVersionOrAnUnrelatedChange() {
+        check("Done", 30, calls -> {
+            assertThat(calls.entities.find(Card.class, 1L).limits).isEmpty();
+            assertThat(calls.wallet().notes).isEmpty();
+            sql.update("insert into Wallet_notes values (1, 'paid')");
+            sql.update("insert into Card_limits (Card_id, limits) values (1, 7)");
+            sql.update("update Card set version = 3");
+            calls.service.write(() -> {
+                calls.entities.persist(new Coupon(5));
+                assertThat(calls.entities.find(Card.class, 1L).limits).containsExactly(7);
+                assertThat(calls.wallet().notes).containsExactly("paid");
+                calls.wallet().balance.cents = 30;
+            });
+        });
+    }
+
+    @Test
+    void aStaleCollectionOfAChangedEntityFails() {
+        check("whose row has changed", 0, calls -> {
+            Wallet wallet = calls.wallet();
+            assertThat(wallet.notes).isEmpty();
+            sql.update("insert into Wallet_notes values (1, 'paid')");
+            wallet.balance.cents = 30;
+            calls.wallet();
         });
     }
 }

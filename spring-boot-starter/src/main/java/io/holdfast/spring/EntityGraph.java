@@ -1,0 +1,64 @@
+package io.holdfast.spring;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.hibernate.Hibernate;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.spi.Status;
+import org.hibernate.type.CompositeType;
+import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
+
+/** Follows the associations of entities as far as their session has loaded them. */
+final class EntityGraph {
+
+    record Node(Object entity, EntityEntry entry) {}
+
+    private EntityGraph() {
+    }
+
+    /** The entities with a row among these values and their associations, nearest first. */
+    static List<Node> from(Collection<?> values, SharedSessionContractImplementor session) {
+        List<Node> nodes = new ArrayList<>();
+        Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+        List<@Nullable Object> reached = new ArrayList<>(values);
+        for (int next = 0; next < reached.size(); next++) {
+            Object value = reached.get(next);
+            Object entity = value == null || !Hibernate.isInitialized(value) ? null : Hibernate.unproxy(value);
+            EntityEntry entry = entity == null || !visited.add(entity)
+                    ? null
+                    : session.getPersistenceContextInternal().getEntry(entity);
+            if (entity != null && entry != null
+                    && (EntityState.isLoaded(entry) || entry.getStatus() == Status.READ_ONLY)) {
+                nodes.add(new Node(entity, entry));
+                add(entry.getPersister().getValues(entity), entry.getPersister().getPropertyTypes(), reached);
+            }
+        }
+        return nodes;
+    }
+
+    private static void add(@Nullable Object[] values, Type[] types, List<@Nullable Object> reached) {
+        for (int i = 0; i < values.length; i++) {
+            Object value = values[i];
+            if (types[i].isEntityType()) {
+                reached.add(value);
+            } else if (types[i].isCollectionType() && Hibernate.isInitialized(value)) {
+                reached.addAll(elementsOf(value));
+            } else if (value != null && types[i] instanceof CompositeType embedded && !embedded.isAnyType()) {
+                add(embedded.getPropertyValues(value), embedded.getSubtypes(), reached);
+            }
+        }
+    }
+
+    static Collection<?> elementsOf(@Nullable Object collection) {
+        return collection instanceof Map<?, ?> map
+                ? map.values()
+                : collection instanceof Collection<?> elements ? elements : List.of();
+    }
+}

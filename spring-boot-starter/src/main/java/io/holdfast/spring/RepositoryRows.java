@@ -1,0 +1,56 @@
+package io.holdfast.spring;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.hibernate.proxy.HibernateProxy;
+import org.jspecify.annotations.Nullable;
+import org.springframework.data.projection.TargetAware;
+import org.springframework.data.util.Streamable;
+import org.springframework.util.ReflectionUtils;
+
+/** Finds the objects in the result of a repository that may be entities. Loaded only if Spring Data is present. */
+final class RepositoryRows {
+
+    private static final ClassValue<List<Field>> REFERENCES = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            List<Field> fields = new ArrayList<>();
+            ReflectionUtils.doWithFields(type, fields::add, field -> !Modifier.isStatic(field.getModifiers())
+                    && field.getType().getClassLoader() != null && field.trySetAccessible());
+            return fields;
+        }
+    };
+
+    private RepositoryRows() {
+    }
+
+    /** The rows, and what their projections refer to. */
+    static List<@Nullable Object> in(@Nullable Object result) {
+        List<@Nullable Object> found = new ArrayList<>();
+        // Any other Iterable may be readable only once.
+        if (!(result instanceof Iterable) || result instanceof Collection || result instanceof Streamable) {
+            QueryResult.rowsOf(result).forEach(row -> add(row, found));
+        }
+        return found;
+    }
+
+    private static void add(@Nullable Object row, List<@Nullable Object> found) {
+        if (row instanceof TargetAware projection) {
+            add(projection.getTarget(), found);
+        } else if (row instanceof Object[] columns) {
+            found.addAll(Arrays.asList(columns));
+        } else if (row instanceof Map<?, ?> columns) {
+            found.addAll(columns.values());
+        } else if (row != null) {
+            found.add(row);
+            if (!(row instanceof HibernateProxy)) {
+                REFERENCES.get(row.getClass()).forEach(field -> found.add(ReflectionUtils.getField(field, row)));
+            }
+        }
+    }
+}
