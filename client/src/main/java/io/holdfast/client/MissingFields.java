@@ -23,7 +23,7 @@ final class MissingFields {
     }
 
     /**
-     * A value that another release has renamed would be read as null, 0 or false.
+     * A value that another release has renamed would be read as null, 0, false or a default.
      *
      * @param written the value that was read, as this release would send it
      * @param reader  reads a payload, and returns all fields of its value
@@ -39,7 +39,7 @@ final class MissingFields {
             for (String name : sent.at(part).propertyNames()) {
                 if (known.at(part).has(name)) {
                     refuseIn(part.appendProperty(name));
-                } else if (!isEmpty(sent.at(part).path(name)) && !isAlias(part, name)) {
+                } else if (!sent.at(part).path(name).isNull() && !isAlias(part, name)) {
                     known.at(part).propertyNames().stream().filter(missing -> mayHaveBeen(part, missing, name))
                             .findFirst()
                             .ifPresent(missing -> {
@@ -53,20 +53,31 @@ final class MissingFields {
             }
         }
 
-        /** Whether a field that was not sent is empty without this one. */
+        /** Whether a field that was not sent has its value from this one. */
         private boolean isAlias(JsonPointer part, String unknown) {
             JsonNode without = readWith(part, object -> object.remove(unknown));
             return known.at(part).properties().stream().anyMatch(field -> !sent.at(part).has(field.getKey())
-                    && !isEmpty(field.getValue()) && isEmpty(without.path(field.getKey())));
+                    && !field.getValue().equals(without.path(field.getKey()))
+                    && (isEmpty(without.path(field.getKey()))
+                            || field.getValue().equals(readAs(part, field.getKey(), unknown))));
         }
 
         /** A sender that omits a null may not have had another field, so only a lost number counts then. */
         private boolean mayHaveBeen(JsonPointer part, String missing, String unknown) {
             JsonNode value = sent.at(part).path(unknown);
-            return !sent.at(part).has(missing) && isEmpty(known.at(part).path(missing))
-                    && (value.isNumber() || written.at(part).has(missing))
-                    && readWith(part, object -> object.set(missing, value)).path(missing).getNodeType() == value
-                            .getNodeType();
+            JsonNode instead = known.at(part).path(missing);
+            if (sent.at(part).has(missing) || isEmpty(value) && isEmpty(instead)
+                    || !(value.isNumber() || written.at(part).has(missing))) {
+                return false;
+            }
+            JsonNode renamed = readAs(part, missing, unknown);
+            return renamed.getNodeType() == value.getNodeType() && !renamed.equals(instead)
+                    && renamed.equals(readAs(part, missing, unknown));
+        }
+
+        /** The value of a field if it had been sent in place of an unknown one. */
+        private JsonNode readAs(JsonPointer part, String field, String unknown) {
+            return readWith(part, object -> object.set(field, object.remove(unknown))).path(field);
         }
 
         /** A missing node if the changed payload does not fit the type. */

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,5 +59,21 @@ class RenamedFieldsTest {
         assertThat(read("{\"account\":\"a\",\"isExpress\":true,\"note\":\"b\"}", Refund.class)).asString()
                 .contains("amount=null");
         assertThat(read("{\"amount\":1,\"note\":\"b\"}", Transfer.class)).asString().contains("amount=1");
+    }
+
+    record Payment(long amount, @JsonAlias("unit") String currency, int quantity) {
+        Payment {
+            currency = Objects.requireNonNullElse(currency, "EUR");
+            quantity = Math.max(quantity, 1);
+        }
+    }
+
+    @Test
+    void aDefaultHidesNoRenaming() {
+        assertThatThrownBy(() -> read("{\"amount\":1,\"code\":\"USD\",\"quantity\":1}", Payment.class))
+                .hasStackTraceContaining("lacks the field currency");
+        assertThatThrownBy(() -> read("{\"amount\":1,\"currency\":\"USD\",\"qty\":5}", Payment.class))
+                .hasStackTraceContaining("lacks the field quantity");
+        assertThat(read("{\"amount\":1,\"unit\":\"USD\"}", Payment.class)).asString().contains("currency=USD");
     }
 }
