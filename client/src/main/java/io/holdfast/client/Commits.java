@@ -34,6 +34,9 @@ public interface Commits {
         /** @throws IllegalStateException if the marker has not survived until now, so that the transaction must roll back */
         void requireMarker(Connection transaction);
 
+        /** @throws IllegalStateException if the marker has survived a rollback to a savepoint, so that the transaction must roll back */
+        void requireNoMarker(Connection transaction) throws SQLException;
+
         /** Submits the message to the coordinator, unless that has happened. If it throws, the transaction must roll back. */
         void submit();
 

@@ -59,6 +59,13 @@ final class OutgoingMessage implements Commits.Part {
     }
 
     @Override
+    public void requireNoMarker(Connection transaction) throws SQLException {
+        if (hasOwnMarker) {
+            check.markers().requireRolledBack(gid, transaction);
+        }
+    }
+
+    @Override
     public String gid() {
         return gid;
     }

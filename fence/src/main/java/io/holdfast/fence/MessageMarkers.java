@@ -142,6 +142,14 @@ public final class MessageMarkers {
                 + " With read/write splitting, the reads of a transaction have to use the primary", failure);
     }
 
+    /** @throws IllegalStateException if the rollback to a savepoint has not removed a marker, and thus not the writes of its sender */
+    public void requireRolledBack(String gid, Connection transaction) throws SQLException {
+        if (fence instanceof InDatabase<?> && mayExist(gid, transaction)) {
+            throw new IllegalStateException("the rollback to a savepoint has not removed message " + gid + " and the"
+                    + " writes before it. ShardingSphere can lose the outer one of two savepoints: nest only one level");
+        }
+    }
+
     /** @throws IllegalStateException if the marker and the data of the sender would be committed one after the other */
     public static void requireAtomic(String gid, Connection transaction) throws SQLException {
         ShardedConnections.requireAtomic(transaction, "the transaction that sends a message (" + gid + ")");

@@ -311,6 +311,12 @@ final class SpringCommits implements Commits {
                 requireAtomic();
                 message.requireMarker(connection);
                 message.submit();
+            } else if (markers().stream().noneMatch(sentAgain -> sentAgain.message.gid().equals(message.gid()))) {
+                try {
+                    message.requireNoMarker(connection);
+                } catch (SQLException e) {
+                    throw notTaken(e);
+                }
             }
         }
 

@@ -15,15 +15,19 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.PostPersist;
 import jakarta.persistence.Transient;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ContextConsumer;
@@ -31,6 +35,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
@@ -256,6 +261,30 @@ class MessagePhasesTest {
                         }
                     })));
             assertThat(refusals).singleElement().asString().contains("has rolled back message");
+        }
+    }
+
+    @Test
+    void aSavepointThatTheDriverHasLostFailsTheCommit() {
+        try (HikariDataSource pool = pool(3, true)) {
+            DataSource forgetful = new DelegatingDataSource(pool) {
+                @Override
+                public Connection getConnection() throws SQLException {
+                    ProxyFactory proxy = new ProxyFactory(Connection.class,
+                            (MethodInterceptor) call -> call.getMethod().getName().equals("rollback")
+                                    && call.getArguments().length == 1 ? null : call.proceed());
+                    proxy.setTarget(super.getConnection());
+                    return (Connection) proxy.getProxy();
+                }
+            };
+            PlatformTransactionManager manager = new DataSourceTransactionManager(forgetful);
+            TransactionTemplate transaction = new TransactionTemplate(manager);
+            transaction.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+            run(forgetful, manager, context -> assertThat(catchThrowable(() -> transaction.executeWithoutResult(
+                    outer -> transaction.executeWithoutResult(inner -> {
+                        context.getBean(Sender.class).send("credit");
+                        inner.setRollbackOnly();
+                    })))).hasMessageContaining("has not removed message"));
         }
     }
 
