@@ -148,6 +148,11 @@ public class HoldfastAutoConfiguration {
         }
 
         @Bean
+        static SpringCaches holdfastSpringCaches(ListableBeanFactory beans) {
+            return new SpringCaches(beans);
+        }
+
+        @Bean
         static TransactionalListeners holdfastTransactionalListeners() {
             return new TransactionalListeners();
         }
@@ -162,6 +167,11 @@ public class HoldfastAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = {"org.springframework.orm.jpa.EntityManagerHolder", "org.hibernate.Session"})
     static class Entities {
+
+        @Bean
+        static BeanPostProcessor holdfastStatementsOfHibernate(Environment environment) {
+            return new StatementsOfHibernate(ChecksBodyWrites.isOn(environment));
+        }
 
         @Bean
         static RepositoriesBetweenSteps holdfastRepositoriesBetweenSteps() {
@@ -186,12 +196,6 @@ public class HoldfastAutoConfiguration {
         }
 
         @Bean
-        @ConditionalOnClass(name = {"org.springframework.orm.jpa.EntityManagerHolder", "org.hibernate.Session"})
-        static BeanPostProcessor holdfastStatementsOfHibernate() {
-            return new StatementsOfHibernate();
-        }
-
-        @Bean
         @ConditionalOnClass(name = "org.apache.ibatis.plugin.Interceptor")
         static BeanPostProcessor holdfastBodyWritesOfMyBatis() {
             return new BodyWritesOfMyBatis();
@@ -207,7 +211,11 @@ public class HoldfastAutoConfiguration {
     static final class ChecksBodyWrites implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            String off = context.getEnvironment().getProperty(DeclarationChecks.SETTING, "").strip();
+            return isOn(context.getEnvironment());
+        }
+
+        static boolean isOn(Environment environment) {
+            String off = environment.getProperty(DeclarationChecks.SETTING, "").strip();
             return !off.equals("off") && !off.contains(BodyWrites.CODE);
         }
     }

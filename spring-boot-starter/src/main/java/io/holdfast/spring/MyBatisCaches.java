@@ -24,6 +24,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class MyBatisCaches implements TransactionSynchronization {
 
     private final Set<Cache> published = new HashSet<>();
+    private final Set<Cache> written = new HashSet<>();
     private final boolean isXa;
 
     private MyBatisCaches(boolean isXa) {
@@ -53,7 +54,7 @@ final class MyBatisCaches implements TransactionSynchronization {
                     + " the XA Try is prepared, before its outcome is known. Remove the cache from this mapper, or give"
                     + " the branch a Confirm and a Cancel");
         }
-        published.add(statement.getCache());
+        written.add(statement.getCache());
     }
 
     /** Before MyBatis unbinds its sessions. */
@@ -80,6 +81,8 @@ final class MyBatisCaches implements TransactionSynchronization {
 
     @Override
     public void afterCompletion(int status) {
+        // MyBatis clears them before the commit, when another thread can still cache the old rows.
+        written.forEach(Cache::clear);
         if (status != STATUS_COMMITTED) {
             published.forEach(Cache::clear);
         }

@@ -11,6 +11,9 @@ import org.apache.ibatis.plugin.Signature;
 import org.apache.ibatis.session.ResultHandler;
 import org.apache.ibatis.session.RowBounds;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Gives a query of MyBatis an empty session cache if it has a transaction only because of a fence. Without one it would have a session of its
@@ -34,6 +37,18 @@ final class QueriesBetweenCalls implements Interceptor {
         if (CalledTransactions.isBetweenCalls()) {
             ((Executor) invocation.getTarget()).clearLocalCache();
         }
+        if (invocation.getArgs()[0] instanceof MappedStatement query && query.getCache() != null
+                && query.isUseCache()) {
+            invocation.getArgs()[0] = withoutSecondLevelCache(query);
+        }
         return invocation.proceed();
+    }
+
+    /** That cache would get the result at the commit of the fence, when later calls have changed the row or the object. */
+    private static MappedStatement withoutSecondLevelCache(MappedStatement query) {
+        MappedStatement copy = BeanUtils.instantiateClass(MappedStatement.class);
+        ReflectionUtils.shallowCopyFieldState(query, copy);
+        new DirectFieldAccessor(copy).setPropertyValue("useCache", false);
+        return copy;
     }
 }

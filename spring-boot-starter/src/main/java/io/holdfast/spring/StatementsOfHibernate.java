@@ -13,6 +13,13 @@ import org.springframework.util.ClassUtils;
 /** Checks the statements of Hibernate, whose native queries can write without a transaction, as {@code update ... returning} does. */
 final class StatementsOfHibernate implements BeanPostProcessor {
 
+    private final boolean checksWrites;
+
+    /** @param checksWrites whether {@link BodyWrites} is switched on */
+    StatementsOfHibernate(boolean checksWrites) {
+        this.checksWrites = checksWrites;
+    }
+
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
         if (bean instanceof AbstractEntityManagerFactoryBean factory) {
@@ -20,16 +27,18 @@ final class StatementsOfHibernate implements BeanPostProcessor {
             StatementInspector own = inspector(properties.get(AvailableSettings.STATEMENT_INSPECTOR),
                     factory.getBeanClassLoader());
             properties.put(AvailableSettings.STATEMENT_INSPECTOR, (StatementInspector) sql -> {
-                check(sql);
+                if (checksWrites) {
+                    checkWrite(sql);
+                }
+                CalledTransactions.beforeStatement(sql);
                 return own == null ? sql : own.inspect(sql);
             });
         }
         return bean;
     }
 
-    private static void check(String sql) {
+    private static void checkWrite(String sql) {
         BodyWrites.check(sql);
-        CalledTransactions.beforeStatement(sql);
         if (RecordedSteps.isBetweenSteps() && SqlText.mayChangeData(sql)) {
             throw BetweenSteps.refusal();
         }

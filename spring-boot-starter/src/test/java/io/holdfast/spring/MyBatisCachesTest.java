@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.Holdfast;
+import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.CacheNamespace;
@@ -31,6 +32,32 @@ class MyBatisCachesTest {
 
         @Select("<script>select free from stock <if test='true'>where held = 0</if></script>")
         int free();
+
+        @Select("select free from stock")
+        Map<String, Integer> row();
+    }
+
+    @Test
+    void anOperationPublishesNoResultThatItHasChanged() throws Exception {
+        DataSource database = Databases.fresh();
+        SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
+        factory.setDataSource(database);
+        SqlSessionFactory sessions = Objects.requireNonNull(factory.getObject());
+        sessions.getConfiguration().addMapper(StockMapper.class);
+        StockMapper mapper = new SqlSessionTemplate(sessions).getMapper(StockMapper.class);
+
+        Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=embedded")
+                .withBean(DataSource.class, () -> database).withBean(MyBatisPlugins.class)
+                .withBean(SqlSessionFactory.class, () -> sessions)
+                .withBean(Warehouse.class, () -> new Warehouse(database) {
+                    @Override
+                    public void reserve(String item) {
+                        mapper.row().put("FREE", 0);
+                    }
+                }).run(context -> {
+                    context.getBean(Holdfast.class).tcc().and(context.getBean(Stock.class)::reserve, "tea").run().get();
+                    assertThat(mapper.row()).containsEntry("FREE", 5);
+                });
     }
 
     @ParameterizedTest
