@@ -79,7 +79,7 @@ final class XaTry {
     void beforeMethod() throws SQLException {
         xa.beforeMethod(connection);
         isMethodRunning = true;
-        locks = xa instanceof MariaDbXa ? new UnmodifiedLocks() : null;
+        locks = xa instanceof MariaDbXa ? new UnmodifiedLocks(() -> UnmodifiedLocks.changedRowsOf(connection)) : null;
     }
 
     void beforeStatement(String sql) {
@@ -116,10 +116,11 @@ final class XaTry {
             if (stage != Stage.OPEN || isSelfDeadlocked()) {
                 throw CommitVerification.ended(call, null);
             }
-            CommitVerification.verify(connection, call, same -> xa.complete(same, branch.rows(), call));
+            // Before the fence updates its own row.
             if (locks != null) {
                 locks.requireNone();
             }
+            CommitVerification.verify(connection, call, same -> xa.complete(same, branch.rows(), call));
             xa.prepare(connection, xid);
         } catch (SQLException | RuntimeException e) {
             OwnTransactions.undo(e, this::rollBack);

@@ -3,13 +3,14 @@ package io.holdfast.fence;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UnmodifiedLocksTest {
 
     private static UnmodifiedLocks after(String statements) {
-        UnmodifiedLocks locks = new UnmodifiedLocks();
+        UnmodifiedLocks locks = new UnmodifiedLocks(new AtomicLong()::incrementAndGet);
         for (String sql : statements.split(";", -1)) {
             locks.observe(sql);
         }
@@ -21,6 +22,7 @@ class UnmodifiedLocksTest {
             "select 1 from account for update; insert into entry select * from account",
             "select 1 from account lock in share mode; update wallet set cents = 1",
             "SELECT 1 FROM shop.`account` FOR SHARE; update wallet set note = 'from account'",
+            "update account set id = id where id = 1; insert into entry values (1)",
             "select 1 from account for update; insert into account values (2)"})
     void aWriteUnderALockThatMayBeLostIsRefused(String statements) {
         assertThatThrownBy(after(statements)::requireNone).hasMessageContaining("[account] without modifying");

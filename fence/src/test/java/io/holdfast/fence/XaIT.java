@@ -35,7 +35,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** XA on real databases. */
 @ParameterizedClass
@@ -76,16 +78,21 @@ class XaIT extends XaContract {
         }
     }
 
-    @Test
-    void aLockThatInnoDbMayLoseIsRefused() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "same value", "other value"})
+    void aLockThatInnoDbMayLoseIsRefused(String update) throws Exception {
         String account = newAccount();
         Callable<String> locksAndAppends = () -> {
             try (Connection connection = joining.getConnection()) {
                 Variant.execute(connection, "select 1 from xa_account where id = '" + account + "' for update");
+                if (!update.equals("none")) {
+                    Variant.execute(connection, "update xa_account set balance = balance + "
+                            + (update.equals("same value") ? 0 : 1) + " where id = '" + account + "'");
+                }
             }
             return write(gid);
         };
-        if (variant.dialect() == Dialect.POSTGRESQL) {
+        if (variant.dialect() == Dialect.POSTGRESQL || update.equals("other value")) {
             assertThat(deliver(gid, TRY, locksAndAppends).result()).isEqualTo(RAN);
         } else {
             assertThatThrownBy(() -> deliver(gid, TRY, locksAndAppends)).hasMessageContaining("without modifying");
