@@ -58,7 +58,7 @@ final class DatabaseChecks implements DatabaseCheck {
     }
 
     private void verify(Use use, Connection connection) throws SQLException {
-        if (!connection.getMetaData().getDatabaseProductName().matches("MariaDB|MySQL")) {
+        if (!LogFlushCheck.appliesTo(connection)) {
             return;
         }
         if (use.needsRollback() && DeclarationChecks.isOn(beans, NonTransactionalTableCheck.CODE)) {

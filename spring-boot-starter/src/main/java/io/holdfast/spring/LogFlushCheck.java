@@ -1,15 +1,17 @@
 package io.holdfast.spring;
 
+import io.holdfast.fence.ShardedConnections;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Check P18: InnoDB acknowledges commits that a crash would lose. No transaction can override that setting. */
+/** Check P18: InnoDB acknowledges commits that a crash would lose. No transaction can override that setting. Thread-safe. */
 final class LogFlushCheck {
 
     static final String CODE = "P18";
@@ -22,7 +24,23 @@ final class LogFlushCheck {
     /** A node of Galera recovers its commits from the other nodes. */
     private static final String GALERA = "wsrep_on";
 
-    private LogFlushCheck() {
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private volatile long passedNanos = System.nanoTime();
+
+    static boolean appliesTo(Connection connection) throws SQLException {
+        return connection.getMetaData().getDatabaseProductName().matches("MariaDB|MySQL");
+    }
+
+    /** A restart, a failover or an operator may change the settings of a database that has passed. */
+    void verifyAgain(Connection transaction) throws SQLException {
+        if (System.nanoTime() - passedNanos > INTERVAL_NANOS) {
+            // The statement could open a connection to another shard.
+            if (!ShardedConnections.isSharded(transaction) && appliesTo(transaction)) {
+                verify(transaction);
+            }
+            passedNanos = System.nanoTime();
+        }
     }
 
     /** @throws WrongSetupException if it does */

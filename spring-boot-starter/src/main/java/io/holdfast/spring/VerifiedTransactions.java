@@ -31,12 +31,14 @@ final class VerifiedTransactions implements Transactions {
     private final DataSource database;
 
     private final ListableBeanFactory beans;
+    private final @Nullable LogFlushCheck logFlush;
     private volatile @Nullable Optional<HibernateTenants> tenants;
 
     VerifiedTransactions(Transactions transactions, DataSource database, ListableBeanFactory beans) {
         this.beans = beans;
         this.transactions = transactions;
         this.database = database;
+        logFlush = DeclarationChecks.isOn(beans, LogFlushCheck.CODE) ? new LogFlushCheck() : null;
     }
 
     /** Whether a fence has a transaction open on this thread. */
@@ -68,6 +70,9 @@ final class VerifiedTransactions implements Transactions {
 
     private <T> T guarded(Duration timeout, Body<T> body) throws Exception {
         return transactions.run(timeout, connection -> {
+            if (logFlush != null) {
+                logFlush.verifyAgain(connection);
+            }
             HibernateTenants hibernate = database instanceof PreparingDataSource ? null : tenants();
             Runnable requireTenant = hibernate == null ? null : hibernate.pin();
             if (!(TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder)) {
