@@ -18,6 +18,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,13 @@ final class BranchScope extends Scope {
     private volatile Object run = new Object();
     /** The only thread that may write; null if any may. */
     private volatile @Nullable Thread writer;
+
+    private final AtomicReference<Progress> progress = new AtomicReference<>(Progress.RUNNING);
+
+    /** Of the current attempt. */
+    private enum Progress {
+        RUNNING, LACKS_WRITE, RETURNED
+    }
 
     /** The code that runs in a scope. */
     private enum Part {
@@ -203,13 +211,22 @@ final class BranchScope extends Scope {
         return only != null && !only.equals(Thread.currentThread());
     }
 
-    /** Waits briefly for the method to return; returns whether it has. */
+    /** Waits briefly for the method to end; returns whether it has. If not, the method fails, because a write of its task is missing. */
     boolean awaitEnd() {
-        long untilNanos = System.nanoTime() + Activity.GRACE.toNanos();
+        awaitEndFor(Activity.GRACE);
+        if (!isOver() && !progress.compareAndSet(Progress.RUNNING, Progress.LACKS_WRITE)
+                && progress.get() == Progress.RETURNED) {
+            // Nothing can fail it any more, so the task waits for its commit.
+            awaitEndFor(remaining().plus(Activity.GRACE));
+        }
+        return isOver();
+    }
+
+    private void awaitEndFor(Duration limit) {
+        long untilNanos = System.nanoTime() + limit.toNanos();
         while (!isOver() && System.nanoTime() - untilNanos < 0) {
             LockSupport.parkNanos(POLL_NANOS);
         }
-        return isOver();
     }
 
     /** Whether this is a Try, an action or a step. */
@@ -226,6 +243,7 @@ final class BranchScope extends Scope {
     /** Called before each attempt of the method, so that a retry by advice derives the same gids. */
     void restart() {
         run = new Object();
+        progress.set(Progress.RUNNING);
         fault = null;
         positions.restart();
         stepInputs = null;
@@ -262,6 +280,10 @@ final class BranchScope extends Scope {
 
     /** Called when its code has returned. */
     void runFinalChecks() {
+        if (progress.compareAndExchange(Progress.RUNNING, Progress.RETURNED) == Progress.LACKS_WRITE) {
+            throw new IllegalStateException("a task of this operation was refused, because it writes "
+                    + StrayWrite.BESIDE_BRANCH.explanation());
+        }
         for (Runnable check = finalChecks.poll(); check != null; check = finalChecks.poll()) {
             check.run();
         }

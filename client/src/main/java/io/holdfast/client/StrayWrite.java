@@ -14,7 +14,7 @@ public enum StrayWrite {
     /** Of a task for which a branch waits. */
     BESIDE_BRANCH("on another thread than its branch, outside the transaction of the fence: that would stay when the"
             + " operation fails. Write on the thread of the branch, or name the fence in holdfast.branches.NAME.fence"
-            + " if it may stay"),
+            + " if it may stay (for a workflow, set holdfast.checks=P03)"),
     /** Of a method reference that a plan calls to find out which branch it names. */
     IN_REFERENCE("in a method reference that names no branch, or in the lambda of a plan. Move the write into a branch,"
             + " and take the reference from the injected contract or from holdfast.branch(...), not from this");

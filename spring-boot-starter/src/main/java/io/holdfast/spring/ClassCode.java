@@ -101,6 +101,13 @@ final class ClassCode {
                     : this;
         }
 
+        /** A stream often creates the tasks that an executor takes as a collection. */
+        Task collectedFor(Member invocation) {
+            return handoff == null && callee.owner().startsWith("java.util.stream.") && callee.name().startsWith("map")
+                    ? new Task(invocation, Handoff.TASK, entry, label)
+                    : this;
+        }
+
         /** Whether the lambdas are not written at the call. */
         boolean isUnknown() {
             return entry.calls().isEmpty() && entry.created().isEmpty();
@@ -385,7 +392,11 @@ final class ClassCode {
                 Handoff handoff = handoffs.onCall(className(owner), name,
                         Type.getReturnType(descriptor).getClassName());
                 // Other calls may compute the remaining arguments, such as the executor.
-                if (Handoff.takesFunction(descriptor) || handoff == Handoff.THREAD) {
+                boolean takesTasks = handoff == Handoff.TASK && name.startsWith("invoke");
+                if (takesTasks) {
+                    body.tasks().replaceAll(task -> task.collectedFor(callee));
+                }
+                if (Handoff.takesFunction(descriptor) || handoff == Handoff.THREAD || takesTasks) {
                     body.tasks().add(new Task(callee, handoff, pending, label));
                     pending = Body.empty("");
                 } else if (handoff != null && callee.name().matches("as(Flux|Publisher).*")) {

@@ -64,7 +64,7 @@ enum Handoff {
         if (call.owner().startsWith("reactor.core.publisher.")) {
             return call.name().matches("block(Optional|First|Last)?");
         }
-        return (call.owner().matches("java\\.util\\.concurrent\\.\\w*(Future|Task|Latch|Executor\\w*)")
+        return (call.owner().matches("java\\.util\\.concurrent\\.\\w*(Future|Task|Latch|Executor\\w*|ForkJoinPool)")
                 || call.owner().equals("java.lang.Thread"))
                 && WAITS.contains(call.name());
     }
@@ -72,7 +72,8 @@ enum Handoff {
     /** Recognises handoffs in the calls of one method, in the order of its instructions. */
     static final class Tracker {
 
-        private static final Set<String> SUBMITS = Set.of("submit", "submitCompletable", "execute");
+        private static final Set<String> SUBMITS = Set.of("submit", "submitCompletable", "execute", "invokeAll",
+                "invokeAny");
         private static final Set<String> TERMINAL_OPERATIONS = Set.of("forEach", "forEachOrdered", "collect", "toList",
                 "toArray", "reduce", "count", "sum", "min", "max", "average", "anyMatch", "allMatch", "noneMatch",
                 "findAny", "findFirst", "sequential");
@@ -99,9 +100,10 @@ enum Handoff {
                 return THREAD;
             }
             return owner.equals("java.util.concurrent.CompletableFuture") && method.endsWith("Async")
-                    || owner.matches(".*(Executor|ExecutorService|ForkJoinPool)") && SUBMITS.contains(method)
-                            ? TASK
-                            : null;
+                    || owner.matches(".*(Executor|ExecutorService|CompletionService|ForkJoinPool)")
+                            && SUBMITS.contains(method)
+                                    ? TASK
+                                    : null;
         }
 
         void onField(String name, String type) {

@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Proxy;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.ibatis.mapping.MappedStatement;
@@ -17,7 +18,18 @@ final class MapperStatements {
     }
 
     static boolean writes(Call call) {
-        return statementsOf(call).anyMatch(statement -> statement.getSqlCommandType() != SqlCommandType.SELECT);
+        return statementsOf(call).anyMatch(
+                statement -> statement.getSqlCommandType() != SqlCommandType.SELECT || returnsChangedRows(statement));
+    }
+
+    /** As {@code update ... returning} does. */
+    private static boolean returnsChangedRows(MappedStatement query) {
+        try {
+            String sql = query.getBoundSql(null).getSql();
+            return sql.toLowerCase(Locale.ROOT).contains("returning") && SqlText.mayChangeData(sql);
+        } catch (RuntimeException needsParameters) {
+            return false;
+        }
     }
 
     private static Stream<MappedStatement> statementsOf(Call call) {

@@ -54,7 +54,7 @@ final class OtherDatabases implements TransactionSynchronization, AutoCloseable 
                 closed.holders.put(other, holder);
             }
         }
-        if (second == SecondTransaction.REFUSED_IN_OPERATION) {
+        if (second != SecondTransaction.ALLOWED) {
             CurrentScope.requireAtomicity();
         }
         TransactionSynchronizationManager.bindResource(OtherDatabases.class, closed);

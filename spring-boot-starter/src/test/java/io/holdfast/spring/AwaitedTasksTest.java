@@ -17,11 +17,14 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import kotlin.coroutines.Continuation;
 import kotlin.jvm.functions.Function2;
@@ -81,6 +84,32 @@ class AwaitedTasksTest {
 
         private void revertLater(String item) {
             db.update(WRITE, item);
+        }
+    }
+
+    static class InvokesAll extends Base implements Refills {
+        @Override
+        public void refill(String item) {
+            ForkJoinPool.commonPool().invokeAll(List.<Callable<Integer>>of(() -> db.update(WRITE)));
+        }
+    }
+
+    static class InvokesAllOfAStream extends Base implements Refills {
+        @Override
+        public void refill(String item) {
+            ForkJoinPool.commonPool()
+                    .invokeAll(Stream.of(item).<Callable<Integer>>map(one -> () -> db.update(WRITE, one)).toList());
+        }
+    }
+
+    static class WritesInACompletionService extends Base implements Refills {
+        @Override
+        public void refill(String item) {
+            try {
+                new ExecutorCompletionService<Integer>(ForkJoinPool.commonPool()).submit(() -> db.update(WRITE)).get();
+            } catch (InterruptedException | ExecutionException e) {
+                throw new IllegalStateException(e);
+            }
         }
     }
 
@@ -489,7 +518,8 @@ class AwaitedTasksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {WritesInAStream.class, WritesInAFuture.class, ChangesAnEntityInAFuture.class,
+    @ValueSource(classes = {WritesInAStream.class, WritesInAFuture.class, InvokesAll.class, InvokesAllOfAStream.class,
+            WritesInACompletionService.class, ChangesAnEntityInAFuture.class,
             ChangesWhatAFutureHasLoaded.class, ChangesALoadedCollection.class, ChangesALoadedPart.class,
             WritesThroughAHelper.class, WritesBesideAnAuditLog.class,
             BodyWithAThread.class, BodyWithAnExecutor.class,

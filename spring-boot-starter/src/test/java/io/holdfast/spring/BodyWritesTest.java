@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.Workflow;
 import io.holdfast.processor.HoldfastProcessor;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -40,6 +41,8 @@ import org.jooq.SQLDialect;
 import org.jooq.impl.DSL;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -196,6 +199,31 @@ class BodyWritesTest {
                     assertThatThrownBy(inBody(context, () -> context.getBean(Stock.class).reserve("tea"))::get)
                             .hasStackTraceContaining("on another thread than its branch");
                     assertThat(free()).isEqualTo(5);
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOperationFailsIfTheWriteOfItsTaskWasRefused(boolean isWorkflow) {
+        DataSource bank = Banks.database();
+        JdbcTemplate db = new JdbcTemplate(bank);
+        Runnable ignoresTheFailure = () -> CompletableFuture
+                .runAsync(TransactionContext.propagating((Runnable) () -> db.update("update account set free = 0")))
+                .exceptionally(refusal -> null).join();
+        (isWorkflow ? Banks.withWorkflow(bank) : Banks.on(bank)).withPropertyValues("holdfast.checks=T12")
+                .withBean(JdbcTemplate.class, () -> db).withBean(Banks.Till.class, () -> new Banks.Till(bank) {
+                    @Override
+                    public void pay(int amount) {
+                        if (isWorkflow) {
+                            Workflow.step("credit", ignoresTheFailure);
+                        } else {
+                            ignoresTheFailure.run();
+                        }
+                    }
+                }).run(context -> {
+                    assertThat(Banks.deliverPayment(context, 1)).asString()
+                            .contains("a task of this operation was refused");
+                    assertThat(Banks.account(bank)).isEqualTo(Banks.UNTOUCHED);
                 });
     }
 
