@@ -11,6 +11,7 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.adapter.AdvisorAdapter;
 import org.springframework.aop.framework.adapter.GlobalAdvisorAdapterRegistry;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * The calls of an operation that would be transactions of their own without its fence. They join the transaction of the fence and share its
@@ -19,6 +20,7 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
 final class CalledTransactions {
 
     private static final ThreadLocal<@Nullable CalledTransactions> CURRENT = new ThreadLocal<>();
+    private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
     private final @Nullable EntitiesBetweenCalls entities = Library.HIBERNATE.isPresent()
             ? new EntitiesBetweenCalls()
@@ -26,6 +28,7 @@ final class CalledTransactions {
     private final @Nullable EarlySnapshot snapshot;
     private final boolean isOneCall;
     private boolean isInCall;
+    private boolean hasEntitiesOfTemplate;
     private int repositoryQueries;
 
     /**
@@ -63,11 +66,44 @@ final class CalledTransactions {
         }
     }
 
+    /** For a statement that bypasses Hibernate. */
     static void beforeStatement(String sql) {
         CalledTransactions calls = CURRENT.get();
-        if (calls != null && calls.snapshot != null) {
-            calls.snapshot.beforeStatement(sql);
+        if (calls != null) {
+            if (calls.entities != null && calls.hasEntitiesOfTemplate && !calls.isInCall) {
+                calls.entities.afterTemplate();
+            }
+            calls.follow(sql);
         }
+    }
+
+    static void beforeStatementOfHibernate(String sql) {
+        CalledTransactions calls = CURRENT.get();
+        if (calls != null) {
+            calls.follow(sql);
+            if (calls.entities != null && !calls.isOneCall) {
+                calls.hasEntitiesOfTemplate = calls.hasEntitiesOfTemplate || isInTemplate();
+                if (calls.repositoryQueries == 0 && SqlText.locks(sql)) {
+                    calls.entities.reloadAfter(sql);
+                }
+            }
+        }
+    }
+
+    private void follow(String sql) {
+        if (snapshot != null) {
+            snapshot.beforeStatement(sql);
+        }
+        if (entities != null && !isOneCall && entities.hasAny()
+                && (SqlText.locks(sql) || !isInCall && SqlText.mayChangeExistingRows(sql))) {
+            entities.outdate();
+        }
+    }
+
+    /** Spring does not report where a template that joins begins and ends. */
+    static boolean isInTemplate() {
+        return STACK.walk(frames -> frames.map(StackWalker.StackFrame::getDeclaringClass)
+                .takeWhile(type -> type != SpringTransactions.class).anyMatch(TransactionTemplate.class::equals));
     }
 
     /** Whether the code on this thread has a transaction only because of its fence. */

@@ -2,7 +2,6 @@ package io.holdfast.spring;
 
 import java.util.regex.Pattern;
 import org.springframework.dao.ConcurrencyFailureException;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Follows the statements of a fence's transaction under REPEATABLE READ, where the first query takes the snapshot for all
@@ -12,7 +11,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 final class EarlySnapshot {
 
     private static final Pattern READS_TABLE = Pattern.compile("(?i)\\bfrom\\b");
-    private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
     /** Ends the attempt, which is then repeated at a stricter level. */
     static final class HidesRowsException extends ConcurrencyFailureException {
@@ -32,7 +30,7 @@ final class EarlySnapshot {
     private final Runnable onFound;
     private Progress call = Progress.BETWEEN_CALLS;
     private boolean isTaken;
-    /** Spring does not report where a template that joins begins and ends, so all of them count as one call. */
+    /** All templates count as one call. */
     private boolean isLockedInTemplate;
     private boolean isFound;
 
@@ -52,11 +50,11 @@ final class EarlySnapshot {
     void beforeStatement(String sql) {
         if (SqlText.mayChangeData(sql) || SqlText.locks(sql)) {
             if (isTaken && call != Progress.QUERY) {
-                isLockedInTemplate = isLockedInTemplate || isInTemplate();
+                isLockedInTemplate = isLockedInTemplate || CalledTransactions.isInTemplate();
                 call = call == Progress.NOTHING ? Progress.ONLY_LOCKS : call;
             }
         } else if (READS_TABLE.matcher(sql).find()) {
-            if (call == Progress.ONLY_LOCKS || isLockedInTemplate && isInTemplate()) {
+            if (call == Progress.ONLY_LOCKS || isLockedInTemplate && CalledTransactions.isInTemplate()) {
                 isFound = true;
                 onFound.run();
                 requireNotFound();
@@ -71,10 +69,5 @@ final class EarlySnapshot {
         if (isFound) {
             throw new HidesRowsException();
         }
-    }
-
-    private static boolean isInTemplate() {
-        return STACK.walk(frames -> frames.map(StackWalker.StackFrame::getDeclaringClass)
-                .takeWhile(type -> type != SpringTransactions.class).anyMatch(TransactionTemplate.class::equals));
     }
 }

@@ -2,12 +2,17 @@ package io.holdfast.spring;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
+import org.hibernate.LockMode;
 import org.hibernate.Session;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -36,11 +41,13 @@ final class EntitiesBetweenCalls {
     private static final int MAX_FLUSHED_BY_SAVE = 500;
     /** Each costs a query. */
     private static final int MAX_RELOADED_BEFORE_QUERY = 32;
+    private static final Pattern QUALIFIERS = Pattern.compile(".*\\.|\\W");
     private static final StackWalker STACK = StackWalker.getInstance();
 
     /** The call in which each entity was last read or inserted. */
     private final Map<Object, Long> readIn = new IdentityHashMap<>();
     private final EntityReloads reloads = new EntityReloads();
+    private final Map<SharedSessionContractImplementor, AfterStatement> afterLocks = new IdentityHashMap<>(1);
     private long call;
     private long firstLoadingCall = Long.MAX_VALUE;
     private long lastBypassingCall;
@@ -127,8 +134,39 @@ final class EntitiesBetweenCalls {
         readOnly = null;
     }
 
+    boolean hasAny() {
+        return !readIn.isEmpty();
+    }
+
+    /** A statement may wait for another transaction, or change rows. What was read before it counts as read in an earlier call. */
+    void outdate() {
+        call++;
+        lastBypassingCall = call;
+    }
+
+    /** A template may have ended, and its commit would have flushed. */
+    void afterTemplate() {
+        flush(MAX_FLUSHED_BY_SAVE);
+    }
+
+    /** For a locking statement of Hibernate, whose rows may change while it waits. */
+    void reloadAfter(String sql) {
+        if (!hasEarlierCalls()) {
+            return;
+        }
+        Set<String> words = new HashSet<>(List.of(sql.toLowerCase(Locale.ROOT).split("\\W+", 0)));
+        Predicate<EntityEntry> mayWaitFor = entry -> entry.getLockMode().lessThan(LockMode.PESSIMISTIC_READ)
+                && Stream.of(entry.getPersister().getPropertySpaces())
+                        .anyMatch(table -> words
+                                .contains(QUALIFIERS.matcher(table).replaceAll("").toLowerCase(Locale.ROOT)));
+        for (SharedSessionContractImplementor session : sessions()) {
+            afterLocks.computeIfAbsent(session, AfterStatement::new).run(() -> reloadAll(mayWaitFor, session));
+        }
+    }
+
     /** The flush of the commit would come too late for {@link #beforeUpdate}. */
     void afterLastCall() {
+        afterLocks.values().forEach(AfterStatement::requireNoFailure);
         if (reloads.hasOutdated() || readIn.values().stream().anyMatch(read -> read < lastBypassingCall)) {
             flush(Integer.MAX_VALUE);
         }
@@ -190,20 +228,21 @@ final class EntitiesBetweenCalls {
 
     /** Hibernate does not report the rows of a query that it has in its session, so this reloads the entities of its tables beforehand. */
     private void beforeQuery(@Nullable Set<?> tables, SharedSessionContractImplementor session) {
-        List<Object> candidates = tables == null
-                ? List.of()
-                : readIn.entrySet().stream()
-                        .filter(read -> read.getValue() < lastBypassingCall).map(Map.Entry::getKey)
-                        .filter(entity -> isStoredIn(tables, session.getPersistenceContextInternal().getEntry(entity)))
-                        .limit(MAX_RELOADED_BEFORE_QUERY + 1L).toList();
-        if (candidates.size() <= MAX_RELOADED_BEFORE_QUERY) {
-            // They do not count as read, because the query may be about to wait for their locks.
-            update(ofEarlierCalls(candidates, session), session);
+        if (tables != null) {
+            reloadAll(entry -> Stream.of(entry.getPersister().getPropertySpaces()).anyMatch(tables::contains), session);
         }
     }
 
-    private static boolean isStoredIn(Set<?> tables, @Nullable EntityEntry entry) {
-        return entry != null && Stream.of(entry.getPersister().getPropertySpaces()).anyMatch(tables::contains);
+    private void reloadAll(Predicate<EntityEntry> isAffected, SharedSessionContractImplementor session) {
+        List<Object> candidates = readIn.entrySet().stream()
+                .filter(read -> read.getValue() < lastBypassingCall).map(Map.Entry::getKey)
+                .filter(entity -> Stream.ofNullable(session.getPersistenceContextInternal().getEntry(entity))
+                        .anyMatch(isAffected))
+                .limit(MAX_RELOADED_BEFORE_QUERY + 1L).toList();
+        if (candidates.size() <= MAX_RELOADED_BEFORE_QUERY) {
+            // They do not count as read: the query need not return them.
+            update(ofEarlierCalls(candidates, session), session);
+        }
     }
 
     private void beforeMerge(Object original, SharedSessionContractImplementor session) {

@@ -13,6 +13,7 @@ final class SqlText {
     private static final Pattern SETTINGS = Pattern.compile(START + "(?:set|use|reset)\\b[^;]*+;?\\s*+");
     private static final Pattern LOCKS = Pattern.compile("(?i)\\b(?:for\\s++(?:no\\s++key\\s++)?(?:update|share)\\b"
             + "|lock\\s++in\\s++share\\s++mode|pg_(?:try_)?advisory_|get_lock\\b)");
+    private static final Pattern CHANGES_ROWS = Pattern.compile("(?i)\\b(?:update|delete|merge|replace|call)\\b");
     private static final String OTHER_QUOTED = "|\"[^\"]*+\"|`[^`]*+`|--[^\\n]*+|/\\*.*?\\*/|(\\$\\w*+\\$).*?\\1";
     /** Literals, quoted names and comments: as in the standard, and with the backslash as an escape, as in MySQL. */
     private static final List<Pattern> QUOTED = List.of(Pattern.compile("(?s)'[^']*+'" + OTHER_QUOTED),
@@ -44,5 +45,10 @@ final class SqlText {
     /** False for queries and for settings of the session. */
     static boolean mayChangeData(String sql) {
         return statements(sql).anyMatch(one -> !READS.matcher(one).matches() && !SETTINGS.matcher(one).matches());
+    }
+
+    /** As {@link #mayChangeData}, and false for a plain insert. */
+    static boolean mayChangeExistingRows(String sql) {
+        return CHANGES_ROWS.matcher(sql).find() && mayChangeData(sql);
     }
 }

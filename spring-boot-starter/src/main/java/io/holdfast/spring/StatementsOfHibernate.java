@@ -30,7 +30,7 @@ final class StatementsOfHibernate implements BeanPostProcessor {
                 if (checksWrites) {
                     checkWrite(sql);
                 }
-                CalledTransactions.beforeStatement(sql);
+                CalledTransactions.beforeStatementOfHibernate(sql);
                 return own == null ? sql : own.inspect(sql);
             });
         }

@@ -11,6 +11,7 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
+import jakarta.persistence.LockModeType;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.PostLoad;
@@ -30,6 +31,7 @@ import org.hibernate.annotations.Subselect;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.ApplicationContext;
@@ -47,6 +49,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** An operation that is not transactional itself calls services and repositories, which its fence puts into one session. */
 class EntitiesBetweenCallsTest extends JpaApplication {
@@ -167,7 +170,8 @@ class EntitiesBetweenCallsTest extends JpaApplication {
     @EnableTransactionManagement
     static class Advice {}
 
-    private record Calls(Service service, Wallets wallets, Coupons coupons, EntityManager entities) {
+    private record Calls(Service service, Wallets wallets, Coupons coupons, EntityManager entities,
+            TransactionTemplate template) {
         Wallet wallet() {
             return wallets.findById(1L).orElseThrow();
         }
@@ -185,7 +189,7 @@ class EntitiesBetweenCallsTest extends JpaApplication {
                 .run(context -> {
                     EntityManager entities = entities(context);
                     Calls calls = new Calls(context.getBean(Service.class), repository(context, Wallets.class),
-                            repository(context, Coupons.class), entities);
+                            repository(context, Coupons.class), entities, transaction(context));
                     transaction(context).executeWithoutResult(status -> {
                         Card card = new Card();
                         card.wallet = new Wallet();
@@ -471,6 +475,44 @@ class EntitiesBetweenCallsTest extends JpaApplication {
             sql.update("insert into Wallet_notes values (1, 'paid')");
             wallet.balance.cents = 30;
             calls.wallet();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, native", "false, native", "true, other", "false, parent"})
+    void aLockOutsideARepositoryRevealsAConcurrentChange(boolean isTemplate, String lock) {
+        check("Done", 35, calls -> {
+            calls.wallet();
+            Runnable debit = () -> {
+                Card card = calls.entities.find(Card.class, 1L);
+                concurrently("update Wallet set cents = 5");
+                Wallet wallet = switch (lock) {
+                    case "native" -> (Wallet) calls.entities
+                            .createNativeQuery("select * from Wallet for update", Wallet.class).getSingleResult();
+                    case "parent" -> {
+                        calls.entities.lock(card, LockModeType.PESSIMISTIC_WRITE);
+                        yield Objects.requireNonNull(card.wallet);
+                    }
+                    default -> {
+                        sql.queryForList("select * from Coupon for update");
+                        yield calls.entities.createQuery("from Wallet", Wallet.class).getSingleResult();
+                    }
+                };
+                wallet.balance.cents += 30;
+            };
+            if (isTemplate) {
+                calls.template.executeWithoutResult(status -> debit.run());
+            } else {
+                calls.service.write(debit);
+            }
+        });
+    }
+
+    @Test
+    void aStatementSeesTheChangesOfATemplate() {
+        check("Done", 60, calls -> {
+            calls.template.executeWithoutResult(status -> calls.wallet().balance.cents += 30);
+            sql.update("update Wallet set cents = cents * 2");
         });
     }
 }

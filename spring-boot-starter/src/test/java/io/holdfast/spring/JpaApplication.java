@@ -86,6 +86,7 @@ abstract class JpaApplication {
         jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
         jpa.setManagedTypes(PersistenceManagedTypes.of(Stream.of(types).map(Class::getName).toArray(String[]::new)));
         jpa.setJpaPropertyMap(hibernate);
+        new StatementsOfHibernate(false).postProcessBeforeInitialization(jpa, "entities");
         jpa.afterPropertiesSet();
         new EntityChecks(check -> true).postProcessAfterInitialization(jpa, "entities");
         EntityManagerFactory entities = Objects.requireNonNull(jpa.getObject());

@@ -7,26 +7,29 @@ import io.holdfast.spring.StaleCopiesTest.Bill;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** A locking query returns the entity that its session has loaded before. */
+/** A locking query returns the entity that its session has loaded before. Only a few are reloaded. */
 class LateLocksTest extends JpaApplication {
 
     @ParameterizedTest
-    @CsvSource({"true, 5, has changed in between, 5", "true, 0, Done, 30", "false, 5, Done, 35"})
-    void aStaleEntityIsNotWrittenUnderALock(boolean readsFirst, int concurrent, String response, int paid) {
+    @CsvSource({"40, 5, has changed in between, 5", "40, 0, Done, 30", "1, 5, Done, 35", "0, 5, Done, 35"})
+    void aStaleEntityIsNotWrittenUnderALock(int readFirst, int concurrent, String response, int paid) {
         application(Bill.class).run(context -> {
             EntityManager entities = entities(context);
-            transaction(context).executeWithoutResult(status -> entities.persist(new Bill()));
+            transaction(context).executeWithoutResult(status -> LongStream.rangeClosed(1, 40).forEach(id -> {
+                Bill bill = new Bill();
+                bill.id = id;
+                entities.persist(bill);
+            }));
             code = () -> {
-                if (readsFirst) {
-                    entities.find(Bill.class, 1L);
-                }
+                LongStream.rangeClosed(1, readFirst).forEach(id -> entities.find(Bill.class, id));
                 CompletableFuture.runAsync(() -> new JdbcTemplate(pool).update("update Bill set paid = ?", concurrent),
                         task -> new Thread(null, task, "concurrent", 0, false).start()).join();
-                entities.createQuery("from Bill", Bill.class).setLockMode(LockModeType.PESSIMISTIC_WRITE)
+                entities.createQuery("from Bill where id = 1", Bill.class).setLockMode(LockModeType.PESSIMISTIC_WRITE)
                         .getSingleResult().paid += 30;
             };
             assertThat(deliver(context, Operation.ACTION)).asString().contains(response);
