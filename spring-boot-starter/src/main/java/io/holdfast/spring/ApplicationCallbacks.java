@@ -18,7 +18,8 @@ final class ApplicationCallbacks {
             "org.springframework.jdbc.",
             "org.springframework.orm.", "org.springframework.transaction.support.");
     private static final Set<Class<?>> OWN = Set.of(SpringCommits.class, SpringTransactions.class,
-            MyBatisBatches.class, MyBatisCaches.class, SpringCaches.class, FailedCommits.class, ListenerWrites.class,
+            MyBatisBatches.class, MyBatisCaches.class, SpringCaches.class, CalledTransactions.class,
+            FailedCommits.class, ListenerWrites.class,
             OtherDatabases.class, VerifiedTransactions.class, VersionConflicts.class);
 
     private ApplicationCallbacks() {

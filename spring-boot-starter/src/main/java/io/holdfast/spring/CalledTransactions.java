@@ -11,13 +11,15 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.adapter.AdvisorAdapter;
 import org.springframework.aop.framework.adapter.GlobalAdvisorAdapterRegistry;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * The calls of an operation that would be transactions of their own without its fence. They join the transaction of the fence and share its
  * sessions, so this does at their boundaries what a commit and a new session would. Belongs to one transaction.
  */
-final class CalledTransactions {
+final class CalledTransactions implements AutoCloseable {
 
     private static final ThreadLocal<@Nullable CalledTransactions> CURRENT = new ThreadLocal<>();
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
@@ -29,21 +31,30 @@ final class CalledTransactions {
     private final boolean isOneCall;
     private boolean isInCall;
     private boolean hasEntitiesOfTemplate;
-    private int repositoryQueries;
+    private boolean isInRepositoryQuery;
 
-    /**
-     * @param snapshot  null unless the transaction has REPEATABLE READ
-     * @param isOneCall whether the operation is {@code @Transactional} itself
-     */
-    CalledTransactions(@Nullable EarlySnapshot snapshot, boolean isOneCall) {
+    private final @Nullable CalledTransactions outer = CURRENT.get();
+    /** Listeners may still use its session. */
+    private boolean hasEnded;
+
+    private CalledTransactions(@Nullable EarlySnapshot snapshot, boolean isOneCall) {
         this.snapshot = snapshot;
         this.isOneCall = isOneCall;
     }
 
-    /** Runs the body of the fence's transaction. */
-    <T> T during(Body<T> body, Connection connection) throws Exception {
-        CalledTransactions outer = CURRENT.get();
-        CURRENT.set(this);
+    /**
+     * Follows the open transaction of a fence until it is closed, after the listeners of the calls.
+     *
+     * @param snapshot  null unless the transaction has REPEATABLE READ
+     * @param isOneCall whether the operation is {@code @Transactional} itself
+     */
+    static CalledTransactions open(@Nullable EarlySnapshot snapshot, boolean isOneCall) {
+        CalledTransactions calls = new CalledTransactions(snapshot, isOneCall);
+        CURRENT.set(calls);
+        return calls;
+    }
+
+    <T> T runBody(Body<T> body, Connection connection) throws Exception {
         T result;
         try {
             result = body.run(connection);
@@ -52,12 +63,42 @@ final class CalledTransactions {
             }
         } catch (Exception e) {
             requireUsableSnapshot();
+            close();
             throw e;
-        } finally {
-            CURRENT.set(outer);
         }
-        requireUsableSnapshot();
+        requireNoHiddenFailure();
+        if (isOneCall || !TransactionSynchronizationManager.isSynchronizationActive()) {
+            close();
+        } else {
+            TransactionSynchronizationManager.registerSynchronization(new End());
+        }
         return result;
+    }
+
+    private final class End implements TransactionSynchronization {
+
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void afterCommit() {
+            hasEnded = true;
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            hasEnded = true;
+        }
+    }
+
+    /** Called after the body, and after the listeners that precede the commit. */
+    void requireNoHiddenFailure() {
+        requireUsableSnapshot();
+        if (entities != null) {
+            entities.requireNoHiddenFailure();
+        }
     }
 
     private void requireUsableSnapshot() {
@@ -66,10 +107,15 @@ final class CalledTransactions {
         }
     }
 
+    @Override
+    public void close() {
+        CURRENT.set(outer);
+    }
+
     /** For a statement that bypasses Hibernate. */
     static void beforeStatement(String sql) {
         CalledTransactions calls = CURRENT.get();
-        if (calls != null) {
+        if (calls != null && !calls.hasEnded) {
             if (calls.entities != null && calls.hasEntitiesOfTemplate && !calls.isInCall) {
                 calls.entities.afterTemplate();
             }
@@ -79,11 +125,11 @@ final class CalledTransactions {
 
     static void beforeStatementOfHibernate(String sql) {
         CalledTransactions calls = CURRENT.get();
-        if (calls != null) {
+        if (calls != null && !calls.hasEnded) {
             calls.follow(sql);
             if (calls.entities != null && !calls.isOneCall) {
                 calls.hasEntitiesOfTemplate = calls.hasEntitiesOfTemplate || isInTemplate();
-                if (calls.repositoryQueries == 0 && SqlText.locks(sql)) {
+                if (!calls.isInRepositoryQuery && SqlText.locks(sql)) {
                     calls.entities.reloadAfter(sql);
                 }
             }
@@ -115,7 +161,7 @@ final class CalledTransactions {
     /** Whether the running query is that of a repository, whose result is reloaded. */
     static boolean isInRepositoryQuery() {
         CalledTransactions calls = CURRENT.get();
-        return calls != null && calls.repositoryQueries > 0;
+        return calls != null && calls.isInRepositoryQuery;
     }
 
     static @Nullable EntitiesBetweenCalls entities() {
@@ -127,7 +173,7 @@ final class CalledTransactions {
         if (kind == TransactionalCall.NONE) {
             return call.proceed();
         }
-        if (isInCall) {
+        if (isInCall || hasEnded) {
             return proceed(kind, call);
         }
         // The fence does not enforce the readOnly attribute of an operation for JPA.
@@ -170,11 +216,12 @@ final class CalledTransactions {
             return call.proceed();
         }
         Object result;
-        repositoryQueries++;
+        boolean wasInRepositoryQuery = isInRepositoryQuery;
+        isInRepositoryQuery = !TransactionalCall.isOfFragment(call.getMethod());
         try {
             result = call.proceed();
         } finally {
-            repositoryQueries--;
+            isInRepositoryQuery = wasInRepositoryQuery;
         }
         entities.reload(result);
         return result;

@@ -164,20 +164,20 @@ final class EntitiesBetweenCalls {
         }
     }
 
-    /** The flush of the commit would come too late for {@link #beforeUpdate}. */
+    /** The listeners of the calls follow. */
     void afterLastCall() {
+        call++;
+    }
+
+    void requireNoHiddenFailure() {
         afterLocks.values().forEach(AfterStatement::requireNoFailure);
-        if (reloads.hasOutdated() || readIn.values().stream().anyMatch(read -> read < lastBypassingCall)) {
-            flush(Integer.MAX_VALUE);
-        }
     }
 
     private static List<SharedSessionContractImplementor> sessions() {
         List<SharedSessionContractImplementor> sessions = new ArrayList<>(1);
         for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
             if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().isOpen()
-                    && holder.getEntityManager().getDelegate() instanceof SharedSessionContractImplementor session
-                    && session.isTransactionInProgress()) {
+                    && holder.getEntityManager().getDelegate() instanceof SharedSessionContractImplementor session) {
                 sessions.add(session);
             }
         }
@@ -187,7 +187,7 @@ final class EntitiesBetweenCalls {
     private static void flush(int maxEntities) {
         for (SharedSessionContractImplementor session : sessions()) {
             int entities = session.getPersistenceContextInternal().getNumberOfManagedEntities();
-            if (entities > 0 && entities <= maxEntities
+            if (entities > 0 && entities <= maxEntities && session.isTransactionInProgress()
                     && !TransactionSynchronizationManager.isCurrentTransactionReadOnly() && !isInEntityCallback()) {
                 try {
                     ((Session) session).flush();
@@ -252,6 +252,8 @@ final class EntitiesBetweenCalls {
                 && readIn.getOrDefault(entity, call) < call) {
             // Hibernate saves a detached entity, but ignores a read-only one.
             ((Session) session).evict(entity);
+        } else if (entry != null && isOutdated(entity, entry)) {
+            requireCurrent(entity, entry, session);
         } else if (running == TransactionalCall.ENTITY_WRITE) {
             ImmutableEntities.beforeMerge(original, session);
         }
@@ -313,16 +315,22 @@ final class EntitiesBetweenCalls {
             readOnly.requireUnchanged(entity, session);
         }
         reloads.requireCurrentVersion(entity, entry, session);
-        if (readIn.getOrDefault(entity, call) >= lastBypassingCall || !EntityState.isLoaded(entry)
-                || !EntityState.isChanged(entity, entry, session)) {
-            return;
+        if (isOutdated(entity, entry) && EntityState.isChanged(entity, entry, session)) {
+            requireCurrent(entity, entry, session);
         }
+    }
+
+    private boolean isOutdated(Object entity, EntityEntry entry) {
+        return readIn.getOrDefault(entity, call) < lastBypassingCall && EntityState.isLoaded(entry);
+    }
+
+    private void requireCurrent(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
         readIn.put(entity, call);
         isComparing = true;
         try (StoredCopies copies = new StoredCopies(session)) {
             Object copy = copies.of(entry);
-            if (copy != null && !EntityState.merge(entity, entry, copy, session)) {
-                throw EntityReloads.conflict(entry);
+            if (copy != null) {
+                EntityReloads.beforeWrite(entity, entry, copy, session);
             }
         } finally {
             isComparing = false;

@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.hibernate.Session;
+import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.engine.spi.Status;
@@ -21,14 +23,16 @@ import org.springframework.util.ReflectionUtils;
 /** Gives the entities of {@link EntitiesBetweenCalls earlier calls} their stored values, or fails if that would lose a change. Belongs to one transaction. */
 final class EntityReloads {
 
-    /** A callback may compute such a field when the entity is loaded. */
-    private static final ClassValue<Boolean> HAS_TRANSIENT_FIELD = new ClassValue<>() {
+    /** Those that a callback may compute when the entity is loaded. */
+    private static final ClassValue<List<Field>> TRANSIENT_FIELDS = new ClassValue<>() {
         @Override
-        protected Boolean computeValue(Class<?> type) {
+        protected List<Field> computeValue(Class<?> type) {
             List<Field> fields = new ArrayList<>();
             ReflectionUtils.doWithFields(type, fields::add, field -> !field.getName().startsWith("$$_")
-                    && (Modifier.isTransient(field.getModifiers()) || field.isAnnotationPresent(Transient.class)));
-            return !fields.isEmpty();
+                    && !Modifier.isStatic(field.getModifiers()) && !Modifier.isFinal(field.getModifiers())
+                    && (Modifier.isTransient(field.getModifiers()) || field.isAnnotationPresent(Transient.class))
+                    && field.trySetAccessible());
+            return fields;
         }
     };
 
@@ -65,8 +69,9 @@ final class EntityReloads {
     private void reloadWritable(Object entity, EntityEntry entry, Object copy,
             SharedSessionContractImplementor session) {
         EntityPersister persister = entry.getPersister();
-        boolean needsCallbacks = HAS_TRANSIENT_FIELD.get(entity.getClass())
-                && EntityState.staleAttribute(entry, copy, session).isPresent();
+        boolean needsCallbacks = TRANSIENT_FIELDS.get(entity.getClass()).stream().anyMatch(field -> !Objects
+                .equals(ReflectionUtils.getField(field, entity), ReflectionUtils.getField(field, copy)));
+        boolean hasStaleTransients = needsCallbacks && EntityState.staleAttribute(entry, copy, session).isPresent();
         boolean isMerged = EntityState.merge(entity, entry, copy, session);
         if (isMerged && !needsCallbacks && EntityState.hasSameAssociations(entity, copy, persister, session)) {
             return;
@@ -76,7 +81,7 @@ final class EntityReloads {
                 outdated.add(entity);
             }
             ((Session) session).refresh(entity);
-        } else if (!isMerged || needsCallbacks || hasStaleCollection(entity, copy, persister, session)) {
+        } else if (!isMerged || hasStaleTransients || hasStaleCollection(entity, copy, persister, session)) {
             throw conflict(entry);
         }
     }
@@ -109,11 +114,16 @@ final class EntityReloads {
         }
     }
 
-    boolean hasOutdated() {
-        return !outdated.isEmpty();
+    /** The update of an entity writes all its columns. Nothing shows whether the application means to restore a value that has changed since. */
+    static void beforeWrite(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
+        if (!entity.getClass().isAnnotationPresent(DynamicUpdate.class)
+                && EntityState.wouldRestoreValue(entry, copy, session)
+                || !EntityState.merge(entity, entry, copy, session)) {
+            throw conflict(entry);
+        }
     }
 
-    static OptimisticLockingFailureException conflict(EntityEntry entry) {
+    private static OptimisticLockingFailureException conflict(EntityEntry entry) {
         return new OptimisticLockingFailureException("the operation has changed " + entry.getEntityName() + " "
                 + entry.getId()
                 + " or an associated entity, whose row has changed since an earlier call loaded it. All calls of an operation"

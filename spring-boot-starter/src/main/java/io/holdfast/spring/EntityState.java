@@ -105,6 +105,17 @@ final class EntityState {
                 .mapToObj(i -> persister.getPropertyNames()[i]).findFirst();
     }
 
+    /** As {@link #staleAttribute}, except for a version and what the database may have generated: a time or a default. */
+    static boolean wouldRestoreValue(EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
+        EntityPersister persister = entry.getPersister();
+        Object[] stored = persister.getValues(copy);
+        return IntStream.range(0, stored.length)
+                .filter(i -> !(stored[i] instanceof Temporal || stored[i] instanceof Date)
+                        && persister.getPropertyInsertability()[i]
+                        && !(persister.isVersioned() && i == versionIndex(persister)))
+                .anyMatch(i -> isStale(entry, i, stored, session) && wouldOverwrite(entry, i, stored));
+    }
+
     /**
      * Takes over the stored attributes that the application has not changed; a refresh would discard unsaved changes, also by cascade. Returns
      * false if an update of the entity would still overwrite a stored value. The session keeps the version that it has loaded.

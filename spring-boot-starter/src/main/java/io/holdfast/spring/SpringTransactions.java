@@ -113,12 +113,13 @@ final class SpringTransactions implements Transactions {
                 : Objects.requireNonNullElse(declared.manager(), manager);
         DefaultTransactionDefinition definition = definition(declared.attributes(), timeout);
         definition.setIsolationLevel(isolation.levelFor(declared, chosen, definition));
-        CalledTransactions calls = new CalledTransactions(isolation.isRepeatableRead(definition)
+        EarlySnapshot snapshot = isolation.isRepeatableRead(definition)
                 ? declared.calledIsolation().watchSnapshot()
-                : null, declared.isTransactional());
+                : null;
         TransactionStatus transaction = chosen.getTransaction(definition);
         try (OtherDatabases closed = OtherDatabases.closed(database, others(),
-                declared.requiresAtomicity() ? SecondTransaction.REFUSED_IN_OPERATION : second)) {
+                declared.requiresAtomicity() ? SecondTransaction.REFUSED_IN_OPERATION : second);
+                CalledTransactions calls = CalledTransactions.open(snapshot, declared.isTransactional())) {
             MyBatisCaches.register(isPrepared);
             MyBatisBatches.register();
             VersionConflicts.register();
@@ -130,7 +131,7 @@ final class SpringTransactions implements Transactions {
             }
             T result;
             try {
-                result = calls.during(body, connection);
+                result = calls.runBody(body, connection);
             } finally {
                 DataSourceUtils.releaseConnection(connection, database);
             }
@@ -139,7 +140,7 @@ final class SpringTransactions implements Transactions {
             } else if (chosen instanceof DataSourceTransactionManager) {
                 ListenerWrites.register(connection);
             }
-            commit(chosen, transaction);
+            commit(chosen, transaction, calls);
             return result;
         } catch (Throwable e) {
             rollBack(chosen, transaction, e);
@@ -161,12 +162,14 @@ final class SpringTransactions implements Transactions {
     }
 
     /** An exception from an after-commit callback does not undo the commit, so it is no failure of the operation. */
-    private static void commit(PlatformTransactionManager manager, TransactionStatus transaction) {
+    private static void commit(PlatformTransactionManager manager, TransactionStatus transaction,
+            CalledTransactions calls) {
         AtomicBoolean isCommitted = new AtomicBoolean();
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
                 public void beforeCommit(boolean isReadOnly) {
+                    calls.requireNoHiddenFailure();
                     refuseRollbackOnly(transaction.isRollbackOnly(), "an operation");
                 }
 

@@ -58,6 +58,12 @@ enum TransactionalCall {
                         : QUERY;
     }
 
+    /** Of a repository method: whether the application implements it, and may use entities that it does not return. */
+    static boolean isOfFragment(Method method) {
+        return !IS_REPOSITORY.get(method.getDeclaringClass())
+                && !method.getDeclaringClass().getName().startsWith("org.springframework.");
+    }
+
     boolean writes() {
         return this == ENTITY_WRITE || bypassesEntities();
     }

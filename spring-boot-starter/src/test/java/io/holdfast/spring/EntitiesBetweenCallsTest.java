@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -49,6 +50,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** An operation that is not transactional itself calls services and repositories, which its fence puts into one session. */
@@ -89,12 +92,13 @@ class EntitiesBetweenCallsTest extends JpaApplication {
         @Id
         public long id = 1;
         public final int cents;
+        public int used;
         @Transient
         public int doubled;
 
         @PostLoad
         void compute() {
-            doubled = 2 * cents;
+            doubled = 2 * (cents - used);
         }
 
         Coupon() {
@@ -124,7 +128,18 @@ class EntitiesBetweenCallsTest extends JpaApplication {
 
     interface Coupons extends JpaRepository<Coupon, Long> {}
 
-    interface Wallets extends JpaRepository<Wallet, Long> {
+    public interface Funds {
+        int funds();
+    }
+
+    public record FundsQuery(EntityManager entities) implements Funds {
+        @Override
+        public int funds() {
+            return entities.createQuery("from Wallet", Wallet.class).getSingleResult().balance.cents;
+        }
+    }
+
+    interface Wallets extends JpaRepository<Wallet, Long>, Funds {
         @Query(value = "select * from Wallet for update", nativeQuery = true)
         Wallet lock();
 
@@ -208,6 +223,7 @@ class EntitiesBetweenCallsTest extends JpaApplication {
         repository.setEntityPathResolver(context.getBeanProvider(EntityPathResolver.class));
         repository.setTransactionManager(context.getBeanNamesForType(PlatformTransactionManager.class)[0]);
         repository.setBeanFactory(context.getAutowireCapableBeanFactory());
+        repository.setCustomImplementation(new FundsQuery(entities(context)));
         repository.afterPropertiesSet();
         return repository.getObject();
     }
@@ -257,12 +273,17 @@ class EntitiesBetweenCallsTest extends JpaApplication {
         });
     }
 
-    @Test
-    void anEarlierEntityDoesNotRestoreItsOldValues() {
-        check("Done", 30, calls -> {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEarlierEntityNeitherRestoresNorSkipsItsOldValues(boolean isSaved) {
+        check("whose row has changed", 0, calls -> {
             Wallet wallet = calls.wallet();
             calls.wallets.credit();
-            wallet.used = Instant.now();
+            if (isSaved) {
+                calls.wallets.save(wallet);
+            } else {
+                wallet.used = Instant.now();
+            }
         });
     }
 
@@ -394,7 +415,7 @@ class EntitiesBetweenCallsTest extends JpaApplication {
     @Test
     void savingACopyKeepsTheFinalFieldsOfTheOriginal() {
         check("Done", 30, calls -> {
-            sql.update("insert into Coupon (id, cents) values (1, 30)");
+            sql.update("insert into Coupon (id, cents, used) values (1, 30, 0)");
             Coupon coupon = calls.coupons.findById(1L).orElseThrow();
             calls.coupons.save(new Coupon(0));
             calls.wallet().balance.cents += coupon.cents;
@@ -417,11 +438,12 @@ class EntitiesBetweenCallsTest extends JpaApplication {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"view", "hint", "row", "projection", "window", "stream", "entity manager"})
+    @ValueSource(strings = {"view", "hint", "row", "projection", "window", "stream", "fragment", "entity manager"})
     void everyKindOfQuerySeesAnEarlierWrite(String kind) {
         check("Done", 30, calls -> {
             Supplier<Integer> query = () -> switch (kind) {
                 case "view" -> calls.entities.find(Balance.class, 1L).cents;
+                case "fragment" -> calls.wallets.funds();
                 case "hint" -> calls.wallets.readOnly().balance.cents;
                 case "row" -> calls.wallets.row().wallet().balance.cents;
                 case "projection" -> calls.wallets.findSummaryById(1).getCents();
@@ -443,10 +465,12 @@ class EntitiesBetweenCallsTest extends JpaApplication {
     @Test
     void aCallbackComputesItsFieldAgain() {
         check("Done", 0, calls -> {
-            sql.update("insert into Coupon (id, cents) values (1, 30)");
+            sql.update("insert into Coupon (id, cents, used) values (1, 30, 0)");
             calls.coupons.findById(1L);
             sql.update("update Coupon set cents = 5");
             assertThat(calls.coupons.findById(1L).orElseThrow().doubled).isEqualTo(10);
+            calls.service.write(() -> calls.coupons.findById(1L).orElseThrow().used++);
+            assertThat(calls.coupons.findById(1L).orElseThrow().doubled).isEqualTo(8);
         });
     }
 
@@ -514,5 +538,31 @@ class EntitiesBetweenCallsTest extends JpaApplication {
             calls.template.executeWithoutResult(status -> calls.wallet().balance.cents += 30);
             sql.update("update Wallet set cents = cents * 2");
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aListenerSeesAnEarlierUpdateQuery(boolean isAfterCommit) {
+        AtomicInteger seen = new AtomicInteger();
+        check("Done", isAfterCommit ? 30 : 31, calls -> {
+            calls.wallet();
+            calls.wallets.credit();
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void beforeCommit(boolean isReadOnly) {
+                    if (!isAfterCommit) {
+                        seen.set(calls.wallet().balance.cents++);
+                    }
+                }
+
+                @Override
+                public void afterCompletion(int status) {
+                    if (isAfterCommit) {
+                        seen.set(calls.wallet().balance.cents);
+                    }
+                }
+            });
+        });
+        assertThat(seen).hasValue(30);
     }
 }
