@@ -3,6 +3,7 @@ package io.holdfast.fence;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashSet;
@@ -18,6 +19,7 @@ import java.util.Set;
 final class PostgresXa extends XaDatabase {
     private static final String UNKNOWN_TRANSACTION = "42704";
     private static final String UNKNOWN_CURSOR = "34000";
+    private static final String WARNING = "01000";
     private static final String GUARD = "holdfast_xa_guard";
     private static final String PREPARED = "select gid from pg_prepared_xacts where database = current_database()";
 
@@ -102,8 +104,15 @@ final class PostgresXa extends XaDatabase {
     }
 
     private static void end(Connection connection, String command, Xid xid) throws SQLException {
-        try {
-            execute(connection, command + " prepared " + name(xid));
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(command + " prepared " + name(xid));
+            // A statement_timeout ends the wait for a standby with a mere warning. The retry waits for it again.
+            SQLWarning warning = statement.getWarnings();
+            if (warning != null && WARNING.equals(warning.getSQLState())) {
+                throw new SQLException(
+                        "the " + command + " of a prepared transaction may not be durable: " + warning.getMessage(),
+                        warning);
+            }
         } catch (SQLException e) {
             if (!UNKNOWN_TRANSACTION.equals(e.getSQLState())) {
                 throw e;

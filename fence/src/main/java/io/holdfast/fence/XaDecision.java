@@ -23,7 +23,7 @@ record XaDecision(XaDatabase xa, Xid xid, FenceTable rows, BranchCall call) {
         FenceResult result = call.operation() == Operation.CONFIRM
                 ? verifyCommit(connection, wasPrepared)
                 : verifyRollback(connection, wasPrepared);
-        if (!wasPrepared && result.isSuccess()) {
+        if ((!wasPrepared || call.operation() == Operation.CANCEL) && result.isSuccess()) {
             // Without a timeout: PostgreSQL reports success if one interrupts the wait for its standby.
             rows.rewrite(connection, call);
         }

@@ -1,6 +1,7 @@
 package io.holdfast.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.api.Operation;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
@@ -10,6 +11,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A repeated call may find a commit that was never acknowledged, and that a failover would lose. It succeeds only after the standby has it. */
 @Timeout(60)
@@ -115,5 +118,21 @@ class SynchronousStandbyIT {
 
         assertThat(repetition.get()).isEqualTo(FenceResult.ALREADY_DONE);
         assertThat(hasWaited).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CONFIRM", "CANCEL"})
+    void anXaDecisionFailsIfATimeoutEndsItsWaitForTheStandby(Operation decision) throws Exception {
+        Fence fence = Fence.xa(server.getPostgresDatabase(Map.of("options", "-c statement_timeout=1500")), SETTINGS);
+        String gid = Participant.newGid();
+        deliver(fence, gid, Operation.TRY);
+
+        FutureTask<?> probe = stopStandby();
+        Throwable first = catchThrowable(() -> deliver(fence, gid, decision));
+        requireStandby("");
+        probe.get();
+
+        assertThat(first).hasMessageContaining("may not be durable");
+        assertThat(deliver(fence, gid, decision).isSuccess()).isTrue();
     }
 }
