@@ -13,7 +13,6 @@ import org.springframework.aop.framework.adapter.GlobalAdvisorAdapterRegistry;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * The calls of an operation that would be transactions of their own without its fence. They join the transaction of the fence and share its
@@ -22,7 +21,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 final class CalledTransactions implements AutoCloseable {
 
     private static final ThreadLocal<@Nullable CalledTransactions> CURRENT = new ThreadLocal<>();
-    private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
     private final @Nullable EntitiesBetweenCalls entities = Library.HIBERNATE.isPresent()
             ? new EntitiesBetweenCalls()
@@ -30,6 +28,8 @@ final class CalledTransactions implements AutoCloseable {
     private final @Nullable EarlySnapshot snapshot;
     private final boolean isOneCall;
     private boolean isInCall;
+    /** Of the last call or MyBatis query. */
+    private @Nullable TemplateCall template;
     private boolean hasEntitiesOfTemplate;
     private boolean isInRepositoryQuery;
 
@@ -128,7 +128,7 @@ final class CalledTransactions implements AutoCloseable {
         if (calls != null && !calls.hasEnded) {
             calls.follow(sql);
             if (calls.entities != null && !calls.isOneCall) {
-                calls.hasEntitiesOfTemplate = calls.hasEntitiesOfTemplate || isInTemplate();
+                calls.hasEntitiesOfTemplate = calls.hasEntitiesOfTemplate || TemplateCall.isRunning();
                 if (!calls.isInRepositoryQuery && SqlText.locks(sql)) {
                     calls.entities.reloadAfter(sql);
                 }
@@ -146,16 +146,16 @@ final class CalledTransactions implements AutoCloseable {
         }
     }
 
-    /** Spring does not report where a template that joins begins and ends. */
-    static boolean isInTemplate() {
-        return STACK.walk(frames -> frames.map(StackWalker.StackFrame::getDeclaringClass)
-                .takeWhile(type -> type != SpringTransactions.class).anyMatch(TransactionTemplate.class::equals));
+    /** Whether the code on this thread would get a new MyBatis session without its fence. */
+    static boolean beginsSession() {
+        CalledTransactions calls = CURRENT.get();
+        return calls != null && !calls.isInCall && !calls.continuesTemplate();
     }
 
-    /** Whether the code on this thread has a transaction only because of its fence. */
-    static boolean isBetweenCalls() {
-        CalledTransactions calls = CURRENT.get();
-        return calls != null && !calls.isInCall;
+    private boolean continuesTemplate() {
+        TemplateCall previous = template;
+        template = TemplateCall.current().orElse(null);
+        return previous != null && previous.equals(template);
     }
 
     /** Whether the running query is that of a repository, whose result is reloaded. */
@@ -183,7 +183,7 @@ final class CalledTransactions implements AutoCloseable {
     private @Nullable Object runOutermost(TransactionalCall kind, MethodInvocation call) throws Throwable {
         isInCall = true;
         try {
-            if (Library.MYBATIS_SPRING.isPresent()) {
+            if (Library.MYBATIS_SPRING.isPresent() && !isOneCall && !continuesTemplate()) {
                 MyBatisCaches.clearSessions();
             }
             if (entities != null) {

@@ -50,11 +50,11 @@ final class EarlySnapshot {
     void beforeStatement(String sql) {
         if (SqlText.mayChangeData(sql) || SqlText.locks(sql)) {
             if (isTaken && call != Progress.QUERY) {
-                isLockedInTemplate = isLockedInTemplate || CalledTransactions.isInTemplate();
+                isLockedInTemplate = isLockedInTemplate || TemplateCall.isRunning();
                 call = call == Progress.NOTHING ? Progress.ONLY_LOCKS : call;
             }
         } else if (READS_TABLE.matcher(sql).find()) {
-            if (call == Progress.ONLY_LOCKS || isLockedInTemplate && CalledTransactions.isInTemplate()) {
+            if (call == Progress.ONLY_LOCKS || isLockedInTemplate && TemplateCall.isRunning()) {
                 isFound = true;
                 onFound.run();
                 requireNotFound();

@@ -34,7 +34,7 @@ final class QueriesBetweenCalls implements Interceptor {
 
     @Override
     public @Nullable Object intercept(Invocation invocation) throws Throwable {
-        if (CalledTransactions.isBetweenCalls()) {
+        if (CalledTransactions.beginsSession()) {
             ((Executor) invocation.getTarget()).clearLocalCache();
         }
         if (invocation.getArgs()[0] instanceof MappedStatement query && query.getCache() != null

@@ -26,6 +26,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
 import org.springframework.asm.Type;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -38,6 +39,7 @@ final class ReachableCode {
 
     private static final int MAX_METHODS = 5_000;
     private static final int MAX_ELEMENTS = 32;
+    private static final String MAPPER_FACTORY = "org.mybatis.spring.mapper.MapperFactoryBean";
     private static final List<String> LIBRARIES = List.of("java.", "javax.", "jakarta.", "jdk.", "sun.", "com.sun.",
             "kotlin.", "kotlinx.", "org.springframework.", "org.hibernate.", "org.apache.", "org.mybatis.",
             "com.baomidou.",
@@ -418,6 +420,11 @@ final class ReachableCode {
         List<Call> calls = new ArrayList<>();
         for (String name : member.isStatic() || isLibrary(owner) ? new String[0] : beanNamesOf(owner)) {
             Object bean = beans.getSingleton(name);
+            if (bean instanceof FactoryBean && NonTransactionalClientCheck.supertypes(bean.getClass())
+                    .anyMatch(factory -> factory.getName().equals(MAPPER_FACTORY))) {
+                // Unlike other factories, it only creates a proxy.
+                bean = beans.getBean(name);
+            }
             Class<?> type = beans.getType(name, false);
             if (bean != null && owner.isInstance(bean) && !hasChangingTarget(bean)) {
                 calls.add(callOn(path, bean, member.signature()));

@@ -117,6 +117,17 @@ class MyBatisInListenersTest {
         });
     }
 
+    @Test
+    void soDoesOneTemplate() {
+        TransactionTemplate template = new TransactionTemplate(new DataSourceTransactionManager(database));
+        withTry(() -> {
+            template.executeWithoutResult(
+                    status -> assertThat(purses.selectMaps(null).get(0)).isSameAs(purses.selectMaps(null).get(0)));
+            new JdbcTemplate(database).update("update purse set held = 30");
+            template.executeWithoutResult(status -> assertThat(purses.selectMaps(null).get(0)).containsValue(30));
+        }).run(context -> assertThat(Banks.hold(context, 1).get()).isNull());
+    }
+
     static class Listener {
         @TransactionalEventListener
         public void afterCommit(Runnable code) {

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionTemplate;
+import org.mybatis.spring.mapper.MapperFactoryBean;
+import org.springframework.beans.factory.ObjectProvider;
 
 /** Start-up refuses a read and a write whose only protection ends before the fence commits. */
 class ReleasedLocksTest {
@@ -111,17 +113,50 @@ class ReleasedLocksTest {
         }
     }
 
+    private static SqlSessionTemplate sessionOn(DataSource db) {
+        Configuration mybatis = new Configuration(new Environment("test", new JdbcTransactionFactory(), db));
+        Map.of("balance", SqlCommandType.SELECT, "deduct", SqlCommandType.UPDATE)
+                .forEach((name, kind) -> mybatis.addMappedStatement(new MappedStatement.Builder(mybatis,
+                        Accounts.class.getName() + "." + name, new StaticSqlSource(mybatis, ""), kind).build()));
+        mybatis.addMapper(Accounts.class);
+        return new SqlSessionTemplate(new DefaultSqlSessionFactory(mybatis));
+    }
+
+    static class AccountsFactory extends MapperFactoryBean<Accounts> {
+        AccountsFactory(DataSource db) {
+            super(Accounts.class);
+            setSqlSessionTemplate(sessionOn(db));
+        }
+    }
+
+    static class LockedProvidedMapper extends Base {
+        private final ObjectProvider<Accounts> accounts;
+
+        LockedProvidedMapper(DataSource db, ObjectProvider<Accounts> accounts) {
+            super(db);
+            this.accounts = accounts;
+        }
+
+        @Override
+        public synchronized void pay(int amount) {
+            if (accounts.getObject().balance() > amount) {
+                accounts.getObject().deduct();
+            }
+        }
+    }
+
+    @Test
+    void aMapperIsFoundThroughItsFactory() {
+        Banks.with(AccountsFactory.class, LockedProvidedMapper.class)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast P13]"));
+    }
+
     static class LockedMapper extends Base {
         private final Accounts accounts;
 
         LockedMapper(DataSource db) {
             super(db);
-            Configuration mybatis = new Configuration(new Environment("test", new JdbcTransactionFactory(), db));
-            Map.of("balance", SqlCommandType.SELECT, "deduct", SqlCommandType.UPDATE)
-                    .forEach((name, kind) -> mybatis.addMappedStatement(new MappedStatement.Builder(mybatis,
-                            Accounts.class.getName() + "." + name, new StaticSqlSource(mybatis, ""), kind).build()));
-            mybatis.addMapper(Accounts.class);
-            accounts = new SqlSessionTemplate(new DefaultSqlSessionFactory(mybatis)).getMapper(Accounts.class);
+            accounts = sessionOn(db).getMapper(Accounts.class);
         }
 
         @Override
