@@ -262,6 +262,16 @@ final class BranchScope extends Scope {
         sagas.starting(gid, outcome);
     }
 
+    /** A step would record its decision, although that transaction may only seem pending. */
+    void missedOutcomeOf(String gid) {
+        if (part == Part.STEP) {
+            checkAtEnd(() -> {
+                throw new IllegalStateException(
+                        "this step has asked for " + gid + ", and the coordinator has not responded. It runs again");
+            });
+        }
+    }
+
     void checkAtEnd(Runnable check) {
         finalChecks.add(check);
     }

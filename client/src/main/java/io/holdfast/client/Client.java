@@ -271,6 +271,9 @@ public final class Client implements Holdfast {
         } catch (RefusedException e) {
             return untold(gid, e, false);
         } catch (NoAnswerException e) {
+            if (Scope.current() instanceof BranchScope branch) {
+                branch.missedOutcomeOf(gid);
+            }
             return unanswered(gid);
         }
     }

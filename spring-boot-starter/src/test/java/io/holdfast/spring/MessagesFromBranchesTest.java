@@ -307,6 +307,18 @@ class MessagesFromBranchesTest extends BranchApplication {
     }
 
     @Test
+    void soDoesAStep() throws IOException {
+        ServerSocket closed = new ServerSocket(0);
+        closed.close();
+        try (Client cutOff = (Client) Holdfast
+                .connect(Map.of("holdfast.server", "http://127.0.0.1:" + closed.getLocalPort()))) {
+            offerTrip(Fence.steps(database),
+                    () -> step("settle", Boolean.class, () -> cutOff.ask("payment") instanceof Outcome.Confirmed));
+            assertThat(deliver(Operation.ACTION)).contains("has not responded");
+        }
+    }
+
+    @Test
     void aRedeliveryDoesNotRepeatAMessageThatWasCommittedOutsideTheFence() {
         assertDelivered(book(Fence.intent(database), () -> {
             int run = runs.incrementAndGet();
