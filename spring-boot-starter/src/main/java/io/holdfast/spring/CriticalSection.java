@@ -13,7 +13,8 @@ final class CriticalSection {
     private static final Pattern LOCK = Pattern.compile(".*(Lock|Mutex)[^.]*");
     private static final Pattern NAMED_AFTER_LOCK = Pattern.compile(".*[lL]ock.*");
     private static final Pattern ACQUIRING = Pattern
-            .compile("(try)?([lL]ock|[aA]cquire|[oO]btain|getLock)([A-Z$].*)?");
+            .compile("(try)?([lL]ock|[aA]cquire|[oO]btain|getLock|[wW]riteLock)([A-Z$].*)?");
+    private static final Pattern HANDLE = Pattern.compile(".*\\)L.*(Closeable|Handle|Held|Guard|Lease);");
     private static final Pattern RELEASING = Pattern.compile("(un[lL]ock|release)([A-Z$].*)?|close");
 
     private final Set<ClassCode.Member> locked;
@@ -42,7 +43,7 @@ final class CriticalSection {
         boolean isLock = LOCK.matcher(call.owner()).matches() || NAMED_AFTER_LOCK.matcher(call.name()).matches();
         if (isSynchronized) {
             locked.add(call);
-        } else if (isLock && ACQUIRING.matcher(call.name()).matches()) {
+        } else if (isLock && (ACQUIRING.matcher(call.name()).matches() && !isView(call) || returnsHandle(call))) {
             enter();
             handle = Type.getReturnType(call.signature().substring(call.name().length())).getClassName();
         } else if ((isLock || call.owner().equals(handle)) && RELEASING.matcher(call.name()).matches()) {
@@ -50,6 +51,16 @@ final class CriticalSection {
         } else if (hasLocked) {
             pending.add(call);
         }
+    }
+
+    /** The locks of a {@code ReadWriteLock} have the names with which a {@code StampedLock} acquires. */
+    private static boolean isView(ClassCode.Member call) {
+        return call.owner().endsWith("ReadWriteLock");
+    }
+
+    /** Of a helper whose method has any name. */
+    private static boolean returnsHandle(ClassCode.Member call) {
+        return LOCK.matcher(call.owner()).matches() && HANDLE.matcher(call.signature()).matches();
     }
 
     private void enter() {

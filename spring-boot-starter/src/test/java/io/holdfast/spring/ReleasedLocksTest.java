@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.StampedLock;
 import java.util.function.IntSupplier;
 import javax.sql.DataSource;
 import org.apache.ibatis.builder.StaticSqlSource;
@@ -321,6 +322,21 @@ class ReleasedLocksTest {
         }
     }
 
+    static class WithAStamp extends Base {
+        private final StampedLock stamped = new StampedLock();
+
+        WithAStamp(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            long stamp = stamped.writeLock();
+            payIfUntouched(amount);
+            stamped.unlockWrite(stamp);
+        }
+    }
+
     static class LockAroundAStep extends Base {
         LockAroundAStep(DataSource db) {
             super(db);
@@ -335,7 +351,7 @@ class ReleasedLocksTest {
     @ParameterizedTest
     @ValueSource(classes = {SynchronizedMethod.class, SynchronizedBlock.class, LockingHelper.class, LockedChains.class,
             LockedMapper.class, LockedWithAnAuditLog.class, WithALockService.class, WithAHandle.class,
-            DelegatingHelper.class, NamedHelpers.class,
+            DelegatingHelper.class, NamedHelpers.class, WithAStamp.class,
             WithARedisHelper.class})
     void aReadAndAWriteUnderALockAreRefused(Class<?> participant) {
         Banks.with(participant)
