@@ -152,6 +152,13 @@ final class CalledTransactions implements AutoCloseable {
         return calls != null && !calls.isInCall && !calls.continuesTemplate();
     }
 
+    static void beforeTemplate() {
+        CalledTransactions calls = CURRENT.get();
+        if (calls != null && calls.template != null && !calls.isInCall && !TemplateCall.isNested()) {
+            calls.template = null;
+        }
+    }
+
     private boolean continuesTemplate() {
         TemplateCall previous = template;
         template = TemplateCall.current().orElse(null);

@@ -52,7 +52,6 @@ final class EntitiesBetweenCalls {
     private long firstLoadingCall = Long.MAX_VALUE;
     private long lastBypassingCall;
     private boolean isComparing;
-    private TransactionalCall running = TransactionalCall.NONE;
     private @Nullable ReadOnlyCall readOnly;
 
     static void watch(EventListenerRegistry events) {
@@ -114,7 +113,6 @@ final class EntitiesBetweenCalls {
             lastBypassingCall = call + 1;
         }
         call++;
-        running = kind;
         readOnly = kind == TransactionalCall.READING_METHOD ? new ReadOnlyCall() : null;
     }
 
@@ -130,7 +128,6 @@ final class EntitiesBetweenCalls {
 
     void endCall() {
         call++;
-        running = TransactionalCall.NONE;
         readOnly = null;
     }
 
@@ -254,8 +251,8 @@ final class EntitiesBetweenCalls {
             ((Session) session).evict(entity);
         } else if (entry != null && isOutdated(entity, entry)) {
             requireCurrent(entity, entry, session);
-        } else if (running == TransactionalCall.ENTITY_WRITE) {
-            ImmutableEntities.beforeMerge(original, session);
+        } else if (entry == null) {
+            ImmutableEntities.beforeMerge(original, managed -> readIn.getOrDefault(managed, call) < call, session);
         }
     }
 

@@ -41,6 +41,12 @@ public class RoutingAutoConfiguration {
         }
 
         @Bean
+        @ConditionalOnClass(name = "org.mybatis.spring.SqlSessionHolder")
+        static BeanPostProcessor holdfastObservedTemplates() {
+            return new ObservedTemplates();
+        }
+
+        @Bean
         CachedQueryCheck holdfastCachedQueryCheck() {
             return new CachedQueryCheck();
         }

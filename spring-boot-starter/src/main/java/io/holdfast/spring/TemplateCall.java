@@ -31,6 +31,12 @@ record TemplateCall(List<Instruction> site) {
         return Optional.empty();
     }
 
+    /** Whether one template runs within another. */
+    static boolean isNested() {
+        return STACK.walk(all -> all.takeWhile(frame -> frame.getDeclaringClass() != SpringTransactions.class)
+                .filter(frame -> frame.getDeclaringClass() == TransactionTemplate.class).count()) > 1;
+    }
+
     static boolean isRunning() {
         return current().isPresent();
     }

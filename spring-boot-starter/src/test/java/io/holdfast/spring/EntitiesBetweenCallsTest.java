@@ -412,12 +412,17 @@ class EntitiesBetweenCallsTest extends JpaApplication {
         });
     }
 
-    @Test
-    void savingACopyKeepsTheFinalFieldsOfTheOriginal() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void savingACopyKeepsTheFinalFieldsOfTheOriginal(boolean isInService) {
         check("Done", 30, calls -> {
             sql.update("insert into Coupon (id, cents, used) values (1, 30, 0)");
             Coupon coupon = calls.coupons.findById(1L).orElseThrow();
-            calls.coupons.save(new Coupon(0));
+            if (isInService) {
+                calls.service.write(() -> calls.coupons.save(new Coupon(0)));
+            } else {
+                calls.coupons.save(new Coupon(0));
+            }
             calls.wallet().balance.cents += coupon.cents;
             assertThat(sql.queryForObject("select cents from Coupon", Integer.class)).isZero();
         });

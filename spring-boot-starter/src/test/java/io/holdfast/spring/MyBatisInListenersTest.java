@@ -11,6 +11,7 @@ import com.baomidou.mybatisplus.extension.plugins.inner.OptimisticLockerInnerInt
 import io.holdfast.client.Messages;
 import io.holdfast.spring.VersionConflictsTest.Purse;
 import io.holdfast.spring.VersionConflictsTest.Purses;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -126,6 +127,16 @@ class MyBatisInListenersTest {
             new JdbcTemplate(database).update("update purse set held = 30");
             template.executeWithoutResult(status -> assertThat(purses.selectMaps(null).get(0)).containsValue(30));
         }).run(context -> assertThat(Banks.hold(context, 1).get()).isNull());
+    }
+
+    @Test
+    void theIterationsOfALoopAroundATemplateBeanShareNone() {
+        TransactionTemplate template = new TransactionTemplate(new DataSourceTransactionManager(database));
+        withTry(() -> List.of(30, 40).forEach(held -> template.executeWithoutResult(status -> {
+            new JdbcTemplate(database).update("update purse set held = ?", held);
+            assertThat(purses.selectMaps(null).get(0)).containsValue(held);
+        }))).withBean(ObservedTemplates.class).withBean(TransactionTemplate.class, () -> template)
+                .run(context -> assertThat(Banks.hold(context, 1).get()).isNull());
     }
 
     static class Listener {
