@@ -26,9 +26,6 @@ public final class GuardedConnection implements InvocationHandler {
             + "|(?:analyze|check)\\s+table|begin(?!\\s+not\\s+atomic)|set\\s+(?:session\\s+|@@(?:session\\.)?)?autocommit"
             + "|(?:create|drop)(?!\\s+(?:or\\s+replace\\s+|local\\s+)?temporary|\\s+prepare))\\b");
 
-    private static final Pattern COUNTS_UPDATES = Pattern
-            .compile("execute(Large)?(Update|Batch)|get(Large)?UpdateCount");
-
     private final Connection connection;
     private final Pattern commits;
     private final Consumer<String> beforeStatement;
@@ -101,8 +98,8 @@ public final class GuardedConnection implements InvocationHandler {
                     UpdateCounts counts = UpdateCounts.current();
                     try {
                         Object result = method.invoke(statement, arguments);
-                        if (counts != null && COUNTS_UPDATES.matcher(method.getName()).matches()) {
-                            counts.counted(result);
+                        if (counts != null) {
+                            UpdateCounts.reportedBy(method, result).forEach(counts::counted);
                         }
                         return result;
                     } catch (InvocationTargetException e) {

@@ -98,7 +98,12 @@ final class PreparingConnection implements InvocationHandler {
             transaction.beforeStatement(sql);
         }
         try {
-            return method.invoke(target, arguments);
+            Object result = method.invoke(target, arguments);
+            if (UpdateCounts.reportedBy(method, result).anyMatch(rows -> rows > 0) || method.getName().equals("execute")
+                    && result.equals(false) && ((Statement) target).getUpdateCount() > 0) {
+                transaction.afterMatchingRows();
+            }
+            return result;
         } catch (InvocationTargetException e) {
             if (e.getCause() instanceof SQLException failure && SqlErrors.isSessionLost(failure)) {
                 lost = failure;

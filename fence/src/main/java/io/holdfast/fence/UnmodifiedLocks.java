@@ -36,6 +36,10 @@ final class UnmodifiedLocks {
     /** An update whose only assignment keeps the value. */
     private static final Pattern KEEPS_ROW = Pattern
             .compile("\\bset\\s+([\\w.`]++)\\s*=\\s*\\1\\s*(?:where\\b|;?\\s*$)");
+    private static final Pattern UPSERT_KEEPS_ROW = Pattern.compile(
+            "\\bduplicate\\s+key\\s+update\\s+([\\w.`]++)\\s*=\\s*(?:\\1|last_insert_id\\(\\s*\\1\\s*\\))[\\s;]*$");
+    private static final Pattern UPDATES = Pattern.compile("\\s*update\\b");
+    private static final Pattern READS = Pattern.compile("(?s)\\bselect\\b.*\\bfrom\\b");
     /** They count only the rows whose values have changed. */
     private static final String CHANGED_ROWS = "show session status where variable_name in ('Handler_update', 'Handler_delete')";
 
@@ -44,9 +48,15 @@ final class UnmodifiedLocks {
     private final List<Lock> locks = new ArrayList<>();
     private final Set<String> modified = new HashSet<>();
     private final Set<String> extended = new HashSet<>();
+    /** By upserts that keep an existing row. */
+    private final Set<String> kept = new HashSet<>();
+    /** By updates, which may have kept their values. */
+    private final Set<String> matched = new HashSet<>();
+    private final Set<String> matchedBeforeRead = new HashSet<>();
+    private Set<String> updating = Set.of();
     private final LongSupplier changedRows;
     private boolean hasCalledProcedure;
-    /** Before the first modification, if that follows a lock; negative otherwise. */
+    /** Before the first modification, if that is an update or follows a lock; negative otherwise. */
     private long changedBefore = -1;
 
     /** @param changedRows see {@link #changedRowsOf} */
@@ -57,19 +67,41 @@ final class UnmodifiedLocks {
     void observe(String statement) {
         String sql = TEXT.matcher(statement).replaceAll(" ").toLowerCase(Locale.ROOT);
         Matcher lock = LOCK.matcher(sql);
+        if (READS.matcher(sql).find()) {
+            beforeRead();
+        }
+        updating = UPDATES.matcher(sql).lookingAt() ? tables(sql) : Set.of();
         if (KEEPS_ROW.matcher(sql).find() && MODIFIES.matcher(sql).find()) {
             locks.add(new Lock(tables(sql), true));
+        } else if (UPSERT_KEEPS_ROW.matcher(sql).find()) {
+            kept.addAll(targetOf(sql));
         } else if (MODIFIES.matcher(sql).find()) {
-            if (modified.isEmpty() && !locks.isEmpty()) {
+            if (modified.isEmpty() && !(locks.isEmpty() && updating.isEmpty())) {
                 changedBefore = changedRows.getAsLong();
             }
             modified.addAll(tables(sql));
-        } else if (INSERTS.matcher(sql).lookingAt()) {
-            TABLE.matcher(sql).results().findFirst().ifPresent(table -> extended.add(table.group(1)));
-        } else if (lock.find()) {
-            locks.add(new Lock(tables(sql.substring(0, lock.start())), lock.group(1) != null));
+        } else {
+            if (INSERTS.matcher(sql).lookingAt()) {
+                extended.addAll(targetOf(sql));
+            }
+            if (lock.find()) {
+                locks.add(new Lock(tables(sql.substring(Math.min(lock.start(), Math.max(0, sql.indexOf("select"))),
+                        lock.start())), lock.group(1) != null));
+            }
         }
         hasCalledProcedure |= CALLS.matcher(sql).lookingAt();
+    }
+
+    /** A write serves as a lock if a query follows it. */
+    private void beforeRead() {
+        kept.forEach(table -> locks.add(new Lock(Set.of(table), true)));
+        kept.clear();
+        matchedBeforeRead.addAll(matched);
+    }
+
+    /** The last statement has reported a positive update count. */
+    void foundRows() {
+        matched.addAll(updating);
     }
 
     /** A counter of the session; negative if a proxy does not report it. */
@@ -90,13 +122,19 @@ final class UnmodifiedLocks {
         return TABLE.matcher(sql).results().map(table -> table.group(1)).collect(Collectors.toSet());
     }
 
+    private static List<String> targetOf(String insert) {
+        return TABLE.matcher(insert).results().limit(1).map(table -> table.group(1)).toList();
+    }
+
     /** @throws IllegalStateException if the Try has written under a lock that it may lose */
     void requireNone() {
         if (hasCalledProcedure || modified.isEmpty() && extended.isEmpty()) {
             return;
         }
-        if (changedBefore >= 0 && !extended.isEmpty() && changedRows.getAsLong() == changedBefore) {
+        if (changedBefore >= 0 && !extended.isEmpty() && !(locks.isEmpty() && matchedBeforeRead.isEmpty())
+                && changedRows.getAsLong() == changedBefore) {
             modified.clear();
+            locks.add(new Lock(matchedBeforeRead, true));
         }
         for (Lock lock : locks) {
             // The modified row of a parent protects what is appended to its children.

@@ -1,7 +1,9 @@
 package io.holdfast.fence;
 
+import java.lang.reflect.Method;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class UpdateCounts implements AutoCloseable {
 
     private static final ThreadLocal<@Nullable UpdateCounts> CURRENT = new ThreadLocal<>();
+    private static final Set<String> REPORTING = Set.of("executeUpdate", "executeLargeUpdate", "executeBatch",
+            "executeLargeBatch", "getUpdateCount", "getLargeUpdateCount");
 
     private final Map<Object, Boolean> atSavepoints = new IdentityHashMap<>();
     private boolean hasWritten;
@@ -31,18 +35,20 @@ final class UpdateCounts implements AutoCloseable {
         return CURRENT.get();
     }
 
-    /** @param result what a method of a statement that reports update counts has returned */
-    void counted(@Nullable Object result) {
-        if (result instanceof Number count) {
-            counted(count.longValue());
-        } else if (result instanceof int[] batch) {
-            IntStream.of(batch).forEach(this::counted);
-        } else if (result instanceof long[] batch) {
-            LongStream.of(batch).forEach(this::counted);
+    /** The update counts in the result of a method of a statement. */
+    static LongStream reportedBy(Method method, @Nullable Object result) {
+        if (!REPORTING.contains(method.getName())) {
+            return LongStream.empty();
         }
+        if (result instanceof int[] batch) {
+            return IntStream.of(batch).asLongStream();
+        }
+        return result instanceof long[] batch
+                ? LongStream.of(batch)
+                : result instanceof Number count ? LongStream.of(count.longValue()) : LongStream.empty();
     }
 
-    private void counted(long rows) {
+    void counted(long rows) {
         hasWritten |= rows > 0;
         hasVoidWrite |= rows == 0;
     }

@@ -88,6 +88,12 @@ final class XaTry {
         }
     }
 
+    void afterMatchingRows() {
+        if (locks != null) {
+            locks.foundRows();
+        }
+    }
+
     void afterMethod() {
         isMethodRunning = false;
     }

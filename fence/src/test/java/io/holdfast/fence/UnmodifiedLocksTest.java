@@ -23,6 +23,8 @@ class UnmodifiedLocksTest {
             "select 1 from account lock in share mode; update wallet set cents = 1",
             "SELECT 1 FROM shop.`account` FOR SHARE; update wallet set note = 'from account'",
             "update account set id = id where id = 1; insert into entry values (1)",
+            "insert into account values (1) on duplicate key update id = id; select 1 from entry; insert into entry values (1)",
+            "insert into entry select id from account for update",
             "select 1 from account for update; insert into account values (2)"})
     void aWriteUnderALockThatMayBeLostIsRefused(String statements) {
         assertThatThrownBy(after(statements)::requireNone).hasMessageContaining("[account] without modifying");
@@ -34,6 +36,8 @@ class UnmodifiedLocksTest {
             "select 1 from account a join owner o for update; delete from shop.account",
             "select 1 from account for update; insert into account values (1) on duplicate key update cents = 1",
             "update account set version = version + 1; select 1 from entry for update; insert into entry values (1)",
+            "insert into account values (1) on duplicate key update id = id; insert into entry values (1)",
+            "insert into account values (1) on duplicate key update id = id; select 1 from account; update account set cents = 1",
             "select 'for update' from account; insert into entry values (1)",
             "select 1 from account for update; insert into entry values (1); {call debit(?)}"})
     void otherTrysAreAccepted(String statements) {

@@ -101,6 +101,28 @@ class XaIT extends XaContract {
         assertThat(effects(gid)).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"same value", "other value", "no row"})
+    void soIsAnUpdateThatOnlyLocks(String update) throws Exception {
+        String account = newAccount();
+        Callable<String> locksAndAppends = () -> {
+            try (Connection connection = joining.getConnection()) {
+                Variant.execute(connection, "update xa_account set balance = balance + "
+                        + (update.equals("other value") ? 1 : 0) + " where id = '"
+                        + (update.equals("no row") ? "" : account) + "'");
+                Variant.execute(connection, "select count(*) from xa_account");
+            }
+            return write(gid);
+        };
+        if (variant.dialect() == Dialect.POSTGRESQL || !update.equals("same value")) {
+            assertThat(deliver(gid, TRY, locksAndAppends).result()).isEqualTo(RAN);
+        } else {
+            assertThatThrownBy(() -> deliver(gid, TRY, locksAndAppends)).hasMessageContaining("without modifying");
+        }
+        deliver(gid, CANCEL);
+        assertThat(effects(gid)).isZero();
+    }
+
     @Test
     void aDecisionDoesNotWaitForAPoolThatWaitsForItsLocks() throws Exception {
         String account = newAccount();
