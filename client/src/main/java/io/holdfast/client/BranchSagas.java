@@ -16,6 +16,7 @@ final class BranchSagas {
     /** Of a step: those that its earlier runs have started before they waited. */
     private final Map<String, Supplier<Outcome<Void>>> earlier = new ConcurrentHashMap<>(0);
     private final Map<String, Outcome<Void>> asked = new ConcurrentHashMap<>(0);
+    private final Set<String> unanswered = ConcurrentHashMap.newKeySet(0);
     private final Set<String> messages = ConcurrentHashMap.newKeySet(0);
     /** In an undo, the Sagas of its step that the workflow has not seen confirmed. */
     private volatile StepSagas unconfirmedOfStep = StepSagas.NONE;
@@ -72,6 +73,22 @@ final class BranchSagas {
         }
     }
 
+    void queried(String gid, boolean isAnswered) {
+        if (isAnswered) {
+            unanswered.remove(gid);
+        } else {
+            unanswered.add(gid);
+        }
+    }
+
+    /** Code that returns or rejects has decided, although a transaction may only have seemed pending. */
+    void requireResponses() {
+        if (!unanswered.isEmpty()) {
+            throw new IllegalStateException(
+                    "this operation or step has asked for " + unanswered + ", and the coordinator has not responded");
+        }
+    }
+
     void reportedPending(String gid) {
         pending = gid;
     }
@@ -95,6 +112,7 @@ final class BranchSagas {
     /** For an attempt that starts over. */
     void forgetAsked() {
         asked.clear();
+        unanswered.clear();
     }
 
     /** What a step records. */

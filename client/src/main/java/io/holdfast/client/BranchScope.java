@@ -262,16 +262,6 @@ final class BranchScope extends Scope {
         sagas.starting(gid, outcome);
     }
 
-    /** A step would record its decision, although that transaction may only seem pending. */
-    void missedOutcomeOf(String gid) {
-        if (part == Part.STEP) {
-            checkAtEnd(() -> {
-                throw new IllegalStateException(
-                        "this step has asked for " + gid + ", and the coordinator has not responded. It runs again");
-            });
-        }
-    }
-
     void checkAtEnd(Runnable check) {
         finalChecks.add(check);
     }
@@ -286,14 +276,16 @@ final class BranchScope extends Scope {
         if (found != null) {
             found.refuse(rejection);
         }
+        sagas.requireResponses();
     }
 
     /** Called when its code has returned. */
     void runFinalChecks() {
         if (progress.compareAndExchange(Progress.RUNNING, Progress.RETURNED) == Progress.LACKS_WRITE) {
-            throw new IllegalStateException("a task of this operation was refused, because it writes "
-                    + StrayWrite.BESIDE_BRANCH.explanation());
+            throw new IllegalStateException("a task of this operation was refused, because it reads a table that"
+                    + " the operation has not committed yet, or writes " + StrayWrite.BESIDE_BRANCH.explanation());
         }
+        sagas.requireResponses();
         for (Runnable check = finalChecks.poll(); check != null; check = finalChecks.poll()) {
             check.run();
         }

@@ -266,15 +266,18 @@ public final class Client implements Holdfast {
     }
 
     private Outcome<Void> query(String gid) {
+        boolean isAnswered = true;
         try {
             return Outcomes.of(link.find(gid));
         } catch (RefusedException e) {
             return untold(gid, e, false);
         } catch (NoAnswerException e) {
-            if (Scope.current() instanceof BranchScope branch) {
-                branch.missedOutcomeOf(gid);
-            }
+            isAnswered = false;
             return unanswered(gid);
+        } finally {
+            if (Scope.current() instanceof BranchScope branch) {
+                branch.sagas().queried(gid, isAnswered);
+            }
         }
     }
 

@@ -302,18 +302,25 @@ class MessagesFromBranchesTest extends BranchApplication {
                 }
             }));
             assertThat(deliver(Operation.ACTION)).contains("Done");
-            assertThat(deliver(Operation.COMPENSATE)).contains("may still be confirmed");
+            assertThat(deliver(Operation.COMPENSATE)).contains("has not responded");
         }
     }
 
-    @Test
-    void soDoesAStep() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void soDoesAStep(boolean rejects) throws IOException {
         ServerSocket closed = new ServerSocket(0);
         closed.close();
         try (Client cutOff = (Client) Holdfast
                 .connect(Map.of("holdfast.server", "http://127.0.0.1:" + closed.getLocalPort()))) {
             offerTrip(Fence.steps(database),
-                    () -> step("settle", Boolean.class, () -> cutOff.ask("payment") instanceof Outcome.Confirmed));
+                    () -> step("settle", Boolean.class, () -> {
+                        boolean isPaid = cutOff.ask("payment") instanceof Outcome.Confirmed;
+                        if (rejects && !isPaid) {
+                            throw new RejectedException("not paid");
+                        }
+                        return isPaid;
+                    }));
             assertThat(deliver(Operation.ACTION)).contains("has not responded");
         }
     }
