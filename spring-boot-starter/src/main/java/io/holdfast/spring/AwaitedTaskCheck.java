@@ -49,6 +49,35 @@ final class AwaitedTaskCheck {
         }
     }
 
+    /** For an operation whose calls would commit one by one without its fence. {@link UncommittedTables} checks the tasks that carry it. */
+    static void requireNoReadOfWrites(ReachableCode code, Method operation) {
+        for (AwaitedTask task : AwaitedTask.of(code, operation)) {
+            List<Call> queries = task.calls().stream().filter(WritingCalls::isAnyQuery).toList();
+            if (task.handoff() == Handoff.TASK || queries.isEmpty()) {
+                continue;
+            }
+            for (Call write : code.before(task.lambdas().task(), operation)) {
+                queries.stream().filter(query -> mayReadWriteOf(query, write)).findFirst().ifPresent(query -> {
+                    throw new WrongSetupException("[holdfast " + CODE + "] " + task.path() + " waits for "
+                            + task.handoff().description() + " that calls " + WritingCalls.name(query) + " after "
+                            + WritingCalls.name(write) + ". It runs on another connection, and would not see that"
+                            + " write: the fence commits when the operation ends.",
+                            "Read on the thread of the branch, or before the write. If the query does not depend on"
+                                    + " the write, make the operation @Transactional.");
+                });
+            }
+        }
+    }
+
+    /** Only a repository or mapper tells its entity. */
+    private static boolean mayReadWriteOf(Call query, Call write) {
+        boolean isChange = WritingCalls.changesEntity(write) && write.signature().endsWith(")V");
+        List<Class<?>> written = isChange ? List.of(write.type()) : WritingCalls.entitiesOf(write).toList();
+        List<Class<?>> read = WritingCalls.entitiesOf(query).toList();
+        return (isChange || WritingCalls.includes(write))
+                && (written.isEmpty() || read.isEmpty() || written.stream().anyMatch(read::contains));
+    }
+
     /** @param refusesWrites whether a body may write only through branches */
     static void verifyBody(ReachableCode code, Method method, CodeRegion body, boolean refusesWrites) {
         if (!withElement(body).isEmpty()) {

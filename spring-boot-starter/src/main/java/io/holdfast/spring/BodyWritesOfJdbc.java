@@ -1,6 +1,5 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.StrayWrite;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,9 +21,8 @@ import org.springframework.jdbc.core.simple.AbstractJdbcInsert;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
-import org.springframework.util.ReflectionUtils;
 
-/** Applies {@link BodyWrites} and {@link UncommittedWrites} to the JDBC templates that are beans, or fields of the application's beans. */
+/** Applies {@link StatementChecks} and {@link UncommittedWrites} to the JDBC templates that are beans, or fields of the application's beans. */
 final class BodyWritesOfJdbc implements BeanPostProcessor {
 
     private static final List<Class<?>> TEMPLATES = List.of(JdbcOperations.class, NamedParameterJdbcOperations.class,
@@ -41,24 +39,13 @@ final class BodyWritesOfJdbc implements BeanPostProcessor {
         }
         Object target = AdviceChain.singletonTarget(bean);
         guard(target);
-        if (!target.getClass().getName().startsWith("org.springframework.")) {
-            guardFields(target);
-        }
+        BeanFields.forEach(target, declared -> TEMPLATES.stream().anyMatch(type -> type.isAssignableFrom(declared)),
+                BodyWritesOfJdbc::guard);
         return bean;
     }
 
     private static boolean canBeProxied(JdbcTemplate template) {
         return !Modifier.isFinal(template.getClass().getModifiers());
-    }
-
-    private static void guardFields(Object bean) {
-        try {
-            ReflectionUtils.doWithFields(bean.getClass(), field -> guard(field.get(bean)),
-                    field -> TEMPLATES.stream().anyMatch(type -> type.isAssignableFrom(field.getType()))
-                            && field.trySetAccessible());
-        } catch (IllegalStateException absentLibrary) {
-            // The class has a field of a type that is not on the class path.
-        }
     }
 
     /** Returns whether the value is a template that had no guard. */
@@ -117,7 +104,7 @@ final class BodyWritesOfJdbc implements BeanPostProcessor {
         @Override
         public Connection getConnection() throws SQLException {
             Connection connection = UncommittedWrites.watched(super.getConnection());
-            return StrayWrite.isPossible() ? SqlListener.on(connection, BodyWrites::check) : connection;
+            return StatementChecks.areNeeded() ? SqlListener.on(connection, StatementChecks::run) : connection;
         }
     }
 }

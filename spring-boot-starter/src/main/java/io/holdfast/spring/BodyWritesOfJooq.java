@@ -6,7 +6,7 @@ import org.jooq.DSLContext;
 import org.jooq.ExecuteListener;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
-/** Applies {@link BodyWrites} to every {@code DSLContext} bean. */
+/** Applies {@link StatementChecks} to every {@code DSLContext} bean. */
 final class BodyWritesOfJooq implements BeanPostProcessor {
 
     @Override
@@ -14,7 +14,8 @@ final class BodyWritesOfJooq implements BeanPostProcessor {
         // A mock has no configuration.
         if (bean instanceof DSLContext jooq && jooq.configuration() != null) {
             jooq.configuration().setAppending(ExecuteListener.onExecuteStart(
-                    execution -> Stream.of(execution.batchSQL()).filter(Objects::nonNull).forEach(BodyWrites::check)));
+                    execution -> Stream.of(execution.batchSQL()).filter(Objects::nonNull)
+                            .forEach(StatementChecks::run)));
         }
         return bean;
     }

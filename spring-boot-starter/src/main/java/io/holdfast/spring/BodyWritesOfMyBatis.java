@@ -1,6 +1,5 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.StrayWrite;
 import java.sql.Statement;
 import org.apache.ibatis.executor.statement.StatementHandler;
 import org.apache.ibatis.plugin.Interceptor;
@@ -11,7 +10,7 @@ import org.apache.ibatis.session.SqlSessionFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
-/** Applies {@link BodyWrites} to the mappers of every {@code SqlSessionFactory} bean. */
+/** Applies {@link StatementChecks} to the mappers of every {@code SqlSessionFactory} bean. */
 final class BodyWritesOfMyBatis implements BeanPostProcessor {
 
     @Override
@@ -29,12 +28,12 @@ final class BodyWritesOfMyBatis implements BeanPostProcessor {
 
         @Override
         public Object plugin(Object target) {
-            return StrayWrite.isPossible() ? Interceptor.super.plugin(target) : target;
+            return StatementChecks.areNeeded() ? Interceptor.super.plugin(target) : target;
         }
 
         @Override
         public @Nullable Object intercept(Invocation invocation) throws Throwable {
-            BodyWrites.check(((StatementHandler) invocation.getTarget()).getBoundSql().getSql());
+            StatementChecks.run(((StatementHandler) invocation.getTarget()).getBoundSql().getSql());
             return invocation.proceed();
         }
     }

@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import io.holdfast.fence.Transactions.Body;
 import java.sql.Connection;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -25,7 +26,7 @@ final class CalledTransactions implements AutoCloseable {
     private final @Nullable EntitiesBetweenCalls entities = Library.HIBERNATE.isPresent()
             ? new EntitiesBetweenCalls()
             : null;
-    private final @Nullable EarlySnapshot snapshot;
+    private final List<CallObserver> observers;
     private final boolean isOneCall;
     private boolean isInCall;
     /** Of the last call or MyBatis query. */
@@ -34,22 +35,25 @@ final class CalledTransactions implements AutoCloseable {
     private boolean isInRepositoryQuery;
 
     private final @Nullable CalledTransactions outer = CURRENT.get();
-    /** Listeners may still use its session. */
-    private boolean hasEnded;
+    /** Listeners may still use its session after the end. */
+    private Stage stage = Stage.OPEN;
 
-    private CalledTransactions(@Nullable EarlySnapshot snapshot, boolean isOneCall) {
-        this.snapshot = snapshot;
+    private enum Stage {
+        OPEN, COMMITTED, FAILED
+    }
+
+    private CalledTransactions(List<CallObserver> observers, boolean isOneCall) {
+        this.observers = observers;
         this.isOneCall = isOneCall;
     }
 
     /**
      * Follows the open transaction of a fence until it is closed, after the listeners of the calls.
      *
-     * @param snapshot  null unless the transaction has REPEATABLE READ
      * @param isOneCall whether the operation is {@code @Transactional} itself
      */
-    static CalledTransactions open(@Nullable EarlySnapshot snapshot, boolean isOneCall) {
-        CalledTransactions calls = new CalledTransactions(snapshot, isOneCall);
+    static CalledTransactions open(List<CallObserver> observers, boolean isOneCall) {
+        CalledTransactions calls = new CalledTransactions(observers, isOneCall);
         CURRENT.set(calls);
         return calls;
     }
@@ -62,7 +66,7 @@ final class CalledTransactions implements AutoCloseable {
                 entities.afterLastCall();
             }
         } catch (Exception e) {
-            requireUsableSnapshot();
+            observers.forEach(CallObserver::requireNoFinding);
             close();
             throw e;
         }
@@ -84,26 +88,20 @@ final class CalledTransactions implements AutoCloseable {
 
         @Override
         public void afterCommit() {
-            hasEnded = true;
+            stage = Stage.COMMITTED;
         }
 
         @Override
         public void afterCompletion(int status) {
-            hasEnded = true;
+            stage = status == STATUS_COMMITTED ? Stage.COMMITTED : Stage.FAILED;
         }
     }
 
     /** Called after the body, and after the listeners that precede the commit. */
     void requireNoHiddenFailure() {
-        requireUsableSnapshot();
+        observers.forEach(CallObserver::requireNoFinding);
         if (entities != null) {
             entities.requireNoHiddenFailure();
-        }
-    }
-
-    private void requireUsableSnapshot() {
-        if (snapshot != null) {
-            snapshot.requireNotFound();
         }
     }
 
@@ -115,7 +113,7 @@ final class CalledTransactions implements AutoCloseable {
     /** For a statement that bypasses Hibernate. */
     static void beforeStatement(String sql) {
         CalledTransactions calls = CURRENT.get();
-        if (calls != null && !calls.hasEnded) {
+        if (calls != null && calls.stage == Stage.OPEN) {
             if (calls.entities != null && calls.hasEntitiesOfTemplate && !calls.isInCall) {
                 calls.entities.afterTemplate();
             }
@@ -125,7 +123,7 @@ final class CalledTransactions implements AutoCloseable {
 
     static void beforeStatementOfHibernate(String sql) {
         CalledTransactions calls = CURRENT.get();
-        if (calls != null && !calls.hasEnded) {
+        if (calls != null && calls.stage == Stage.OPEN) {
             calls.follow(sql);
             if (calls.entities != null && !calls.isOneCall) {
                 calls.hasEntitiesOfTemplate = calls.hasEntitiesOfTemplate || TemplateCall.isRunning();
@@ -137,9 +135,7 @@ final class CalledTransactions implements AutoCloseable {
     }
 
     private void follow(String sql) {
-        if (snapshot != null) {
-            snapshot.beforeStatement(sql);
-        }
+        observers.forEach(observer -> observer.beforeStatement(sql));
         if (entities != null && !isOneCall && entities.hasAny()
                 && (SqlText.locks(sql) || !isInCall && SqlText.mayChangeExistingRows(sql))) {
             entities.outdate();
@@ -180,7 +176,10 @@ final class CalledTransactions implements AutoCloseable {
         if (kind == TransactionalCall.NONE) {
             return call.proceed();
         }
-        if (isInCall || hasEnded) {
+        if (!isInCall && stage == Stage.COMMITTED && entities != null && kind.writes()) {
+            return CallAfterCommit.run(() -> runOutermost(kind, call));
+        }
+        if (isInCall || stage != Stage.OPEN) {
             return proceed(kind, call);
         }
         // The fence does not enforce the readOnly attribute of an operation for JPA.
@@ -196,9 +195,7 @@ final class CalledTransactions implements AutoCloseable {
             if (entities != null) {
                 entities.before(kind);
             }
-            if (snapshot != null) {
-                snapshot.beginCall();
-            }
+            observers.forEach(CallObserver::beginCall);
             Object result = proceed(kind, call);
             if (kind.writes()) {
                 MyBatisBatches.runQueued();
@@ -212,9 +209,7 @@ final class CalledTransactions implements AutoCloseable {
             if (entities != null) {
                 entities.endCall();
             }
-            if (snapshot != null) {
-                snapshot.endCall();
-            }
+            observers.forEach(CallObserver::endCall);
         }
     }
 

@@ -77,6 +77,13 @@ final class ClassCode {
             return direct;
         }
 
+        /** The part of it that makes one call. */
+        Body only(Member call) {
+            Body part = empty(name).with(obtained);
+            part.calls.add(call);
+            return part;
+        }
+
         /** The part of it that holds a lock. */
         Body criticalSection() {
             Body section = empty(name).with(obtained);

@@ -34,6 +34,10 @@ final class CollaboratorCheck {
                 if ((definition.requiresAtomicity() || definition.style() == FenceStyle.STEPS)
                         && AwaitedTaskCheck.isOn(definition.beans())) {
                     AwaitedTaskCheck.verifyOperation(ofTasks, operation);
+                    if (definition.style() != FenceStyle.STEPS && Library.TRANSACTIONS.isPresent()
+                            && !isTransactional(operation, participant)) {
+                        AwaitedTaskCheck.requireNoReadOfWrites(ofTasks, operation);
+                    }
                 }
                 if (definition.style() == FenceStyle.TRANSACTION || definition.style() == FenceStyle.STEPS) {
                     ReleasedLockCheck.verify(definition, code, operation);
@@ -70,6 +74,11 @@ final class CollaboratorCheck {
                                 + " call.");
             }
         }
+    }
+
+    private static boolean isTransactional(Method operation, Object participant) {
+        return new AnnotationTransactionAttributeSource(false).getTransactionAttribute(operation,
+                ClassUtils.getUserClass(AdviceChain.singletonTarget(participant))) != null;
     }
 
     private static boolean setsAuthentication(Call call) {

@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 import org.springframework.asm.Opcodes;
 import org.springframework.asm.Type;
@@ -10,7 +11,7 @@ import org.springframework.asm.Type;
 final class CriticalSection {
 
     /** A lock, or a helper that manages locks. */
-    private static final Pattern LOCK = Pattern.compile(".*(Lock|Mutex)[^.]*");
+    private static final Pattern LOCK = Pattern.compile(".*(Lock|Mutex|Semaphore)[^.]*");
     private static final Pattern NAMED_AFTER_LOCK = Pattern.compile(".*[lL]ock.*");
     private static final Pattern ACQUIRING = Pattern
             .compile("(try)?([lL]ock|[aA]cquire|[oO]btain|getLock|[wW]riteLock)([A-Z$].*)?");
@@ -45,6 +46,9 @@ final class CriticalSection {
             locked.add(call);
         } else if (isLock && (ACQUIRING.matcher(call.name()).matches() && !isView(call) || returnsHandle(call))) {
             enter();
+            if (call.owner().equals(Semaphore.class.getName())) {
+                pending.add(call);
+            }
             handle = Type.getReturnType(call.signature().substring(call.name().length())).getClassName();
         } else if ((isLock || call.owner().equals(handle)) && RELEASING.matcher(call.name()).matches()) {
             exit();

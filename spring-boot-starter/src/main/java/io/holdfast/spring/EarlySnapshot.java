@@ -8,7 +8,7 @@ import org.springframework.dao.ConcurrencyFailureException;
  * {@link CalledTransactions calls}. A call that begins with a lock or a write expects to read what has committed while it waited, and an
  * earlier snapshot would hide that. Belongs to one transaction.
  */
-final class EarlySnapshot {
+final class EarlySnapshot implements CallObserver {
 
     private static final Pattern READS_TABLE = Pattern.compile("(?i)\\bfrom\\b");
 
@@ -38,16 +38,19 @@ final class EarlySnapshot {
         this.onFound = onFound;
     }
 
-    void beginCall() {
+    @Override
+    public void beginCall() {
         call = Progress.NOTHING;
     }
 
-    void endCall() {
+    @Override
+    public void endCall() {
         call = Progress.BETWEEN_CALLS;
     }
 
     /** @throws HidesRowsException instead of a query that could miss rows */
-    void beforeStatement(String sql) {
+    @Override
+    public void beforeStatement(String sql) {
         if (SqlText.mayChangeData(sql) || SqlText.locks(sql)) {
             if (isTaken && call != Progress.QUERY) {
                 isLockedInTemplate = isLockedInTemplate || TemplateCall.isRunning();
@@ -57,15 +60,15 @@ final class EarlySnapshot {
             if (call == Progress.ONLY_LOCKS || isLockedInTemplate && TemplateCall.isRunning()) {
                 isFound = true;
                 onFound.run();
-                requireNotFound();
+                requireNoFinding();
             }
             isTaken = true;
             call = call == Progress.NOTHING ? Progress.QUERY : call;
         }
     }
 
-    /** The application may have caught the exception. */
-    void requireNotFound() {
+    @Override
+    public void requireNoFinding() {
         if (isFound) {
             throw new HidesRowsException();
         }

@@ -2,7 +2,6 @@ package io.holdfast.spring;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -151,7 +150,7 @@ final class EntitiesBetweenCalls {
         if (!hasEarlierCalls()) {
             return;
         }
-        Set<String> words = new HashSet<>(List.of(sql.toLowerCase(Locale.ROOT).split("\\W+", 0)));
+        Set<String> words = SqlText.words(sql);
         Predicate<EntityEntry> mayWaitFor = entry -> entry.getLockMode().lessThan(LockMode.PESSIMISTIC_READ)
                 && Stream.of(entry.getPersister().getPropertySpaces())
                         .anyMatch(table -> words
@@ -170,7 +169,7 @@ final class EntitiesBetweenCalls {
         afterLocks.values().forEach(AfterStatement::requireNoFailure);
     }
 
-    private static List<SharedSessionContractImplementor> sessions() {
+    static List<SharedSessionContractImplementor> sessions() {
         List<SharedSessionContractImplementor> sessions = new ArrayList<>(1);
         for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
             if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().isOpen()

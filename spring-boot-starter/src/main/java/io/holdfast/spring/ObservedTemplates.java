@@ -6,18 +6,25 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.TransactionOperations;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Lets a {@code TransactionTemplate} bean report each of its calls, which the {@link TemplateCall stack} cannot tell apart in a loop. */
+/** Lets a {@code TransactionTemplate} that is a bean, or the field of one, report each of its calls, which the {@link TemplateCall stack} cannot tell apart in a loop. */
 final class ObservedTemplates implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof TransactionTemplate template
+        observe(bean);
+        BeanFields.forEach(AdviceChain.singletonTarget(bean), TransactionOperations.class::isAssignableFrom,
+                ObservedTemplates::observe);
+        return bean;
+    }
+
+    private static void observe(@Nullable Object value) {
+        if (value instanceof TransactionTemplate template
                 && template.getTransactionManager() instanceof AbstractPlatformTransactionManager manager) {
             template.setTransactionManager(new Reporting(manager));
         }
-        return bean;
     }
 
     private record Reporting(PlatformTransactionManager manager) implements PlatformTransactionManager {

@@ -133,6 +133,26 @@ final class ReachableCode {
         return found;
     }
 
+    /** The calls that precede a task in the methods that lead to it, other than in a method that begins a transaction. */
+    List<Call> before(ClassCode.Task task, Method operation) {
+        List<Call> found = new ArrayList<>();
+        for (Call caller : applicationCodeOf(operation)) {
+            if (WritingCalls.beginsTransaction(caller) || !regionOf(caller).passes(task)) {
+                continue;
+            }
+            List<ClassCode.Body> bodies = code.closure(caller.type(), List.of(caller.signature()));
+            Function<ClassCode.Body, CodeRegion> regionOf = part -> {
+                List<ClassCode.Body> own = code.closure(caller.type(), part);
+                return region(own, follow(callsIn(own, bodies, caller)));
+            };
+            bodies.stream().filter(body -> regionOf.apply(body).passes(task)).forEach(body -> body.calls().stream()
+                    .takeWhile(call -> !(call.equals(task.callee()) && body.tasks().contains(task)))
+                    .map(call -> regionOf.apply(body.only(call))).takeWhile(region -> !region.passes(task))
+                    .forEach(region -> found.addAll(region.calls())));
+        }
+        return found;
+    }
+
     ReturnedFutures futuresOf(Method operation) {
         Map<String, List<ClassCode.Body>> entered = new HashMap<>();
         applicationCodeOf(operation)

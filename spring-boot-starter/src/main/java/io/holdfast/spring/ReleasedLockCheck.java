@@ -9,6 +9,7 @@ import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.PointcutAdvisor;
@@ -41,6 +42,9 @@ final class ReleasedLockCheck {
             }
         }
         for (Locked section : code.criticalSectionsOf(operation)) {
+            if (isBulkhead(section, code, operation)) {
+                continue;
+            }
             verify(definition, independent, section.path(), section.calls());
             if (section.calls().stream().anyMatch(call -> Handoff.isFunction(call.type().getName()))) {
                 // A helper such as withLock(key, () -> ...).
@@ -50,6 +54,16 @@ final class ReleasedLockCheck {
                         .forEach(lambdas -> verify(definition, independent, lambdas.path(), lambdas.calls().get()));
             }
         }
+    }
+
+    /** A semaphore with several permits only limits the load. */
+    private static boolean isBulkhead(Locked section, ReachableCode code, Method operation) {
+        if (section.calls().stream().noneMatch(call -> call.type() == Semaphore.class)) {
+            return false;
+        }
+        List<ReachableCode.UsedField> fields = code.fieldsOf(operation, Semaphore.class);
+        return !fields.isEmpty() && fields.stream()
+                .allMatch(field -> field.value() instanceof Semaphore permits && permits.availablePermits() > 1);
     }
 
     /** The names of a helper and of the methods that pass their own function on to it. */

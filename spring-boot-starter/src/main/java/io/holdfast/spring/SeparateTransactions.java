@@ -58,7 +58,16 @@ final class SeparateTransactions {
         }
     }
 
-    /** Called before its commit. */
+    /** Called when a read-only transaction has begun. */
+    static void observeReads(TransactionManager manager) {
+        ConnectionHolder holder = UncommittedTables.areHidden() ? holderOn(TransactionGuard.databaseOf(manager)) : null;
+        if (holder != null) {
+            holder.requested();
+            BoundConnections.replace(holder, SqlListener.on(holder.getConnection(), UncommittedTables::check));
+        }
+    }
+
+    /** Called before the commit of a writing one. */
     static void requireCommittable(TransactionManager manager) {
         ConnectionHolder holder = unverified(manager);
         if (holder != null) {

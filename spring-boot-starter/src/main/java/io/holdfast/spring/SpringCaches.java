@@ -41,6 +41,11 @@ final class SpringCaches implements SmartInitializingSingleton {
         }
     }
 
+    /** The transaction of this thread is only prepared by its commit, and may still be rolled back. */
+    static void beforePrepare() {
+        Evictions.ofTransaction().isPrepared = true;
+    }
+
     private static Cache watched(Cache cache) {
         ProxyFactory proxy = new ProxyFactory(Cache.class, (MethodInterceptor) call -> {
             Evictions.ofTransaction().note(cache, call);
@@ -55,6 +60,7 @@ final class SpringCaches implements SmartInitializingSingleton {
 
         private final List<Runnable> always = new ArrayList<>();
         private final List<Runnable> afterRollback = new ArrayList<>();
+        private boolean isPrepared;
 
         /** A cache may be updated when a future completes, on another thread. */
         static Evictions ofTransaction() {
@@ -100,7 +106,7 @@ final class SpringCaches implements SmartInitializingSingleton {
         @Override
         public void afterCompletion(int status) {
             always.forEach(Runnable::run);
-            if (status != STATUS_COMMITTED) {
+            if (status != STATUS_COMMITTED || isPrepared) {
                 afterRollback.forEach(Runnable::run);
             }
         }

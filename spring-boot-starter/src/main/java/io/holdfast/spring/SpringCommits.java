@@ -208,7 +208,8 @@ final class SpringCommits implements Commits {
      */
     private String afterCompletion(Sender sender, Connection connection) throws SQLException {
         boolean hasJpaEnded = Library.JPA.isPresent() && isBoundByManager() && !jdbc.isActive()
-                && EntityTransactions.hasEnded(database);
+                && (EntityTransactions.hasEnded(database)
+                        || Library.HIBERNATE.isPresent() && CallAfterCommit.isRunning());
         if (hasJpaEnded && TransactionProgress.isInScopeOfCallback()) {
             throw new IllegalStateException("this method has joined a JPA transaction that has already ended, so the"
                     + " message would be delivered and its entities never saved. Use @Transactional(propagation ="

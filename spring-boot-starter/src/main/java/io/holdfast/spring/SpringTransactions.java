@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +41,7 @@ final class SpringTransactions implements Transactions {
     /** Applies unless the operation requires atomicity. */
     private final SecondTransaction second;
     private final FenceIsolation isolation;
+    private final boolean checksLocks;
     private @Nullable List<DataSource> others;
 
     private SpringTransactions(PlatformTransactionManager manager, DataSource database, ListableBeanFactory beans,
@@ -50,6 +52,7 @@ final class SpringTransactions implements Transactions {
         this.database = database;
         this.beans = beans;
         isolation = new FenceIsolation(database);
+        checksLocks = DeclarationChecks.isOn(beans, ReleasedLockCheck.CODE);
     }
 
     /** With the manager of this database: an application may have others, for another database or for messages. */
@@ -113,13 +116,12 @@ final class SpringTransactions implements Transactions {
                 : Objects.requireNonNullElse(declared.manager(), manager);
         DefaultTransactionDefinition definition = definition(declared.attributes(), timeout);
         definition.setIsolationLevel(isolation.levelFor(declared, chosen, definition));
-        EarlySnapshot snapshot = isolation.isRepeatableRead(definition)
-                ? declared.calledIsolation().watchSnapshot()
-                : null;
+        boolean isRepeatableRead = isolation.isRepeatableRead(definition);
         TransactionStatus transaction = chosen.getTransaction(definition);
         try (OtherDatabases closed = OtherDatabases.closed(database, others(),
                 declared.requiresAtomicity() ? SecondTransaction.REFUSED_IN_OPERATION : second);
-                CalledTransactions calls = CalledTransactions.open(snapshot, declared.isTransactional())) {
+                CalledTransactions calls = CalledTransactions.open(observers(declared, isRepeatableRead),
+                        declared.isTransactional())) {
             MyBatisCaches.register(isPrepared);
             MyBatisBatches.register();
             VersionConflicts.register();
@@ -136,6 +138,7 @@ final class SpringTransactions implements Transactions {
                 DataSourceUtils.releaseConnection(connection, database);
             }
             if (isPrepared) {
+                SpringCaches.beforePrepare();
                 AfterCommitCheck.register();
             } else if (chosen instanceof DataSourceTransactionManager) {
                 ListenerWrites.register(connection);
@@ -146,6 +149,12 @@ final class SpringTransactions implements Transactions {
             rollBack(chosen, transaction, e);
             throw e;
         }
+    }
+
+    private List<CallObserver> observers(DeclaredTransaction declared, boolean isRepeatableRead) {
+        return Stream.<@Nullable CallObserver>of(isRepeatableRead ? declared.calledIsolation().watchSnapshot() : null,
+                declared.isTransactional() ? null : UncommittedTables.register(),
+                checksLocks ? new ReleasedSessionLocks() : null).<CallObserver>flatMap(Stream::ofNullable).toList();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.holdfast.spring;
 
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -14,6 +16,8 @@ final class SqlText {
     private static final Pattern LOCKS = Pattern.compile("(?i)\\b(?:for\\s++(?:no\\s++key\\s++)?(?:update|share)\\b"
             + "|lock\\s++in\\s++share\\s++mode|pg_(?:try_)?advisory_|get_lock\\b)");
     private static final Pattern CHANGES_ROWS = Pattern.compile("(?i)\\b(?:update|delete|merge|replace|call)\\b");
+    private static final Pattern TARGET = Pattern
+            .compile("(?i)\\b(?:into|update|delete\\s++from)\\s++[`\"]?(?:\\w++[`\"]?\\.[`\"]?)?(\\w++)");
     private static final String OTHER_QUOTED = "|\"[^\"]*+\"|`[^`]*+`|--[^\\n]*+|/\\*.*?\\*/|(\\$\\w*+\\$).*?\\1";
     /** Literals, quoted names and comments: as in the standard, and with the backslash as an escape, as in MySQL. */
     private static final List<Pattern> QUOTED = List.of(Pattern.compile("(?s)'[^']*+'" + OTHER_QUOTED),
@@ -50,5 +54,15 @@ final class SqlText {
     /** As {@link #mayChangeData}, and false for a plain insert. */
     static boolean mayChangeExistingRows(String sql) {
         return CHANGES_ROWS.matcher(sql).find() && mayChangeData(sql);
+    }
+
+    /** In lower case. */
+    static Stream<String> writtenTables(String sql) {
+        return TARGET.matcher(sql).results().limit(1).map(found -> found.group(1).toLowerCase(Locale.ROOT));
+    }
+
+    /** In lower case. They include the names of its tables. */
+    static Set<String> words(String sql) {
+        return Set.copyOf(List.of(sql.toLowerCase(Locale.ROOT).split("\\W+", 0)));
     }
 }

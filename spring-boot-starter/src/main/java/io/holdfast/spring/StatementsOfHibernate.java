@@ -30,6 +30,7 @@ final class StatementsOfHibernate implements BeanPostProcessor {
                 if (checksWrites) {
                     checkWrite(sql);
                 }
+                UncommittedTables.check(sql);
                 CalledTransactions.beforeStatementOfHibernate(sql);
                 return own == null ? sql : own.inspect(sql);
             });

@@ -67,6 +67,8 @@ final class TransactionGuard implements BeanPostProcessor {
             if (Library.JDBC.isPresent() && failure == null && transaction.isNewTransaction()
                     && !transaction.isReadOnly()) {
                 SeparateTransactions.observe(manager);
+            } else if (Library.JDBC.isPresent() && failure == null && transaction.isNewTransaction()) {
+                SeparateTransactions.observeReads(manager);
             }
         }
 

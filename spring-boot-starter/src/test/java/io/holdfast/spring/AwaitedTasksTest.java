@@ -87,6 +87,34 @@ class AwaitedTasksTest {
         }
     }
 
+    static class ReadsAfterAWrite extends Base implements Refills {
+        @Override
+        public void refill(String item) {
+            revert(item);
+            count(item);
+        }
+
+        void count(String item) {
+            List.of(item).parallelStream().forEach(one -> db.queryForList("select free from stock"));
+        }
+    }
+
+    static class ReadsBeforeAWrite extends Base implements Refills {
+        @Override
+        public void refill(String item) {
+            List.of(item).parallelStream().forEach(one -> db.queryForList("select free from stock"));
+            revert(item);
+        }
+    }
+
+    static class ReadsBesideItsTransaction extends ReadsAfterAWrite {
+        @Override
+        @Transactional
+        public void refill(String item) {
+            super.refill(item);
+        }
+    }
+
     static class InvokesAll extends Base implements Refills {
         @Override
         public void refill(String item) {
@@ -518,7 +546,8 @@ class AwaitedTasksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {WritesInAStream.class, WritesInAFuture.class, InvokesAll.class, InvokesAllOfAStream.class,
+    @ValueSource(classes = {WritesInAStream.class, ReadsAfterAWrite.class, WritesInAFuture.class, InvokesAll.class,
+            InvokesAllOfAStream.class,
             WritesInACompletionService.class, ChangesAnEntityInAFuture.class,
             ChangesWhatAFutureHasLoaded.class, ChangesALoadedCollection.class, ChangesALoadedPart.class,
             WritesThroughAHelper.class, WritesBesideAnAuditLog.class,
@@ -533,7 +562,8 @@ class AwaitedTasksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {ComputesInParallel.class, DetachesAWrite.class, SavesWhatAFutureHasLoaded.class,
+    @ValueSource(classes = {ComputesInParallel.class, ReadsBeforeAWrite.class, ReadsBesideItsTransaction.class,
+            DetachesAWrite.class, SavesWhatAFutureHasLoaded.class,
             HarmlessBodies.class, BodyWithAPropagatingDispatcher.class, HarmlessAdapters.class,
             CopiesALoadedCollection.class})
     void otherUsesOfThreadsAreAccepted(Class<?> bean) {

@@ -22,6 +22,7 @@ import org.apache.ibatis.session.SqlSessionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -129,13 +130,23 @@ class MyBatisInListenersTest {
         }).run(context -> assertThat(Banks.hold(context, 1).get()).isNull());
     }
 
-    @Test
-    void theIterationsOfALoopAroundATemplateBeanShareNone() {
+    static class OwnTemplate {
+        final TransactionTemplate template;
+
+        OwnTemplate(TransactionTemplate template) {
+            this.template = template;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theIterationsOfALoopAroundATemplateShareNone(boolean isBean) {
         TransactionTemplate template = new TransactionTemplate(new DataSourceTransactionManager(database));
         withTry(() -> List.of(30, 40).forEach(held -> template.executeWithoutResult(status -> {
             new JdbcTemplate(database).update("update purse set held = ?", held);
             assertThat(purses.selectMaps(null).get(0)).containsValue(held);
-        }))).withBean(ObservedTemplates.class).withBean(TransactionTemplate.class, () -> template)
+        }))).withBean(ObservedTemplates.class)
+                .withBean("templates", Object.class, () -> isBean ? template : new OwnTemplate(template))
                 .run(context -> assertThat(Banks.hold(context, 1).get()).isNull());
     }
 

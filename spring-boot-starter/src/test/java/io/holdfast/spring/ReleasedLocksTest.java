@@ -10,6 +10,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.StampedLock;
@@ -337,6 +338,28 @@ class ReleasedLocksTest {
         }
     }
 
+    static class WithAPermit extends Base {
+        final Semaphore permits = new Semaphore(1);
+
+        WithAPermit(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            permits.acquireUninterruptibly();
+            payIfUntouched(amount);
+            permits.release();
+        }
+    }
+
+    static class WithABulkhead extends WithAPermit {
+        WithABulkhead(DataSource db) {
+            super(db);
+            permits.release(9);
+        }
+    }
+
     static class LockAroundAStep extends Base {
         LockAroundAStep(DataSource db) {
             super(db);
@@ -351,7 +374,7 @@ class ReleasedLocksTest {
     @ParameterizedTest
     @ValueSource(classes = {SynchronizedMethod.class, SynchronizedBlock.class, LockingHelper.class, LockedChains.class,
             LockedMapper.class, LockedWithAnAuditLog.class, WithALockService.class, WithAHandle.class,
-            DelegatingHelper.class, NamedHelpers.class, WithAStamp.class,
+            DelegatingHelper.class, NamedHelpers.class, WithAStamp.class, WithAPermit.class,
             WithARedisHelper.class})
     void aReadAndAWriteUnderALockAreRefused(Class<?> participant) {
         Banks.with(participant)
@@ -362,6 +385,7 @@ class ReleasedLocksTest {
 
     @Test
     void otherLocksAreAccepted() {
+        Banks.with(WithABulkhead.class).run(context -> assertThat(context).hasNotFailed());
         Banks.with(HarmlessLocks.class).run(context -> assertThat(context).hasNotFailed());
         Banks.with(LockAroundAnIndependentBlock.class).run(context -> assertThat(context).hasNotFailed());
         Banks.with(LockAroundAStep.class).withPropertyValues("holdfast.branches.payment.fence=steps")

@@ -1,0 +1,16 @@
+package io.holdfast.spring;
+
+/** Follows the statements and the outermost {@link CalledTransactions calls} in the transaction of a fence. */
+interface CallObserver {
+
+    void beforeStatement(String sql);
+
+    default void beginCall() {
+    }
+
+    default void endCall() {
+    }
+
+    /** Throws what it has found, because the application may have caught an earlier exception. Called before the commit. */
+    void requireNoFinding();
+}
