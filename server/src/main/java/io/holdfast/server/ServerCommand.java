@@ -88,6 +88,9 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(names = "--node", paramLabel = "ID", description = "ID of this server in cluster.members.")
     private @Nullable String node;
 
+    @Option(names = "--paused", description = "Calls no participant, so that the transactions can be inspected after a restore.")
+    private boolean paused;
+
     private final EngineStarter engine;
     private final Class<?> main;
 
@@ -173,6 +176,10 @@ public final class ServerCommand implements Callable<Integer> {
                 AddressGuard guard = new AddressGuard(AllowList.parse(settings.allow()), NameResolver.SYSTEM);
                 HttpParticipants participants = new HttpParticipants(guard, metrics.registry())) {
             WorkerPool workers = new WorkerPool(participants, settings.workers().required());
+            if (paused) {
+                workers.pause();
+                LOG.warn("the server is paused: it calls no participant until it is started without --paused");
+            }
             FutureTask<RunningEngine> starting = new FutureTask<>(() -> engine.start(settings, workers));
             Thread.ofPlatform().name("holdfast-start").start(starting);
             try (HttpServer server = open(settings, metrics, guard, workers, starting);

@@ -22,6 +22,8 @@ public final class WorkerPool implements Participants {
 
     /** Each call compares all of them. */
     private static final int MOST_WORKERS = 256;
+    private static final Result PAUSED = new Result.Unknown(Trouble.NOT_ALLOWED,
+            "the server was started with --paused, and calls no participant");
 
     private final Participants own;
     private final boolean required;
@@ -33,6 +35,7 @@ public final class WorkerPool implements Participants {
     private volatile Runnable thereIsRoom = () -> {
     };
     private volatile Supplier<String> group = () -> "";
+    private volatile boolean isPaused;
 
     /**
      * The load of a worker, for people and for scaling.
@@ -56,8 +59,17 @@ public final class WorkerPool implements Participants {
         this.required = required;
     }
 
+    /** Refuses every later call, whether this process, a worker or a connected service would get it. */
+    public void pause() {
+        isPaused = true;
+    }
+
     @Override
     public void call(Call call, Consumer<Result> whenDone) {
+        if (isPaused) {
+            whenDone.accept(PAUSED);
+            return;
+        }
         if (BranchAddress.hasScheme(call.url())) {
             services.call(call, new Reported(whenDone));
             return;
@@ -78,7 +90,11 @@ public final class WorkerPool implements Participants {
      * @param whenDone gets the answer as the service has sent it
      */
     public void callTry(Call call, CallListener whenDone) {
-        services.call(call, whenDone);
+        if (isPaused) {
+            whenDone.ended(PAUSED);
+        } else {
+            services.call(call, whenDone);
+        }
     }
 
     /** Sets where the fences of branches are recorded before they run. */

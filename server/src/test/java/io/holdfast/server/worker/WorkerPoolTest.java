@@ -388,4 +388,16 @@ class WorkerPoolTest {
             TestServer.eventually(() -> worker.connectedNodes() == 0);
         }
     }
+
+    @Test
+    void aPausedServerCallsNeitherAnAddressNorAService() throws Exception {
+        server.workers.pause();
+        CompletableFuture<Result> ofService = new CompletableFuture<>();
+        server.workers.call(new Call("g", Mode.TCC, "01", Operation.CANCEL, "branch:stock", Payload.EMPTY, List.of(),
+                TIMEOUT_MILLIS, "", "native", "1.1"), ofService::complete);
+
+        assertThat(List.of(await(give()), await(ofService))).allSatisfy(result -> assertThat(result)
+                .isInstanceOfSatisfying(Result.Unknown.class,
+                        unknown -> assertThat(unknown.detail()).contains("--paused")));
+    }
 }

@@ -80,7 +80,7 @@ class OperationsIT {
                 assertThat(wire.status("order-2")).isEqualTo("unknown");
                 assertThat(wire.all("status=submitted")).hasSize(1);
                 Eventually.pass(1_500);
-                assertThat(calls).as("calls to a participant that is not allowed").hasValue(before);
+                assertThat(calls).as("calls of a paused server").hasValue(before);
                 assertThat(wire.post("forceStop", DtmWire.object().put("gid", "order-1")).isSuccess()).isTrue();
                 assertThat(wire.unfinished()).isEmpty();
             }
