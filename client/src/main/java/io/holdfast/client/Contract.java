@@ -68,6 +68,8 @@ record Contract(Class<?> type, String name, Duration timeout, Map<Operation, Met
                 rules.single(operation, operations.put(operation, method));
             }
         }
+        Arrays.stream(type.getMethods()).filter(method -> method.isDefault() && operationOf(method) != null
+                && !operations.containsKey(operationOf(method))).forEach(rules::refuseBody);
         rules.check(operations);
         return new Contract(type, mark.value(), Spans.parse("timeout", mark.timeout()), Map.copyOf(operations));
     }

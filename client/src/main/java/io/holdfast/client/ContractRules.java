@@ -40,6 +40,10 @@ final class ContractRules {
                 + " values, a branch takes one. Put them into a record");
     }
 
+    void refuseBody(Method operation) {
+        throw problem("C14", operation.getName() + " has a body here. Leave it to the participant");
+    }
+
     void single(Operation operation, @Nullable Method before) {
         require(before == null, "C03", simpleName + " has more than one @" + markOf(operation)
                 + ". Make one interface for each, or let the one take a list");
