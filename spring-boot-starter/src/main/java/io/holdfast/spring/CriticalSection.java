@@ -1,6 +1,8 @@
 package io.holdfast.spring;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
@@ -18,11 +20,15 @@ final class CriticalSection {
     private static final Pattern HANDLE = Pattern.compile(".*\\)L.*(Closeable|Handle|Held|Guard|Lease);");
     private static final Pattern RELEASING = Pattern.compile("(un[lL]ock|release)([A-Z$].*)?|close");
 
+    private static final String MONITOR = "";
+
     private final Set<ClassCode.Member> locked;
     private final boolean isSynchronized;
     /** Since the last unlock. Each path out of a section has its own. */
     private final Set<ClassCode.Member> pending = new LinkedHashSet<>();
     private boolean hasLocked;
+    /** The types whose locks are held, as far as the instructions show in their order. */
+    private final List<String> holders = new ArrayList<>();
     /** The type that the last acquisition has returned, which may release the lock. */
     private String handle = "";
 
@@ -34,9 +40,9 @@ final class CriticalSection {
 
     void onInstruction(int opcode) {
         if (opcode == Opcodes.MONITORENTER) {
-            enter();
+            enter(MONITOR);
         } else if (opcode == Opcodes.MONITOREXIT) {
-            exit();
+            exit(MONITOR);
         }
     }
 
@@ -45,13 +51,19 @@ final class CriticalSection {
         if (isSynchronized) {
             locked.add(call);
         } else if (isLock && (ACQUIRING.matcher(call.name()).matches() && !isView(call) || returnsHandle(call))) {
-            enter();
-            if (call.owner().equals(Semaphore.class.getName())) {
+            // Within a section it may be a business method, such as lockStock.
+            boolean isPart = !holders.isEmpty() || call.owner().equals(Semaphore.class.getName());
+            enter(call.owner());
+            if (isPart) {
                 pending.add(call);
             }
             handle = Type.getReturnType(call.signature().substring(call.name().length())).getClassName();
         } else if ((isLock || call.owner().equals(handle)) && RELEASING.matcher(call.name()).matches()) {
-            exit();
+            if (holders.size() > 1
+                    || !holders.isEmpty() && !holders.contains(call.owner()) && !call.owner().equals(handle)) {
+                pending.add(call);
+            }
+            exit(call.owner().equals(handle) && !holders.isEmpty() ? holders.get(holders.size() - 1) : call.owner());
         } else if (hasLocked) {
             pending.add(call);
         }
@@ -67,12 +79,16 @@ final class CriticalSection {
         return LOCK.matcher(call.owner()).matches() && HANDLE.matcher(call.signature()).matches();
     }
 
-    private void enter() {
+    private void enter(String holder) {
+        if (holders.isEmpty()) {
+            pending.clear();
+        }
         hasLocked = true;
-        pending.clear();
+        holders.add(holder);
     }
 
-    private void exit() {
+    private void exit(String holder) {
+        holders.remove(holder);
         locked.addAll(pending);
         pending.clear();
     }

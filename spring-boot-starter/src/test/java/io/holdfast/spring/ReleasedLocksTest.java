@@ -338,6 +338,57 @@ class ReleasedLocksTest {
         }
     }
 
+    static class NamedLikeALock extends Base {
+        NamedLikeALock(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            lock.lock();
+            lockFunds(amount);
+            lock.unlock();
+        }
+
+        private void lockFunds(int amount) {
+            payIfUntouched(amount);
+        }
+    }
+
+    static class NamedLikeAnUnlock extends Base {
+        NamedLikeAnUnlock(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void refund(int amount) {
+            synchronized (this) {
+                unlockFunds(amount);
+            }
+        }
+
+        private void unlockFunds(int amount) {
+            payIfUntouched(amount);
+        }
+    }
+
+    static class NestedLocks extends Base {
+        NestedLocks(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            synchronized (this) {
+                if (Banks.account(db).equals(Banks.UNTOUCHED)) {
+                    lock.lock();
+                    Banks.move(db, "free", "spent", amount);
+                    lock.unlock();
+                }
+            }
+        }
+    }
+
     static class WithAPermit extends Base {
         final Semaphore permits = new Semaphore(1);
 
@@ -374,7 +425,8 @@ class ReleasedLocksTest {
     @ParameterizedTest
     @ValueSource(classes = {SynchronizedMethod.class, SynchronizedBlock.class, LockingHelper.class, LockedChains.class,
             LockedMapper.class, LockedWithAnAuditLog.class, WithALockService.class, WithAHandle.class,
-            DelegatingHelper.class, NamedHelpers.class, WithAStamp.class, WithAPermit.class,
+            DelegatingHelper.class, NamedHelpers.class, WithAStamp.class, WithAPermit.class, NamedLikeALock.class,
+            NamedLikeAnUnlock.class, NestedLocks.class,
             WithARedisHelper.class})
     void aReadAndAWriteUnderALockAreRefused(Class<?> participant) {
         Banks.with(participant)
