@@ -4,10 +4,14 @@ import io.holdfast.client.Fingerprint;
 import io.holdfast.client.ParticipantAdvice.Gate;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.DirectFieldAccessor;
 
@@ -39,7 +43,14 @@ final class GeneratedIdCheck {
     /** Check D01 allows only immutable classes. */
     private static boolean mayHoldEntities(ParticipantDefinition definition, Class<?> payload) {
         return !payload.isPrimitive() && payload != String.class && !DeclarationChecks.isOn(definition.beans(), "D01")
-                || isMutable(payload);
+                || isMutable(payload) || Library.MYBATIS.isPresent() && mayHoldMap(payload, new HashSet<>());
+    }
+
+    /** MyBatis also generates the entries of a map. */
+    private static boolean mayHoldMap(Class<?> type, Set<Class<?>> visited) {
+        return Map.class.isAssignableFrom(type) || Collection.class.isAssignableFrom(type)
+                || type.isRecord() && visited.add(type) && Stream.of(type.getRecordComponents())
+                        .anyMatch(component -> mayHoldMap(component.getType(), visited));
     }
 
     /** An entity of MyBatis needs no annotation. */
@@ -53,8 +64,8 @@ final class GeneratedIdCheck {
             return fence;
         }
         List<Key> keys = new ArrayList<>();
-        HeldObjects.inPayload(payload).stream().filter(part -> isMutable(part.getClass()))
-                .forEach(part -> keys.add(new Key(part, () -> Fingerprint.idOf(part))));
+        HeldObjects.inPayload(payload).stream().filter(part -> isMutable(part.getClass()) || part instanceof Map)
+                .forEach(part -> keys.add(new Key(part, () -> part instanceof Map ? null : Fingerprint.idOf(part))));
         return OF_OPERATION.within(fence, () -> keys);
     }
 
@@ -69,7 +80,13 @@ final class GeneratedIdCheck {
         Set<Object> written = HeldObjects.inPayload(parameter);
         for (Object owner : keys.stream().map(Key::owner).filter(written::contains).toList()) {
             DirectFieldAccessor fields = new DirectFieldAccessor(owner);
-            if (written.remove(owner) && fields.isReadableProperty(property)) {
+            if (!written.remove(owner)) {
+                continue;
+            }
+            if (owner instanceof Map<?, ?> map) {
+                keys.add(new Key(owner, () -> map.entrySet().stream().filter(entry -> property.equals(entry.getKey()))
+                        .map(entry -> String.valueOf(entry.getValue())).toList()));
+            } else if (fields.isReadableProperty(property)) {
                 keys.add(new Key(owner, () -> fields.getPropertyValue(property)));
             }
         }

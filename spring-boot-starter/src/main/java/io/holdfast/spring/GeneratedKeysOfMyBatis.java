@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.ibatis.executor.Executor;
@@ -24,7 +25,7 @@ final class GeneratedKeysOfMyBatis implements Interceptor {
     @Override
     public @Nullable Object intercept(Invocation invocation) throws Throwable {
         Object parameter = invocation.getArgs()[1] instanceof Map<?, ?> named
-                ? new ArrayList<>(named.values())
+                ? Arrays.asList(named, new ArrayList<>(named.values()))
                 : invocation.getArgs()[1];
         if (parameter != null && GeneratedIdCheck.isWatching()) {
             keyProperties((MappedStatement) invocation.getArgs()[0]).forEach(

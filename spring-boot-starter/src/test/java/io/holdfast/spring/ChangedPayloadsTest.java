@@ -4,13 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.baomidou.mybatisplus.annotation.TableId;
+import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Cancel;
+import io.holdfast.api.Compensate;
 import io.holdfast.api.Confirm;
+import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
+import io.holdfast.client.BranchMethod;
+import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
+import io.holdfast.client.link.Answer;
+import io.holdfast.client.link.BranchRequest;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -102,19 +112,60 @@ class ChangedPayloadsTest {
         @Insert("insert into orders values (default)")
         @Options(useGeneratedKeys = true, keyProperty = "order.number", keyColumn = "number")
         void insert(@Param("order") Order order);
+
+        @Insert("insert into orders values (default)")
+        @Options(useGeneratedKeys = true, keyProperty = "number", keyColumn = "number")
+        void insertRow(Map<String, Long> order);
+    }
+
+    private static Numbers numbersOn(DataSource database) {
+        new JdbcTemplate(database).execute("create table orders (number bigint auto_increment)");
+        Configuration configuration = new Configuration(
+                new Environment("test", new SpringManagedTransactionFactory(), database));
+        configuration.addMapper(Numbers.class);
+        SqlSessionFactory sessions = new SqlSessionFactoryBuilder().build(configuration);
+        new MyBatisPlugins().postProcessAfterInitialization(sessions, "sessions");
+        return new SqlSessionTemplate(sessions).getMapper(Numbers.class);
+    }
+
+    @Branch("rows")
+    interface Rows {
+        @Action
+        void insert(Map<String, Long> row);
+
+        @Compensate
+        void delete(Map<String, Long> row);
+    }
+
+    record RowsOfMapper(Numbers numbers) implements Rows {
+        @Override
+        public void insert(Map<String, Long> row) {
+            numbers.insertRow(row);
+        }
+
+        @Override
+        public void delete(Map<String, Long> row) {
+            throw new AssertionError("the action was rolled back");
+        }
+    }
+
+    @Test
+    void soIsAnActionThatGeneratesTheEntryOfAMap() {
+        DataSource database = Banks.database();
+        Banks.on(database).withBean(Rows.class, () -> new RowsOfMapper(numbersOn(database))).run(context -> {
+            Answer answer = Objects.requireNonNull(context.getBean(Client.class).participant("rows"))
+                    .call(new BranchRequest("order", "rows.1", Operation.ACTION, "branch:rows",
+                            BranchMethod.payload(Map.of("cents", 30L)), Duration.ofSeconds(20)));
+            assertThat(answer).asString().contains("[holdfast P14]");
+            assertThat(new JdbcTemplate(database).queryForList("select * from orders")).isEmpty();
+        });
     }
 
     @Test
     void soIsOneWhoseStatementGeneratesAnotherProperty() {
         DataSource database = Banks.database();
         JdbcTemplate db = new JdbcTemplate(database);
-        db.execute("create table orders (number bigint auto_increment)");
-        Configuration configuration = new Configuration(
-                new Environment("test", new SpringManagedTransactionFactory(), database));
-        configuration.addMapper(Numbers.class);
-        SqlSessionFactory sessions = new SqlSessionFactoryBuilder().build(configuration);
-        new MyBatisPlugins().postProcessAfterInitialization(sessions, "sessions");
-        Numbers numbers = new SqlSessionTemplate(sessions).getMapper(Numbers.class);
+        Numbers numbers = numbersOn(database);
 
         Banks.on(database).withPropertyValues("holdfast.checks=D01").withBean(Orders.class, () -> new Orders() {
             @Override
