@@ -5,6 +5,10 @@ interface CallObserver {
 
     void beforeStatement(String sql);
 
+    /** The next statement runs only because the fence bypasses a cache. */
+    default void beforeCachedQuery() {
+    }
+
     default void beginCall() {
     }
 

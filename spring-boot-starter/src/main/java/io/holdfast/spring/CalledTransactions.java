@@ -148,6 +148,19 @@ final class CalledTransactions implements AutoCloseable {
         return calls != null && !calls.isInCall && !calls.continuesTemplate();
     }
 
+    /** Whether this thread runs an operation that is not {@code @Transactional} itself. */
+    static boolean areSeparate() {
+        CalledTransactions calls = CURRENT.get();
+        return calls != null && !calls.isOneCall;
+    }
+
+    static void beforeCachedQuery() {
+        CalledTransactions calls = CURRENT.get();
+        if (calls != null) {
+            calls.observers.forEach(CallObserver::beforeCachedQuery);
+        }
+    }
+
     static void beforeTemplate() {
         CalledTransactions calls = CURRENT.get();
         if (calls != null && calls.template != null && !calls.isInCall && !TemplateCall.isNested()) {

@@ -33,9 +33,15 @@ final class EarlySnapshot implements CallObserver {
     /** All templates count as one call. */
     private boolean isLockedInTemplate;
     private boolean isFound;
+    private boolean isCachedQuery;
 
     EarlySnapshot(Runnable onFound) {
         this.onFound = onFound;
+    }
+
+    @Override
+    public void beforeCachedQuery() {
+        isCachedQuery = true;
     }
 
     @Override
@@ -63,8 +69,9 @@ final class EarlySnapshot implements CallObserver {
                 requireNoFinding();
             }
             isTaken = true;
-            call = call == Progress.NOTHING ? Progress.QUERY : call;
+            call = call == Progress.NOTHING && !isCachedQuery ? Progress.QUERY : call;
         }
+        isCachedQuery = false;
     }
 
     @Override

@@ -251,7 +251,15 @@ final class EntitiesBetweenCalls {
         } else if (entry != null && isOutdated(entity, entry)) {
             requireCurrent(entity, entry, session);
         } else if (entry == null) {
-            ImmutableEntities.beforeMerge(original, managed -> readIn.getOrDefault(managed, call) < call, session);
+            beforeMergeOfCopy(original, session);
+        }
+    }
+
+    private void beforeMergeOfCopy(Object copy, SharedSessionContractImplementor session) {
+        Object original = ImmutableEntities.originalOf(copy, session);
+        EntityEntry entry = original == null ? null : session.getPersistenceContextInternal().getEntry(original);
+        if (original != null && entry != null && readIn.getOrDefault(original, call) < call) {
+            ImmutableEntities.beforeMerge(copy, original, entry, session);
         }
     }
 

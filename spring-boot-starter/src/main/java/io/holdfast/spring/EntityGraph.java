@@ -9,8 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import org.hibernate.Hibernate;
 import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.engine.spi.Status;
+import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,19 @@ final class EntityGraph {
             }
         }
         return nodes;
+    }
+
+    /** Whether a loaded association of an entity in the session has this one, or its proxy. */
+    @SuppressWarnings("ReferenceEquality") // an entity may define equals
+    static boolean isReferenced(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
+        PersistenceContext entities = session.getPersistenceContextInternal();
+        Object proxy = entities.getProxy(entry.getEntityKey());
+        List<@Nullable Object> reached = new ArrayList<>();
+        for (Map.Entry<Object, EntityEntry> other : entities.reentrantSafeEntityEntries()) {
+            EntityPersister persister = other.getValue().getPersister();
+            add(persister.getValues(other.getKey()), persister.getPropertyTypes(), reached);
+        }
+        return reached.stream().anyMatch(value -> value == entity || value != null && value == proxy);
     }
 
     private static void add(@Nullable Object[] values, Type[] types, List<@Nullable Object> reached) {

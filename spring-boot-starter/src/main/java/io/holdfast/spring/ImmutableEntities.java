@@ -2,7 +2,6 @@ package io.holdfast.spring;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.hibernate.Session;
 import org.hibernate.engine.spi.EntityEntry;
@@ -18,17 +17,21 @@ final class ImmutableEntities {
     private ImmutableEntities() {
     }
 
-    /** Detaches the managed original if the merge of this copy would overwrite one of its final fields. */
-    static void beforeMerge(Object copy, Predicate<Object> isOfEarlierCall, SharedSessionContractImplementor session) {
+    /** The managed entity that the merge of a copy overwrites; null for none. */
+    static @Nullable Object originalOf(Object copy, SharedSessionContractImplementor session) {
         EntityPersister persister = session.getFactory().getMappingMetamodel().findEntityDescriptor(copy.getClass());
-        Object id = persister == null || persister.hasCascades() ? null : persister.getIdentifier(copy, session);
-        if (persister == null || id == null) {
-            return;
-        }
-        Object original = session.getPersistenceContextInternal().getEntity(session.generateEntityKey(id, persister));
-        EntityEntry entry = original == null ? null : session.getPersistenceContextInternal().getEntry(original);
-        if (original != null && entry != null && EntityState.isLoaded(entry) && isOfEarlierCall.test(original)
-                && differsInFinalField(original, copy, persister) && !EntityState.isChanged(original, entry, session)) {
+        Object id = persister == null ? null : persister.getIdentifier(copy, session);
+        return persister == null || id == null
+                ? null
+                : session.getPersistenceContextInternal().getEntity(session.generateEntityKey(id, persister));
+    }
+
+    /** Detaches the original if the merge would overwrite one of its final fields. One that another entity refers to has to stay current. */
+    static void beforeMerge(Object copy, Object original, EntityEntry entry, SharedSessionContractImplementor session) {
+        if (EntityState.isLoaded(entry) && !entry.getPersister().hasCascades()
+                && differsInFinalField(original, copy, entry.getPersister())
+                && !EntityState.isChanged(original, entry, session)
+                && !EntityGraph.isReferenced(original, entry, session)) {
             ((Session) session).evict(original);
         }
     }

@@ -38,7 +38,8 @@ final class QueriesBetweenCalls implements Interceptor {
             ((Executor) invocation.getTarget()).clearLocalCache();
         }
         if (invocation.getArgs()[0] instanceof MappedStatement query && query.getCache() != null
-                && query.isUseCache()) {
+                && query.isUseCache() && CalledTransactions.areSeparate()) {
+            CalledTransactions.beforeCachedQuery();
             invocation.getArgs()[0] = withoutSecondLevelCache(query);
         }
         return invocation.proceed();

@@ -85,6 +85,8 @@ class EntitiesBetweenCallsTest extends JpaApplication {
         @ManyToOne
         @JoinColumn(name = "owner", insertable = false, updatable = false)
         public @Nullable Wallet ownerWallet;
+        @ManyToOne
+        public @Nullable Coupon coupon;
     }
 
     @Entity(name = "Coupon")
@@ -409,6 +411,21 @@ class EntitiesBetweenCallsTest extends JpaApplication {
             wallet.balance.cents += 30;
             calls.service.read(calls::wallet);
             calls.service.read(() -> wallet.balance.cents++);
+        });
+    }
+
+    @Test
+    void anAssociationFollowsTheCopyThatWasSaved() {
+        check("Done", 0, calls -> {
+            sql.update("insert into Coupon (id, cents, used) values (1, 30, 0)");
+            sql.update("update Card set coupon_id = 1");
+            calls.wallets.cards();
+            calls.coupons.save(new Coupon(20));
+            calls.service.write(() -> {
+                Coupon coupon = Objects.requireNonNull(calls.wallets.cards().get(0).coupon);
+                coupon.used = coupon.cents;
+            });
+            assertThat(sql.queryForObject("select used from Coupon", Integer.class)).isEqualTo(20);
         });
     }
 
