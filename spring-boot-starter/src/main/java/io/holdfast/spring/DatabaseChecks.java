@@ -5,6 +5,7 @@ import io.holdfast.fence.Fence;
 import io.holdfast.fence.PreparingDataSource;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -20,7 +21,7 @@ final class DatabaseChecks implements DatabaseCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseChecks.class);
 
-    private record Use(DataSource database, boolean needsRollback) {}
+    private record Use(DataSource database, Set<TableCheck> tables) {}
 
     private record Passed(Use use, String route) {}
 
@@ -34,8 +35,15 @@ final class DatabaseChecks implements DatabaseCheck {
 
     /** @param needsRollback whether the fence relies on a rollback to revert the writes of a failed operation */
     void add(Fence fence, DataSource database, boolean needsRollback) {
+        Set<TableCheck> tables = EnumSet.noneOf(TableCheck.class);
+        if (needsRollback) {
+            tables.add(TableCheck.WITHOUT_TRANSACTIONS);
+        }
+        if (database instanceof PreparingDataSource) {
+            tables.add(TableCheck.PARTITIONED_UNDER_XA);
+        }
         uses.put(fence, new Use(database instanceof PreparingDataSource preparing ? preparing.target() : database,
-                needsRollback));
+                tables));
     }
 
     /** @throws WrongSetupException if a check fails */
@@ -61,9 +69,8 @@ final class DatabaseChecks implements DatabaseCheck {
         if (!LogFlushCheck.appliesTo(connection)) {
             return;
         }
-        if (use.needsRollback() && DeclarationChecks.isOn(beans, NonTransactionalTableCheck.CODE)) {
-            NonTransactionalTableCheck.verify(connection);
-        }
+        use.tables().stream().filter(check -> DeclarationChecks.isOn(beans, check.code()))
+                .forEach(check -> check.verify(connection));
         if (DeclarationChecks.isOn(beans, LogFlushCheck.CODE)) {
             LogFlushCheck.verify(connection);
         }

@@ -23,7 +23,8 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
 
     /** The codes that the compiler's checker does not know. */
     private static final List<String> ONLY_HERE = List.of(ReleasedLockCheck.CODE, GeneratedIdCheck.CODE,
-            NonTransactionalTableCheck.CODE, SilentRollbacks.CODE, EntitiesInBody.CODE, DecidingReads.CODE,
+            TableCheck.WITHOUT_TRANSACTIONS.code(), TableCheck.PARTITIONED_UNDER_XA.code(), SilentRollbacks.CODE,
+            EntitiesInBody.CODE, DecidingReads.CODE,
             LogFlushCheck.CODE);
 
     private final LoadedClasses classes;

@@ -1,0 +1,61 @@
+package io.holdfast.spring;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the tables in a database of MariaDB or MySQL that a fence cannot protect. */
+enum TableCheck {
+    /** No rollback reverts them. */
+    WITHOUT_TRANSACTIONS("P15", "engine in ('MyISAM', 'MRG_MyISAM', 'Aria', 'MEMORY', 'ARCHIVE', 'CSV')",
+            "The storage engine of the tables %s has no transactions, so the writes of a failed operation would remain in them.",
+            "Convert them with \"alter table ... engine = InnoDB\". If no branch writes them, or its writes may remain:"),
+    /** An online rebuild does not wait for a prepared transaction that has left its session, and omits its rows. */
+    PARTITIONED_UNDER_XA("P19", "create_options like '%partitioned%' and version() like '%MariaDB%'",
+            "The tables %s are partitioned. MariaDB loses the writes of prepared XA branches when it alters or optimizes such a table online.",
+            "Give the branch a Confirm and a Cancel instead of xa = true. If no XA branch writes these tables, or every"
+                    + " change to them runs with LOCK=SHARED:");
+
+    private static final Logger LOG = LoggerFactory.getLogger(TableCheck.class);
+
+    private final String code;
+    private final String condition;
+    private final String problem;
+    private final String action;
+
+    TableCheck(String code, String condition, String problem, String action) {
+        this.code = code;
+        this.condition = condition;
+        this.problem = problem;
+        this.action = action;
+    }
+
+    String code() {
+        return code;
+    }
+
+    /** @throws WrongSetupException if the database has such tables */
+    void verify(Connection connection) {
+        List<String> tables = new ArrayList<>();
+        try (Statement query = connection.createStatement();
+                ResultSet rows = query.executeQuery("select table_name from information_schema.tables"
+                        + " where table_schema = database() and table_type = 'BASE TABLE' and " + condition
+                        + " order by table_name limit 10")) {
+            while (rows.next()) {
+                tables.add(rows.getString(1));
+            }
+        } catch (SQLException | RuntimeException e) {
+            // A proxy may have no information_schema.
+            LOG.debug("The tables cannot be checked for {}", code, e);
+        }
+        if (!tables.isEmpty()) {
+            throw new WrongSetupException("[holdfast " + code + "] " + problem.formatted(tables),
+                    action + "\n\n" + DeclarationChecks.SETTING + "=" + code);
+        }
+    }
+}
