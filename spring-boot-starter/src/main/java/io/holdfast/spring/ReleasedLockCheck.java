@@ -8,7 +8,9 @@ import io.holdfast.spring.ReachableCode.Locked;
 import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.springframework.aop.Advisor;
@@ -41,6 +43,10 @@ final class ReleasedLockCheck {
                 verify(definition, independent, call.path() + " -> " + call.methodName(), code.regionOf(call).calls());
             }
         }
+        if (usesConcurrentMap(code, operation)) {
+            code.lambdasOf(operation).stream().filter(lambdas -> locksKey(lambdas.task().callee()))
+                    .forEach(lambdas -> verify(definition, independent, lambdas.path(), lambdas.calls().get()));
+        }
         for (Locked section : code.criticalSectionsOf(operation)) {
             if (isBulkhead(section, code, operation)) {
                 continue;
@@ -54,6 +60,17 @@ final class ReleasedLockCheck {
                         .forEach(lambdas -> verify(definition, independent, lambdas.path(), lambdas.calls().get()));
             }
         }
+    }
+
+    private static boolean usesConcurrentMap(ReachableCode code, Method operation) {
+        return code.fieldsOf(operation, Map.class).stream()
+                .anyMatch(field -> field.owner() == null || field.value() instanceof ConcurrentMap);
+    }
+
+    /** Such a map holds the lock of a key while it computes its value. */
+    private static boolean locksKey(ClassCode.Member callee) {
+        return callee.owner().matches("java\\.util\\.(Map|concurrent\\..*Map)")
+                && callee.name().matches("compute(IfPresent)?");
     }
 
     /** A semaphore with several permits only limits the load. */

@@ -10,6 +10,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -389,6 +390,22 @@ class ReleasedLocksTest {
         }
     }
 
+    static class ComputesUnderAKey extends Base {
+        private final Map<String, Integer> accounts = new ConcurrentHashMap<>();
+
+        ComputesUnderAKey(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void pay(int amount) {
+            accounts.compute("ann", (account, last) -> {
+                payIfUntouched(amount);
+                return amount;
+            });
+        }
+    }
+
     static class WithAPermit extends Base {
         final Semaphore permits = new Semaphore(1);
 
@@ -425,7 +442,8 @@ class ReleasedLocksTest {
     @ParameterizedTest
     @ValueSource(classes = {SynchronizedMethod.class, SynchronizedBlock.class, LockingHelper.class, LockedChains.class,
             LockedMapper.class, LockedWithAnAuditLog.class, WithALockService.class, WithAHandle.class,
-            DelegatingHelper.class, NamedHelpers.class, WithAStamp.class, WithAPermit.class, NamedLikeALock.class,
+            DelegatingHelper.class, NamedHelpers.class, WithAStamp.class, WithAPermit.class, ComputesUnderAKey.class,
+            NamedLikeALock.class,
             NamedLikeAnUnlock.class, NestedLocks.class,
             WithARedisHelper.class})
     void aReadAndAWriteUnderALockAreRefused(Class<?> participant) {
