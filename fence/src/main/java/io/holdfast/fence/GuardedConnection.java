@@ -29,8 +29,11 @@ public final class GuardedConnection implements InvocationHandler {
     private final Connection connection;
     private final Pattern commits;
     private final Consumer<String> beforeStatement;
+    private final @Nullable Runnable afterMiss;
 
-    private GuardedConnection(Connection connection, Pattern commits, Consumer<String> beforeStatement) {
+    private GuardedConnection(Connection connection, Pattern commits, Consumer<String> beforeStatement,
+            @Nullable Runnable afterMiss) {
+        this.afterMiss = afterMiss;
         this.connection = connection;
         this.commits = commits;
         this.beforeStatement = beforeStatement;
@@ -38,10 +41,16 @@ public final class GuardedConnection implements InvocationHandler {
 
     /** @param beforeStatement may refuse a statement by throwing */
     public static Connection of(Connection connection, Consumer<String> beforeStatement) throws SQLException {
+        return of(connection, beforeStatement, null);
+    }
+
+    /** @param afterMiss runs when a statement has failed, or has reported an update count of zero */
+    public static Connection of(Connection connection, Consumer<String> beforeStatement, @Nullable Runnable afterMiss)
+            throws SQLException {
         return TimedConnection.proxy(Dialect.of(connection) == Dialect.POSTGRESQL
-                ? new GuardedConnection(connection, COMMITS, beforeStatement)
+                ? new GuardedConnection(connection, COMMITS, beforeStatement, afterMiss)
                 : new GuardedConnection(RollbackObserver.acrossShards(connection), COMMITS_IMPLICITLY,
-                        beforeStatement));
+                        beforeStatement, afterMiss));
     }
 
     @Override
@@ -58,9 +67,10 @@ public final class GuardedConnection implements InvocationHandler {
                 check(arguments);
                 Object prepared = TimedConnection.call(connection, method, arguments);
                 // A mapper may execute it again after the application has selected another database.
-                return RouteSwitchCheck.current() == null && UpdateCounts.current() == null || arguments == null
-                        ? prepared
-                        : guarded(prepared, method.getReturnType(), (String) arguments[0]);
+                return RouteSwitchCheck.current() == null && UpdateCounts.current() == null && afterMiss == null
+                        || arguments == null
+                                ? prepared
+                                : guarded(prepared, method.getReturnType(), (String) arguments[0]);
             case "createStatement" :
                 return guarded(TimedConnection.call(connection, method, arguments), Statement.class, null);
             case "setSavepoint", "rollback" :
@@ -101,10 +111,16 @@ public final class GuardedConnection implements InvocationHandler {
                         if (counts != null) {
                             UpdateCounts.reportedBy(method, result).forEach(counts::counted);
                         }
+                        if (afterMiss != null && UpdateCounts.reportedBy(method, result).anyMatch(rows -> rows == 0)) {
+                            afterMiss.run();
+                        }
                         return result;
                     } catch (InvocationTargetException e) {
                         if (counts != null) {
                             counts.failed();
+                        }
+                        if (afterMiss != null) {
+                            afterMiss.run();
                         }
                         throw e.getCause() == null ? e : e.getCause();
                     }

@@ -9,6 +9,15 @@ interface CallObserver {
     default void beforeCachedQuery() {
     }
 
+    /** Whether it needs {@link #afterMiss}, which costs a proxy for each statement. */
+    default boolean watchesMisses() {
+        return false;
+    }
+
+    /** The last statement has failed, or has matched no row. */
+    default void afterMiss() {
+    }
+
     default void beginCall() {
     }
 

@@ -9,6 +9,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.adapter.AdvisorAdapter;
 import org.springframework.aop.framework.adapter.GlobalAdvisorAdapterRegistry;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
@@ -118,6 +119,9 @@ final class CalledTransactions implements AutoCloseable {
                 calls.entities.afterTemplate();
             }
             calls.follow(sql);
+            if (calls.entities != null && !calls.isOneCall) {
+                calls.entities.beforeBypassing(sql);
+            }
         }
     }
 
@@ -126,6 +130,7 @@ final class CalledTransactions implements AutoCloseable {
         if (calls != null && calls.stage == Stage.OPEN) {
             calls.follow(sql);
             if (calls.entities != null && !calls.isOneCall) {
+                calls.entities.beforeOwnStatement(sql);
                 calls.hasEntitiesOfTemplate = calls.hasEntitiesOfTemplate || TemplateCall.isRunning();
                 if (!calls.isInRepositoryQuery && SqlText.locks(sql)) {
                     calls.entities.reloadAfter(sql);
@@ -152,6 +157,24 @@ final class CalledTransactions implements AutoCloseable {
     static boolean areSeparate() {
         CalledTransactions calls = CURRENT.get();
         return calls != null && !calls.isOneCall;
+    }
+
+    /** For the statements of this thread that fail or match no row; null if nothing depends on them. */
+    static @Nullable Runnable missListener() {
+        CalledTransactions calls = CURRENT.get();
+        return calls != null && calls.observers.stream().anyMatch(CallObserver::watchesMisses)
+                ? calls::afterMiss
+                : null;
+    }
+
+    private void afterMiss() {
+        observers.forEach(CallObserver::afterMiss);
+    }
+
+    /** Whether a statement on this thread would commit by itself without the fence. */
+    static boolean isBetweenCalls() {
+        CalledTransactions calls = CURRENT.get();
+        return calls != null && !calls.isOneCall && !calls.isInCall && !TemplateCall.isRunning();
     }
 
     static void beforeCachedQuery() {
@@ -230,16 +253,29 @@ final class CalledTransactions implements AutoCloseable {
         if (entities == null || !kind.returnsRows(call.getMethod())) {
             return call.proceed();
         }
-        Object result;
+        MethodInvocation again = call instanceof ProxyMethodInvocation proxied && entities.writes() > 0
+                ? proxied.invocableClone()
+                : null;
+        long writes = entities.writes();
+        Object result = query(call);
+        if (kind == TransactionalCall.MODIFYING_QUERY && result instanceof Number rows && rows.longValue() == 0) {
+            afterMiss();
+        }
+        if (entities.reload(result, again != null && writes == entities.writes()) && again != null) {
+            result = query(again);
+            entities.reload(result, false);
+        }
+        return result;
+    }
+
+    private @Nullable Object query(MethodInvocation call) throws Throwable {
         boolean wasInRepositoryQuery = isInRepositoryQuery;
         isInRepositoryQuery = !TransactionalCall.isOfFragment(call.getMethod());
         try {
-            result = call.proceed();
+            return call.proceed();
         } finally {
             isInRepositoryQuery = wasInRepositoryQuery;
         }
-        entities.reload(result);
-        return result;
     }
 
     /** Spring reports no transaction that joins another. An adapter puts an interceptor behind each of its own, also in repositories. */

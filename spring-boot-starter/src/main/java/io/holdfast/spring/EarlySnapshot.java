@@ -1,23 +1,27 @@
 package io.holdfast.spring;
 
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.springframework.dao.ConcurrencyFailureException;
 
 /**
  * Follows the statements of a fence's transaction under REPEATABLE READ, where the first query takes the snapshot for all
  * {@link CalledTransactions calls}. A call that begins with a lock or a write expects to read what has committed while it waited, and an
- * earlier snapshot would hide that. Belongs to one transaction.
+ * earlier snapshot would hide that. So does code that reads a table again after its update has matched no row. Belongs to one transaction.
  */
 final class EarlySnapshot implements CallObserver {
 
     private static final Pattern READS_TABLE = Pattern.compile("(?i)\\bfrom\\b");
+    private static final Pattern DELETES = Pattern.compile("(?i)\\s*delete\\b");
 
     /** Ends the attempt, which is then repeated at a stricter level. */
     static final class HidesRowsException extends ConcurrencyFailureException {
         private static final long serialVersionUID = 1L;
 
         private HidesRowsException() {
-            super("a called transaction would read the snapshot of an earlier query after its lock. The operation is"
+            super("the operation would read the snapshot of an earlier query after a lock or write. It is"
                     + " repeated with the isolation level SERIALIZABLE");
         }
     }
@@ -33,7 +37,11 @@ final class EarlySnapshot implements CallObserver {
     /** All templates count as one call. */
     private boolean isLockedInTemplate;
     private boolean isFound;
+    private boolean isNextQueryCached;
     private boolean isCachedQuery;
+    private String lastStatement = "";
+    private final Set<String> missedInCall = new HashSet<>();
+    private final Set<String> missed = new HashSet<>();
 
     EarlySnapshot(Runnable onFound) {
         this.onFound = onFound;
@@ -41,7 +49,19 @@ final class EarlySnapshot implements CallObserver {
 
     @Override
     public void beforeCachedQuery() {
-        isCachedQuery = true;
+        isNextQueryCached = true;
+    }
+
+    @Override
+    public boolean watchesMisses() {
+        return true;
+    }
+
+    @Override
+    public void afterMiss() {
+        if (isTaken && !DELETES.matcher(lastStatement).lookingAt()) {
+            SqlText.writtenTables(lastStatement).forEach((call == Progress.BETWEEN_CALLS ? missed : missedInCall)::add);
+        }
     }
 
     @Override
@@ -52,18 +72,24 @@ final class EarlySnapshot implements CallObserver {
     @Override
     public void endCall() {
         call = Progress.BETWEEN_CALLS;
+        missed.addAll(missedInCall);
     }
 
     /** @throws HidesRowsException instead of a query that could miss rows */
     @Override
     public void beforeStatement(String sql) {
+        // A prepared statement is reported again when it runs.
+        isCachedQuery = isNextQueryCached || isCachedQuery && sql.equals(lastStatement);
+        isNextQueryCached = false;
+        lastStatement = sql;
         if (SqlText.mayChangeData(sql) || SqlText.locks(sql)) {
             if (isTaken && call != Progress.QUERY) {
                 isLockedInTemplate = isLockedInTemplate || TemplateCall.isRunning();
                 call = call == Progress.NOTHING ? Progress.ONLY_LOCKS : call;
             }
         } else if (READS_TABLE.matcher(sql).find()) {
-            if (call == Progress.ONLY_LOCKS || isLockedInTemplate && TemplateCall.isRunning()) {
+            if (call == Progress.ONLY_LOCKS || isLockedInTemplate && TemplateCall.isRunning()
+                    || !missed.isEmpty() && !Collections.disjoint(missed, SqlText.words(sql))) {
                 isFound = true;
                 onFound.run();
                 requireNoFinding();
@@ -71,7 +97,6 @@ final class EarlySnapshot implements CallObserver {
             isTaken = true;
             call = call == Progress.NOTHING && !isCachedQuery ? Progress.QUERY : call;
         }
-        isCachedQuery = false;
     }
 
     @Override

@@ -4,11 +4,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
@@ -40,11 +38,12 @@ final class EntitiesBetweenCalls {
     private static final int MAX_FLUSHED_BY_SAVE = 500;
     /** Each costs a query. */
     private static final int MAX_RELOADED_BEFORE_QUERY = 32;
-    private static final Pattern QUALIFIERS = Pattern.compile(".*\\.|\\W");
     private static final StackWalker STACK = StackWalker.getInstance();
 
     /** The call in which each entity was last read or inserted. */
     private final Map<Object, Long> readIn = new IdentityHashMap<>();
+    private final Map<Object, Long> firstReadIn = new IdentityHashMap<>();
+    private final OverwrittenEntities overwritten = new OverwrittenEntities();
     private final EntityReloads reloads = new EntityReloads();
     private final Map<SharedSessionContractImplementor, AfterStatement> afterLocks = new IdentityHashMap<>(1);
     private long call;
@@ -53,6 +52,23 @@ final class EntitiesBetweenCalls {
     private boolean isComparing;
     private @Nullable ReadOnlyCall readOnly;
 
+    /**
+     * @param deleted     the entities whose rows are deleted
+     * @param hasDetached whether the caller has to load its rows again
+     */
+    private record Update(List<Object> deleted, boolean hasDetached) {
+        static final Update NONE = new Update(List.of(), false);
+    }
+
+    /** What happens to an {@link OverwrittenEntities overwritten entity}. */
+    private enum IfOverwritten {
+        DETACH,
+        /** It is part of a result that cannot be loaded again. */
+        FAIL,
+        /** The application has locked it, or its query was checked before it ran. */
+        RELOAD
+    }
+
     static void watch(EventListenerRegistry events) {
         events.appendListeners(EventType.LOAD, (event, type) -> {
             EntitiesBetweenCalls entities = CalledTransactions.entities();
@@ -60,10 +76,17 @@ final class EntitiesBetweenCalls {
                 entities.onFind(event);
             }
         });
+        events.prependListeners(EventType.INIT_COLLECTION, event -> {
+            EntitiesBetweenCalls entities = CalledTransactions.entities();
+            String role = event.getCollection().getRole();
+            if (entities != null && role != null && entities.hasEarlierCalls() && entities.writes() > 0) {
+                entities.beforeLoadOf(role, event.getSession());
+            }
+        });
         events.appendListeners(EventType.INIT_COLLECTION, event -> {
             EntitiesBetweenCalls entities = CalledTransactions.entities();
             if (entities != null && entities.hasEarlierCalls() && event.getCollection().wasInitialized()) {
-                entities.reload(EntityGraph.elementsOf(event.getCollection()), event.getSession());
+                entities.reload(EntityGraph.elementsOf(event.getCollection()), IfOverwritten.FAIL, event.getSession());
             }
         });
         events.appendListeners(EventType.AUTO_FLUSH, event -> {
@@ -98,6 +121,7 @@ final class EntitiesBetweenCalls {
         EntitiesBetweenCalls entities = CalledTransactions.entities();
         if (entities != null && !entities.isComparing) {
             entities.readIn.put(entity, entities.call);
+            entities.firstReadIn.putIfAbsent(entity, entities.call);
             entities.firstLoadingCall = Math.min(entities.firstLoadingCall, entities.call);
             if (entities.readOnly != null) {
                 entities.readOnly.add(entity);
@@ -140,6 +164,26 @@ final class EntitiesBetweenCalls {
         lastBypassingCall = call;
     }
 
+    /** For a statement of another library. */
+    void beforeBypassing(String sql) {
+        if (hasAny() && SqlText.mayChangeData(sql)) {
+            overwritten.beforeWrite(sql);
+        }
+    }
+
+    /** For a statement of Hibernate, which bypasses the entities if it is an update query. */
+    void beforeOwnStatement(String sql) {
+        if (SqlText.mayChangeExistingRows(sql)
+                && sessions().stream().noneMatch(session -> session.getPersistenceContextInternal().isFlushing())) {
+            overwritten.beforeWrite(sql);
+        }
+    }
+
+    /** The number of statements that have written behind the entities. */
+    long writes() {
+        return overwritten.writes();
+    }
+
     /** A template may have ended, and its commit would have flushed. */
     void afterTemplate() {
         flush(MAX_FLUSHED_BY_SAVE);
@@ -153,10 +197,10 @@ final class EntitiesBetweenCalls {
         Set<String> words = SqlText.words(sql);
         Predicate<EntityEntry> mayWaitFor = entry -> entry.getLockMode().lessThan(LockMode.PESSIMISTIC_READ)
                 && Stream.of(entry.getPersister().getPropertySpaces())
-                        .anyMatch(table -> words
-                                .contains(QUALIFIERS.matcher(table).replaceAll("").toLowerCase(Locale.ROOT)));
+                        .map(SqlText::tableName).anyMatch(words::contains);
         for (SharedSessionContractImplementor session : sessions()) {
-            afterLocks.computeIfAbsent(session, AfterStatement::new).run(() -> reloadAll(mayWaitFor, session));
+            afterLocks.computeIfAbsent(session, AfterStatement::new)
+                    .run(() -> reloadAll(mayWaitFor, IfOverwritten.RELOAD, session));
         }
     }
 
@@ -167,6 +211,7 @@ final class EntitiesBetweenCalls {
 
     void requireNoHiddenFailure() {
         afterLocks.values().forEach(AfterStatement::requireNoFailure);
+        overwritten.requireNoLostChange();
     }
 
     static List<SharedSessionContractImplementor> sessions() {
@@ -205,31 +250,51 @@ final class EntitiesBetweenCalls {
 
     private void onFind(LoadEvent event) {
         Object found = event.getResult();
-        if (found != null && hasEarlierCalls() && event.getInstanceToLoad() == null
-                && reload(List.of(found), event.getSession()).stream()
-                        .anyMatch(deleted -> isSameObject(deleted, found))) {
+        if (found == null || !hasEarlierCalls() || event.getInstanceToLoad() != null) {
+            return;
+        }
+        Update update = reload(List.of(found), IfOverwritten.DETACH, event.getSession());
+        if (update.deleted().stream().anyMatch(deleted -> isSameObject(deleted, found))) {
             event.setResult(null);
+        } else if (update.hasDetached()) {
+            event.setResult(((Session) event.getSession()).find(Hibernate.getClass(found), event.getEntityId()));
         }
     }
 
-    /** Reloads the entities in the result of a repository. */
-    void reload(@Nullable Object result) {
-        if (!hasEarlierCalls()) {
-            return;
+    /**
+     * Reloads the entities in the result of a repository. Returns whether the query has to run again.
+     *
+     * @param isRepeatable whether it can
+     */
+    boolean reload(@Nullable Object result, boolean isRepeatable) {
+        boolean hasDetached = false;
+        for (SharedSessionContractImplementor session : hasEarlierCalls()
+                ? sessions()
+                : List.<SharedSessionContractImplementor>of()) {
+            hasDetached |= reload(RepositoryRows.in(result), isRepeatable ? IfOverwritten.DETACH : IfOverwritten.FAIL,
+                    session).hasDetached();
         }
-        for (SharedSessionContractImplementor session : sessions()) {
-            reload(RepositoryRows.in(result), session);
-        }
+        return hasDetached;
     }
 
     /** Hibernate does not report the rows of a query that it has in its session, so this reloads the entities of its tables beforehand. */
     private void beforeQuery(@Nullable Set<?> tables, SharedSessionContractImplementor session) {
         if (tables != null) {
-            reloadAll(entry -> Stream.of(entry.getPersister().getPropertySpaces()).anyMatch(tables::contains), session);
+            reloadAll(entry -> Stream.of(entry.getPersister().getPropertySpaces()).anyMatch(tables::contains),
+                    IfOverwritten.DETACH, session);
         }
     }
 
-    private void reloadAll(Predicate<EntityEntry> isAffected, SharedSessionContractImplementor session) {
+    /** The elements of a collection cannot be exchanged afterwards. */
+    private void beforeLoadOf(String role, SharedSessionContractImplementor session) {
+        Class<?> element = session.getFactory().getMappingMetamodel().getCollectionDescriptor(role).getElementType()
+                .getReturnedClass();
+        reloadAll(entry -> element.isAssignableFrom(entry.getPersister().getMappedClass()), IfOverwritten.DETACH,
+                session);
+    }
+
+    private void reloadAll(Predicate<EntityEntry> isAffected, IfOverwritten action,
+            SharedSessionContractImplementor session) {
         List<Object> candidates = readIn.entrySet().stream()
                 .filter(read -> read.getValue() < lastBypassingCall).map(Map.Entry::getKey)
                 .filter(entity -> Stream.ofNullable(session.getPersistenceContextInternal().getEntry(entity))
@@ -237,13 +302,14 @@ final class EntitiesBetweenCalls {
                 .limit(MAX_RELOADED_BEFORE_QUERY + 1L).toList();
         if (candidates.size() <= MAX_RELOADED_BEFORE_QUERY) {
             // They do not count as read: the query need not return them.
-            update(ofEarlierCalls(candidates, session), session);
+            update(ofEarlierCalls(candidates, session), action, session);
         }
     }
 
     private void beforeMerge(Object original, SharedSessionContractImplementor session) {
         Object entity = Hibernate.isInitialized(original) ? Hibernate.unproxy(original) : original;
         EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
+        overwritten.beforeMerge(entity);
         if (entry != null && entry.getStatus() == Status.READ_ONLY && entry.getPersister().isMutable()
                 && readIn.getOrDefault(entity, call) < call) {
             // Hibernate saves a detached entity, but ignores a read-only one.
@@ -258,16 +324,17 @@ final class EntitiesBetweenCalls {
     private void beforeMergeOfCopy(Object copy, SharedSessionContractImplementor session) {
         Object original = ImmutableEntities.originalOf(copy, session);
         EntityEntry entry = original == null ? null : session.getPersistenceContextInternal().getEntry(original);
-        if (original != null && entry != null && readIn.getOrDefault(original, call) < call) {
+        if (original != null && entry != null && firstReadIn.getOrDefault(original, call) < call) {
             ImmutableEntities.beforeMerge(copy, original, entry, session);
         }
     }
 
-    /** With the entities that they refer to. Returns those whose rows are deleted. */
-    private List<Object> reload(Collection<?> rows, SharedSessionContractImplementor session) {
+    /** With the entities that they refer to. */
+    private Update reload(Collection<?> rows, IfOverwritten action, SharedSessionContractImplementor session) {
         List<Object> earlier = ofEarlierCalls(rows, session);
-        earlier.forEach(entity -> readIn.put(entity, call));
-        return update(earlier, session);
+        Update update = update(earlier, action, session);
+        earlier.forEach(entity -> readIn.computeIfPresent(entity, (key, read) -> read < 0 ? read : call));
+        return update;
     }
 
     private List<Object> ofEarlierCalls(Collection<?> rows, SharedSessionContractImplementor session) {
@@ -275,31 +342,56 @@ final class EntitiesBetweenCalls {
                 .filter(entity -> readIn.getOrDefault(entity, call) != call).toList();
     }
 
-    private List<Object> update(List<Object> entities, SharedSessionContractImplementor session) {
+    private Update update(List<Object> entities, IfOverwritten action, SharedSessionContractImplementor session) {
         if (entities.isEmpty()) {
-            return List.of();
+            return Update.NONE;
         }
         isComparing = true;
         try (StoredCopies copies = new StoredCopies(session)) {
+            boolean hasDetached = action != IfOverwritten.RELOAD
+                    && detachOverwritten(entities, action, copies, session);
             List<Object> deleted = new ArrayList<>();
             for (Object entity : entities) {
                 EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
                 Object copy = entry == null ? null : copies.of(entry);
-                if (entry == null || copy == null) {
+                if (entry != null && copy != null) {
+                    reload(entity, entry, copy, session);
+                } else if (entry != null || !hasDetached) {
                     readIn.put(entity, -1L);
                     deleted.add(entity);
-                    continue;
                 }
-                if (readOnly != null
-                        && !(EntityState.isLoaded(entry) && EntityState.isChanged(entity, entry, session))) {
-                    readOnly.add(entity);
-                }
-                reloads.reload(entity, entry, copy, session);
             }
-            return deleted;
+            return new Update(deleted, hasDetached);
         } finally {
             isComparing = false;
         }
+    }
+
+    private boolean detachOverwritten(List<Object> entities, IfOverwritten action, StoredCopies copies,
+            SharedSessionContractImplementor session) {
+        List<EntityGraph.Node> stale = new ArrayList<>();
+        for (Object entity : entities) {
+            EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
+            Object copy = entry == null ? null : copies.of(entry);
+            if (entry != null && copy != null && overwritten.includes(entity, entry, copy, session)) {
+                if (action == IfOverwritten.FAIL) {
+                    throw EntityReloads.conflict(entry);
+                }
+                stale.add(new EntityGraph.Node(entity, entry));
+            }
+        }
+        if (!stale.isEmpty()) {
+            overwritten.detach(stale, entity -> firstReadIn.getOrDefault(entity, call) < call
+                    && readIn.getOrDefault(entity, call) == call, session);
+        }
+        return !stale.isEmpty();
+    }
+
+    private void reload(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
+        if (readOnly != null && !(EntityState.isLoaded(entry) && EntityState.isChanged(entity, entry, session))) {
+            readOnly.add(entity);
+        }
+        reloads.reload(entity, entry, copy, session);
     }
 
     @SuppressWarnings("ReferenceEquality") // an entity may define equals

@@ -1,11 +1,13 @@
 package io.holdfast.spring;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.hibernate.Hibernate;
 import org.hibernate.engine.spi.EntityEntry;
@@ -45,17 +47,25 @@ final class EntityGraph {
         return nodes;
     }
 
-    /** Whether a loaded association of an entity in the session has this one, or its proxy. */
-    @SuppressWarnings("ReferenceEquality") // an entity may define equals
-    static boolean isReferenced(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
-        PersistenceContext entities = session.getPersistenceContextInternal();
-        Object proxy = entities.getProxy(entry.getEntityKey());
-        List<@Nullable Object> reached = new ArrayList<>();
-        for (Map.Entry<Object, EntityEntry> other : entities.reentrantSafeEntityEntries()) {
+    /** These managed entities, and those of the session whose loaded associations lead to them. */
+    static List<Object> withReferrers(List<Object> entities, SharedSessionContractImplementor session) {
+        PersistenceContext managed = session.getPersistenceContextInternal();
+        Map<Object, List<Object>> referrers = new IdentityHashMap<>();
+        for (Map.Entry<Object, EntityEntry> other : managed.reentrantSafeEntityEntries()) {
             EntityPersister persister = other.getValue().getPersister();
+            List<@Nullable Object> reached = new ArrayList<>();
             add(persister.getValues(other.getKey()), persister.getPropertyTypes(), reached);
+            reached.stream().filter(Objects::nonNull).forEach(
+                    value -> referrers.computeIfAbsent(value, key -> new ArrayList<>()).add(other.getKey()));
         }
-        return reached.stream().anyMatch(value -> value == entity || value != null && value == proxy);
+        List<Object> found = new ArrayList<>(entities);
+        for (int next = 0; next < found.size(); next++) {
+            Object entity = found.get(next);
+            for (Object form : Arrays.asList(entity, managed.getProxy(managed.getEntry(entity).getEntityKey()))) {
+                found.addAll(Objects.requireNonNullElse(referrers.remove(form), List.of()));
+            }
+        }
+        return found;
     }
 
     private static void add(@Nullable Object[] values, Type[] types, List<@Nullable Object> reached) {

@@ -123,7 +123,7 @@ final class EntityReloads {
         }
     }
 
-    private static OptimisticLockingFailureException conflict(EntityEntry entry) {
+    static OptimisticLockingFailureException conflict(EntityEntry entry) {
         return new OptimisticLockingFailureException("the operation has changed " + entry.getEntityName() + " "
                 + entry.getId()
                 + " or an associated entity, whose row has changed since an earlier call loaded it. All calls of an operation"

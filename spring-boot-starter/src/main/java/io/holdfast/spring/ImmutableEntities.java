@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.hibernate.Session;
 import org.hibernate.engine.spi.EntityEntry;
@@ -31,7 +32,7 @@ final class ImmutableEntities {
         if (EntityState.isLoaded(entry) && !entry.getPersister().hasCascades()
                 && differsInFinalField(original, copy, entry.getPersister())
                 && !EntityState.isChanged(original, entry, session)
-                && !EntityGraph.isReferenced(original, entry, session)) {
+                && EntityGraph.withReferrers(List.of(original), session).size() == 1) {
             ((Session) session).evict(original);
         }
     }

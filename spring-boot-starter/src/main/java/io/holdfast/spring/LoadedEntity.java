@@ -99,6 +99,11 @@ final class LoadedEntity {
         return inSession(session.getFactory()::openSession, i -> !isTime(i));
     }
 
+    /** The same, for the row that a function finds. */
+    Optional<String> lostAttribute(Function<Object, @Nullable Object> stored) {
+        return attribute(i -> isLost(i, stored, !isTime(i)));
+    }
+
     /** Opens the other session only if something has changed. */
     private Optional<String> inSession(Supplier<Session> opening, IntPredicate needsSameValue) {
         List<Session> opened = new ArrayList<>(1);

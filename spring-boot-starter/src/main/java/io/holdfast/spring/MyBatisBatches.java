@@ -79,15 +79,17 @@ final class MyBatisBatches implements TransactionSynchronization {
         }
     }
 
-    /** Flushes each statement of a callback at once. */
+    /** Flushes a statement at once in a callback, and where it would have committed by itself without the fence. */
     @Intercepts(@Signature(type = Executor.class, method = "update", args = {MappedStatement.class, Object.class}))
-    static final class FlushInCallbacks implements Interceptor {
+    static final class EarlyFlush implements Interceptor {
 
         @Override
         public @Nullable Object intercept(Invocation invocation) throws Throwable {
             Object result = invocation.proceed();
             if (isRegistered() && TransactionProgress.ofCurrentThread() != TransactionProgress.RUNNING) {
                 ((Executor) invocation.getTarget()).flushStatements();
+            } else if (CalledTransactions.isBetweenCalls()) {
+                runQueued();
             }
             return result;
         }

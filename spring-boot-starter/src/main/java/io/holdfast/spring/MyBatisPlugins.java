@@ -22,7 +22,7 @@ final class MyBatisPlugins implements BeanPostProcessor {
             }
         } else if (bean instanceof SqlSessionTemplate template && template.getExecutorType() == ExecutorType.BATCH
                 && template.getConfiguration().getDefaultExecutorType() != ExecutorType.BATCH) {
-            template.getConfiguration().addInterceptor(new MyBatisBatches.FlushInCallbacks());
+            template.getConfiguration().addInterceptor(new MyBatisBatches.EarlyFlush());
         }
         return bean;
     }
@@ -32,7 +32,7 @@ final class MyBatisPlugins implements BeanPostProcessor {
             configuration.addInterceptor(new UpdateCountPlugin());
         }
         if (configuration.getDefaultExecutorType() == ExecutorType.BATCH) {
-            configuration.addInterceptor(new MyBatisBatches.FlushInCallbacks());
+            configuration.addInterceptor(new MyBatisBatches.EarlyFlush());
         }
         configuration.addInterceptor(new SessionRollbacks());
         configuration.addInterceptor(new QueriesBetweenCalls());

@@ -18,6 +18,7 @@ final class SqlText {
     private static final Pattern CHANGES_ROWS = Pattern.compile("(?i)\\b(?:update|delete|merge|replace|call)\\b");
     private static final Pattern TARGET = Pattern
             .compile("(?i)\\b(?:into|update|delete\\s++from)\\s++[`\"]?(?:\\w++[`\"]?\\.[`\"]?)?(\\w++)");
+    private static final Pattern QUALIFIERS = Pattern.compile(".*\\.|\\W");
     private static final String OTHER_QUOTED = "|\"[^\"]*+\"|`[^`]*+`|--[^\\n]*+|/\\*.*?\\*/|(\\$\\w*+\\$).*?\\1";
     /** Literals, quoted names and comments: as in the standard, and with the backslash as an escape, as in MySQL. */
     private static final List<Pattern> QUOTED = List.of(Pattern.compile("(?s)'[^']*+'" + OTHER_QUOTED),
@@ -64,5 +65,10 @@ final class SqlText {
     /** In lower case. They include the names of its tables. */
     static Set<String> words(String sql) {
         return Set.copyOf(List.of(sql.toLowerCase(Locale.ROOT).split("\\W+", 0)));
+    }
+
+    /** In lower case, without its schema and quotes. */
+    static String tableName(String qualified) {
+        return QUALIFIERS.matcher(qualified).replaceAll("").toLowerCase(Locale.ROOT);
     }
 }

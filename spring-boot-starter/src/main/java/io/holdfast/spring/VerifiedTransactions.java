@@ -86,7 +86,7 @@ final class VerifiedTransactions implements Transactions {
                         if (requireTenant != null) {
                             requireTenant.run();
                         }
-                    }));
+                    }, CalledTransactions.missListener()));
             try {
                 return body.run(connection);
             } finally {

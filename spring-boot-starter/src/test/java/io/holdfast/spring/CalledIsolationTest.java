@@ -299,6 +299,21 @@ class CalledIsolationTest {
         }
     }
 
+    static class ReadsAfterAMiss extends LocksFirst {
+        ReadsAfterAMiss(DataSource db, Ledger ledger) {
+            super(db, ledger);
+        }
+
+        @Override
+        public void pay(int amount) {
+            JdbcTemplate sql = new JdbcTemplate(db);
+            Banks.account(db);
+            sql.update("update account set free = 0 where free = ?", -1);
+            Banks.account(db);
+            ledger.levels().add(sql.<Integer>execute(Connection::getTransactionIsolation));
+        }
+    }
+
     static class IsOneTransaction extends ReadsBeforeTheLock {
         IsOneTransaction(DataSource db, Ledger ledger) {
             super(db, ledger);
@@ -326,7 +341,7 @@ class CalledIsolationTest {
     @CsvSource({"LocksInALoop, REPEATABLE_READ, SERIALIZABLE", "HidesTheRestart, REPEATABLE_READ, SERIALIZABLE",
             "LocksByUpdate, REPEATABLE_READ, SERIALIZABLE", "LocksInATemplate, REPEATABLE_READ, SERIALIZABLE",
             "RunsItsOwnStatements, REPEATABLE_READ, REPEATABLE_READ",
-            "IsOneTransaction, REPEATABLE_READ, REPEATABLE_READ",
+            "ReadsAfterAMiss, REPEATABLE_READ, SERIALIZABLE", "IsOneTransaction, REPEATABLE_READ, REPEATABLE_READ",
             "LocksInAStep, REPEATABLE_READ, SERIALIZABLE", "LocksFirst, REPEATABLE_READ, REPEATABLE_READ",
             "ReadsBeforeTheLock, REPEATABLE_READ, SERIALIZABLE",
             "ReadsBeforeTheLock, READ_COMMITTED, READ_COMMITTED", "OnlyFreshReads, REPEATABLE_READ, READ_COMMITTED",

@@ -289,6 +289,39 @@ class EntitiesBetweenCallsTest extends JpaApplication {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"find", "repository", "owner", "sum"})
+    void anEarlierEntityKeepsItsValuesAfterAnUpdateQuery(String later) {
+        check("Done", 30, calls -> {
+            Wallet wallet = Objects.requireNonNull(calls.wallets.cards().get(0).wallet);
+            calls.wallets.credit();
+            assertThat(calls.service.<Number>read(() -> switch (later) {
+                case "find" -> calls.wallet().balance.cents;
+                case "repository" -> calls.wallets.findAll().get(0).balance.cents;
+                case "owner" -> Objects.requireNonNull(calls.wallets.cards().get(0).wallet).balance.cents;
+                default -> calls.entities.createQuery("select sum(balance.cents) from Wallet", Long.class)
+                        .getSingleResult();
+            }).intValue()).isEqualTo(30);
+            assertThat(wallet.balance.cents).isZero();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"save", "change", "change of owner"})
+    void itCannotBeWrittenAfterThat(String write) {
+        check("whose row has changed", 0, calls -> {
+            Card card = calls.wallets.cards().get(0);
+            Wallet wallet = calls.wallet();
+            calls.wallets.credit();
+            calls.wallet();
+            switch (write) {
+                case "save" -> calls.wallets.save(wallet);
+                case "change" -> wallet.balance.cents += 5;
+                default -> card.spent++;
+            }
+        });
+    }
+
     @Test
     void aChangeToAStaleValueFails() {
         check("whose row has changed", 0, calls -> {
@@ -436,7 +469,8 @@ class EntitiesBetweenCallsTest extends JpaApplication {
             sql.update("insert into Coupon (id, cents, used) values (1, 30, 0)");
             Coupon coupon = calls.coupons.findById(1L).orElseThrow();
             if (isInService) {
-                calls.service.write(() -> calls.coupons.save(new Coupon(0)));
+                calls.service
+                        .write(() -> calls.coupons.findById(1L).ifPresent(old -> calls.coupons.save(new Coupon(0))));
             } else {
                 calls.coupons.save(new Coupon(0));
             }

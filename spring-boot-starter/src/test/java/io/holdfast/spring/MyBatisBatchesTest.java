@@ -128,6 +128,22 @@ class MyBatisBatchesTest {
     }
 
     @Test
+    void aStatementOutsideAnyTransactionalMethodRunsAtOnce() {
+        CompletableFuture<Ledger> ledger = new CompletableFuture<>();
+        application().withBean(Banks.Till.class, () -> new Banks.Till(database) {
+            @Override
+            public void pay(int amount) {
+                ledger.join().add("queued");
+                MyBatisBatchesTest.this.db.update("update ledger set what = 'updated'");
+            }
+        }).run(context -> {
+            ledger.complete(ledger(context));
+            Banks.pay(context, 1).get();
+            assertThat(entries()).containsExactly("updated");
+        });
+    }
+
+    @Test
     void aSavepointIsRefusedUnderTheIntentFenceToo() {
         CompletableFuture<Ledger> ledger = new CompletableFuture<>();
         application().withPropertyValues("holdfast.branches.money.fence=intent")
