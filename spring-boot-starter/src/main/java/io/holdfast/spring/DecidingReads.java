@@ -71,6 +71,11 @@ record DecidingReads(Set<Field> between, Map<String, Set<Field>> byStep,
                         .forEach(interfaces::add);
                 copies |= region.calls().stream().anyMatch(DecidingReads::isCopy);
                 code.firstLambdasOf(action, DecidingReads::isStep).forEach((task, work) -> {
+                    if (task.entry().calls().size() > 1) {
+                        // An undo runs in a replay, after all steps.
+                        code.capturedFieldsOf(task.lastLambda()).flatMap(member -> code.field(member).stream())
+                                .forEach(between::add);
+                    }
                     if (task.label() != null) {
                         Set<Field> used = byStep.computeIfAbsent(task.label(), name -> new HashSet<>());
                         Stream.concat(fields(code, work), passedAsAWhole(code, task, work))

@@ -32,6 +32,9 @@ final class QueryResult {
     /** A larger result is not read again in each step. */
     static final int MAX_ROWS = 1_000;
     private static final int MAX_DEPTH = 4;
+    /** The fields of a library are not read. */
+    private static final List<String> JSON_TREES = List.of("com.fasterxml.jackson.databind.node.",
+            "tools.jackson.databind.node.");
     private static final String SIZE = "the number of rows";
     private static final String ORDER = "the order of rows";
     private static final String WHOLE = "the result";
@@ -141,6 +144,9 @@ final class QueryResult {
             return value instanceof BigDecimal number ? number.stripTrailingZeros() : value;
         }
         Class<?> type = value.getClass();
+        if (JSON_TREES.stream().anyMatch(type.getName()::startsWith)) {
+            return value.toString();
+        }
         if (depth == MAX_DEPTH || isOfJpa(type)) {
             return null;
         }
@@ -158,6 +164,8 @@ final class QueryResult {
                     .map(entry -> Arrays.asList(entry.getKey(), content(entry.getValue(), depth + 1))));
         } else if (value instanceof Collection<?> items) {
             return counted(items.stream().map(item -> content(item, depth + 1)));
+        } else if (value instanceof Optional<?> optional) {
+            parts = optional.stream();
         } else if (type.isArray()) {
             parts = Stream.of(ObjectUtils.toObjectArray(value));
         } else {
