@@ -39,7 +39,7 @@ final class UnmodifiedLocks {
     private static final Pattern UPSERT_KEEPS_ROW = Pattern.compile(
             "\\bduplicate\\s+key\\s+update\\s+([\\w.`]++)\\s*=\\s*(?:\\1|last_insert_id\\(\\s*\\1\\s*\\))[\\s;]*$");
     private static final Pattern UPDATES = Pattern.compile("\\s*update\\b");
-    private static final Pattern READS = Pattern.compile("(?s)\\bselect\\b.*\\bfrom\\b");
+    private static final Pattern READS = Pattern.compile("(?s)\\bselect\\b.*\\bfrom\\b(?!\\s+information_schema\\b)");
     /** They count only the rows whose values have changed. */
     private static final String CHANGED_ROWS = "show session status where variable_name in ('Handler_update', 'Handler_delete')";
 

@@ -42,6 +42,7 @@ final class SpringTransactions implements Transactions {
     private final SecondTransaction second;
     private final FenceIsolation isolation;
     private final boolean checksLocks;
+    private final @Nullable PartitionedWrites partitions;
     private @Nullable List<DataSource> others;
 
     private SpringTransactions(PlatformTransactionManager manager, DataSource database, ListableBeanFactory beans,
@@ -53,6 +54,9 @@ final class SpringTransactions implements Transactions {
         this.beans = beans;
         isolation = new FenceIsolation(database);
         checksLocks = DeclarationChecks.isOn(beans, ReleasedLockCheck.CODE);
+        partitions = isPrepared && DeclarationChecks.isOn(beans, TableCheck.PARTITIONED_UNDER_XA.code())
+                ? new PartitionedWrites(database)
+                : null;
     }
 
     /** With the manager of this database: an application may have others, for another database or for messages. */
@@ -154,7 +158,8 @@ final class SpringTransactions implements Transactions {
     private List<CallObserver> observers(DeclaredTransaction declared, boolean isRepeatableRead) {
         return Stream.<@Nullable CallObserver>of(isRepeatableRead ? declared.calledIsolation().watchSnapshot() : null,
                 declared.isTransactional() ? null : UncommittedTables.register(),
-                checksLocks ? new ReleasedSessionLocks() : null).<CallObserver>flatMap(Stream::ofNullable).toList();
+                checksLocks ? new ReleasedSessionLocks() : null, partitions == null ? null : partitions.observer())
+                .<CallObserver>flatMap(Stream::ofNullable).toList();
     }
 
     @Override

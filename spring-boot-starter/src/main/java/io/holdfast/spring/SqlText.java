@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -16,8 +17,8 @@ final class SqlText {
     private static final Pattern LOCKS = Pattern.compile("(?i)\\b(?:for\\s++(?:no\\s++key\\s++)?(?:update|share)\\b"
             + "|lock\\s++in\\s++share\\s++mode|pg_(?:try_)?advisory_|get_lock\\b)");
     private static final Pattern CHANGES_ROWS = Pattern.compile("(?i)\\b(?:update|delete|merge|replace|call)\\b");
-    private static final Pattern TARGET = Pattern
-            .compile("(?i)\\b(?:into|update|delete\\s++from)\\s++[`\"]?(?:\\w++[`\"]?\\.[`\"]?)?(\\w++)");
+    private static final Pattern TARGET = Pattern.compile(
+            "(?i)\\b(?:into|update(?:\\s++(?:only|ignore|low_priority))*|delete\\s++from(?:\\s++only)?)\\s++([`\"]?(?:\\w++[`\"]?\\.[`\"]?)?\\w++)");
     private static final Pattern QUALIFIERS = Pattern.compile(".*\\.|\\W");
     private static final String OTHER_QUOTED = "|\"[^\"]*+\"|`[^`]*+`|--[^\\n]*+|/\\*.*?\\*/|(\\$\\w*+\\$).*?\\1";
     /** Literals, quoted names and comments: as in the standard, and with the backslash as an escape, as in MySQL. */
@@ -57,9 +58,14 @@ final class SqlText {
         return CHANGES_ROWS.matcher(sql).find() && mayChangeData(sql);
     }
 
-    /** In lower case. */
+    /** The table that a statement writes, with its schema if it names one, and without quotes. */
+    static Optional<String> target(String sql) {
+        return TARGET.matcher(sql).results().findFirst().map(found -> found.group(1).replaceAll("[`\"]", ""));
+    }
+
+    /** The same as a {@link #tableName}. */
     static Stream<String> writtenTables(String sql) {
-        return TARGET.matcher(sql).results().limit(1).map(found -> found.group(1).toLowerCase(Locale.ROOT));
+        return target(sql).map(SqlText::tableName).stream();
     }
 
     /** In lower case. They include the names of its tables. */

@@ -39,12 +39,27 @@ enum TableCheck {
         return code;
     }
 
-    /** @throws WrongSetupException if the database has such tables */
+    /** @throws WrongSetupException if the default database has such tables */
     void verify(Connection connection) {
+        verify(connection, "table_schema = database()");
+    }
+
+    /**
+     * @param table as {@link SqlText#target} returns it
+     * @throws WrongSetupException if it is such a table
+     */
+    void verifyTable(Connection connection, String table) {
+        String[] parts = table.split("\\.", 0);
+        // The names consist of word characters.
+        verify(connection, "table_schema = " + (parts.length > 1 ? "'" + parts[0] + "'" : "database()")
+                + " and table_name = '" + parts[parts.length - 1] + "'");
+    }
+
+    private void verify(Connection connection, String selection) {
         List<String> tables = new ArrayList<>();
         try (Statement query = connection.createStatement();
-                ResultSet rows = query.executeQuery("select table_name from information_schema.tables"
-                        + " where table_schema = database() and table_type = 'BASE TABLE' and " + condition
+                ResultSet rows = query.executeQuery("select table_name from information_schema.tables where "
+                        + selection + " and table_type in ('BASE TABLE', 'SYSTEM VERSIONED') and " + condition
                         + " order by table_name limit 10")) {
             while (rows.next()) {
                 tables.add(rows.getString(1));

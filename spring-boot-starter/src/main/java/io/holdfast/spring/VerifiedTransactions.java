@@ -75,7 +75,7 @@ final class VerifiedTransactions implements Transactions {
             }
             HibernateTenants hibernate = database instanceof PreparingDataSource ? null : tenants();
             Runnable requireTenant = hibernate == null ? null : hibernate.pin();
-            if (!(TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder)) {
+            if (!(TransactionSynchronizationManager.getResource(target()) instanceof ConnectionHolder holder)) {
                 return body.run(connection);
             }
             Connection bound = holder.getConnection();
@@ -93,6 +93,11 @@ final class VerifiedTransactions implements Transactions {
                 BoundConnections.replace(holder, bound);
             }
         });
+    }
+
+    /** The data source that the application knows. */
+    private DataSource target() {
+        return database instanceof PreparingDataSource preparing ? preparing.target() : database;
     }
 
     private static void requireNoDynamicTransaction() {
@@ -219,8 +224,7 @@ final class VerifiedTransactions implements Transactions {
     private @Nullable HibernateTenants tenants() {
         Optional<HibernateTenants> known = tenants;
         if (known == null) {
-            DataSource target = database instanceof PreparingDataSource preparing ? preparing.target() : database;
-            known = Optional.ofNullable(Library.HIBERNATE.isPresent() ? HibernateTenants.on(target, beans) : null);
+            known = Optional.ofNullable(Library.HIBERNATE.isPresent() ? HibernateTenants.on(target(), beans) : null);
             tenants = known;
         }
         return known.orElse(null);

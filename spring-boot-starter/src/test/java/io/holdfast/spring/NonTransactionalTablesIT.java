@@ -1,9 +1,11 @@
 package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.Branch;
 import io.holdfast.api.Try;
+import io.holdfast.client.Holdfast;
 import io.holdfast.testkit.component.MariaDbServer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -50,7 +52,8 @@ class NonTransactionalTablesIT {
             new JdbcTemplate(new DriverManagerDataSource(server.url("mysql"))).execute("create database bank");
             DataSource database = new DriverManagerDataSource(server.url("bank"));
             new JdbcTemplate(database)
-                    .execute("create table ledger (cents int) partition by hash (cents) partitions 2");
+                    .execute(
+                            "create table ledger (cents int) with system versioning partition by hash (cents) partitions 2");
             var application = Banks.on(database, Banks.Bank.class).withPropertyValues("holdfast.fence.create=always");
 
             application.run(context -> assertThat(context).hasNotFailed());
@@ -58,6 +61,14 @@ class NonTransactionalTablesIT {
                     .hasStackTraceContaining("[holdfast P19] The tables [ledger]"));
             application.withBean(Bookings.class).withPropertyValues("holdfast.checks=P19")
                     .run(context -> assertThat(context).hasNotFailed());
+
+            JdbcTemplate db = new JdbcTemplate(database);
+            db.execute("alter table ledger remove partitioning");
+            application.withBean(Bookings.class).run(context -> {
+                db.execute("alter table ledger partition by hash (cents) partitions 2");
+                assertThatThrownBy(context.getBean(Holdfast.class).tcc().and(context.getBean(Ledger.class)::book, 1)
+                        .run()::get).hasStackTraceContaining("[holdfast P19]");
+            });
         }
     }
 }
