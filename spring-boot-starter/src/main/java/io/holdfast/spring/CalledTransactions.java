@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import io.holdfast.fence.Transactions.Body;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -9,7 +10,6 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
-import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.adapter.AdvisorAdapter;
 import org.springframework.aop.framework.adapter.GlobalAdvisorAdapterRegistry;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
@@ -33,7 +33,7 @@ final class CalledTransactions implements AutoCloseable {
     /** Of the last call or MyBatis query. */
     private @Nullable TemplateCall template;
     private boolean hasEntitiesOfTemplate;
-    private boolean isInRepositoryQuery;
+    private @Nullable Method repositoryQuery;
 
     private final @Nullable CalledTransactions outer = CURRENT.get();
     /** Listeners may still use its session after the end. */
@@ -132,7 +132,7 @@ final class CalledTransactions implements AutoCloseable {
             if (calls.entities != null && !calls.isOneCall) {
                 calls.entities.beforeOwnStatement(sql);
                 calls.hasEntitiesOfTemplate = calls.hasEntitiesOfTemplate || TemplateCall.isRunning();
-                if (!calls.isInRepositoryQuery && SqlText.locks(sql)) {
+                if (calls.repositoryQuery == null && SqlText.locks(sql)) {
                     calls.entities.reloadAfter(sql);
                 }
             }
@@ -197,10 +197,10 @@ final class CalledTransactions implements AutoCloseable {
         return previous != null && previous.equals(template);
     }
 
-    /** Whether the running query is that of a repository, whose result is reloaded. */
-    static boolean isInRepositoryQuery() {
+    /** The method of a repository whose query is running, and whose result is reloaded; null for none. */
+    static @Nullable Method repositoryQuery() {
         CalledTransactions calls = CURRENT.get();
-        return calls != null && calls.isInRepositoryQuery;
+        return calls == null ? null : calls.repositoryQuery;
     }
 
     static @Nullable EntitiesBetweenCalls entities() {
@@ -253,28 +253,20 @@ final class CalledTransactions implements AutoCloseable {
         if (entities == null || !kind.returnsRows(call.getMethod())) {
             return call.proceed();
         }
-        MethodInvocation again = call instanceof ProxyMethodInvocation proxied && entities.writes() > 0
-                ? proxied.invocableClone()
-                : null;
-        long writes = entities.writes();
         Object result = query(call);
         if (kind == TransactionalCall.MODIFYING_QUERY && result instanceof Number rows && rows.longValue() == 0) {
             afterMiss();
         }
-        if (entities.reload(result, again != null && writes == entities.writes()) && again != null) {
-            result = query(again);
-            entities.reload(result, false);
-        }
-        return result;
+        return entities.withCurrentRows(result);
     }
 
     private @Nullable Object query(MethodInvocation call) throws Throwable {
-        boolean wasInRepositoryQuery = isInRepositoryQuery;
-        isInRepositoryQuery = !TransactionalCall.isOfFragment(call.getMethod());
+        Method outerQuery = repositoryQuery;
+        repositoryQuery = TransactionalCall.isOfFragment(call.getMethod()) ? null : call.getMethod();
         try {
             return call.proceed();
         } finally {
-            isInRepositoryQuery = wasInRepositoryQuery;
+            repositoryQuery = outerQuery;
         }
     }
 

@@ -1,10 +1,12 @@
 package io.holdfast.spring;
 
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -23,6 +25,7 @@ import org.hibernate.event.spi.MergeContext;
 import org.hibernate.event.spi.MergeEvent;
 import org.hibernate.event.spi.MergeEventListener;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
 import org.springframework.dao.support.DataAccessUtils;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
@@ -63,7 +66,7 @@ final class EntitiesBetweenCalls {
     /** What happens to an {@link OverwrittenEntities overwritten entity}. */
     private enum IfOverwritten {
         DETACH,
-        /** It is part of a result that cannot be loaded again. */
+        /** It cannot be replaced in its result. */
         FAIL,
         /** The application has locked it, or its query was checked before it ran. */
         RELOAD
@@ -91,7 +94,8 @@ final class EntitiesBetweenCalls {
         });
         events.appendListeners(EventType.AUTO_FLUSH, event -> {
             EntitiesBetweenCalls entities = CalledTransactions.entities();
-            if (entities != null && entities.hasEarlierCalls() && !CalledTransactions.isInRepositoryQuery()) {
+            if (entities != null && entities.hasEarlierCalls()
+                    && entities.needsCheckBefore(CalledTransactions.repositoryQuery())) {
                 entities.beforeQuery(event.getQuerySpaces(), event.getSession());
             }
         });
@@ -180,7 +184,7 @@ final class EntitiesBetweenCalls {
     }
 
     /** The number of statements that have written behind the entities. */
-    long writes() {
+    private long writes() {
         return overwritten.writes();
     }
 
@@ -261,20 +265,31 @@ final class EntitiesBetweenCalls {
         }
     }
 
-    /**
-     * Reloads the entities in the result of a repository. Returns whether the query has to run again.
-     *
-     * @param isRepeatable whether it can
-     */
-    boolean reload(@Nullable Object result, boolean isRepeatable) {
-        boolean hasDetached = false;
-        for (SharedSessionContractImplementor session : hasEarlierCalls()
-                ? sessions()
-                : List.<SharedSessionContractImplementor>of()) {
-            hasDetached |= reload(RepositoryRows.in(result), isRepeatable ? IfOverwritten.DETACH : IfOverwritten.FAIL,
-                    session).hasDetached();
+    /** Reloads the entities in the result of a repository, and replaces those that it detaches. */
+    @Nullable
+    Object withCurrentRows(@Nullable Object result) {
+        List<@Nullable Object> rows = hasEarlierCalls() ? RepositoryRows.in(result) : List.of();
+        if (rows.isEmpty() || BeanUtils.isSimpleValueType(Objects.requireNonNull(result).getClass())) {
+            return result;
         }
-        return hasDetached;
+        if (writes() > 0) {
+            // An entity with a pending write cannot be detached.
+            flush(Integer.MAX_VALUE);
+        }
+        Object current = result;
+        for (SharedSessionContractImplementor session : sessions()) {
+            List<EntityGraph.Node> before = writes() > 0 ? EntityGraph.from(rows, session) : List.of();
+            if (reload(rows, IfOverwritten.DETACH, session).hasDetached()) {
+                current = OverwrittenEntities.replacedIn(current, before, session);
+            }
+        }
+        return current;
+    }
+
+    /** The result of a repository is reloaded afterwards, but the entities in a projection cannot be replaced then. */
+    private boolean needsCheckBefore(@Nullable Method repositoryQuery) {
+        return repositoryQuery == null || writes() > 0 && repositoryQuery.getReturnType() != void.class
+                && !BeanUtils.isSimpleValueType(repositoryQuery.getReturnType());
     }
 
     /** Hibernate does not report the rows of a query that it has in its session, so this reloads the entities of its tables beforehand. */

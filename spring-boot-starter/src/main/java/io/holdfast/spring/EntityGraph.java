@@ -54,7 +54,9 @@ final class EntityGraph {
         for (Map.Entry<Object, EntityEntry> other : managed.reentrantSafeEntityEntries()) {
             EntityPersister persister = other.getValue().getPersister();
             List<@Nullable Object> reached = new ArrayList<>();
-            add(persister.getValues(other.getKey()), persister.getPropertyTypes(), reached);
+            if (other.getValue().getStatus() != Status.DELETED) {
+                add(persister.getValues(other.getKey()), persister.getPropertyTypes(), reached);
+            }
             reached.stream().filter(Objects::nonNull).forEach(
                     value -> referrers.computeIfAbsent(value, key -> new ArrayList<>()).add(other.getKey()));
         }

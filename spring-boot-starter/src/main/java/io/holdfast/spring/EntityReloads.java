@@ -127,6 +127,6 @@ final class EntityReloads {
         return new OptimisticLockingFailureException("the operation has changed " + entry.getEntityName() + " "
                 + entry.getId()
                 + " or an associated entity, whose row has changed since an earlier call loaded it. All calls of an operation"
-                + " share one session: load the entity with find or a repository before you change it");
+                + " share one session: load the entity with find or a repository before you change it, or make the operation @Transactional");
     }
 }

@@ -6,14 +6,18 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.spi.Status;
 import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entities of {@link EntitiesBetweenCalls earlier calls} whose rows the operation has changed with a statement. A later call needs the new
@@ -63,6 +67,7 @@ final class OverwrittenEntities {
         for (Map.Entry<Object, EntityEntry> one : entities.reentrantSafeEntityEntries()) {
             before.put(one.getKey(), new LoadedEntity(one.getKey(), one.getValue().getPersister(), session));
             if (isInUse.test(one.getKey()) || !one.getValue().isExistsInDatabase()
+                    || one.getValue().getStatus() == Status.DELETED
                     || isChanged(one.getKey(), one.getValue(), session)) {
                 needed.add(one.getKey());
             }
@@ -77,6 +82,31 @@ final class OverwrittenEntities {
         if (hasLostEntity) {
             throw EntityReloads.conflict(stale.get(0).entry());
         }
+    }
+
+    /**
+     * The result of a repository with new objects for its detached entities. The method is not called again, because it may write.
+     *
+     * @param before the entities that it has led to
+     */
+    static @Nullable Object replacedIn(@Nullable Object result, List<EntityGraph.Node> before,
+            SharedSessionContractImplementor session) {
+        Map<Object, EntityEntry> gone = new IdentityHashMap<>();
+        before.stream().filter(node -> !session.getPersistenceContextInternal().isEntryFor(node.entity()))
+                .forEach(node -> gone.put(node.entity(), node.entry()));
+        return RepositoryRows.map(result, row -> {
+            EntityEntry entry = Hibernate.isInitialized(row) ? gone.get(Hibernate.unproxy(row)) : null;
+            if (entry == null
+                    && session.getFactory().getMappingMetamodel().findEntityDescriptor(row.getClass()) == null) {
+                RepositoryRows.in(row).stream().filter(gone::containsKey).findAny().ifPresent(inProjection -> {
+                    throw EntityReloads.conflict(Objects.requireNonNull(gone.get(inProjection)));
+                });
+            }
+            return entry == null
+                    ? row
+                    : Objects.requireNonNullElse(
+                            ((Session) session).find(entry.getPersister().getMappedClass(), entry.getId()), row);
+        });
     }
 
     private static boolean isChanged(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {

@@ -5,10 +5,16 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.hibernate.proxy.HibernateProxy;
 import org.jspecify.annotations.Nullable;
+import org.springframework.data.domain.Slice;
+import org.springframework.data.domain.Window;
 import org.springframework.data.projection.TargetAware;
 import org.springframework.data.util.Streamable;
 import org.springframework.util.ReflectionUtils;
@@ -37,6 +43,25 @@ final class RepositoryRows {
             QueryResult.rowsOf(result).forEach(row -> add(row, found));
         }
         return found;
+    }
+
+    /** A result of the same kind with other rows. An unknown kind of container, and a projection, stay as they are. */
+    static @Nullable Object map(@Nullable Object result, UnaryOperator<Object> replacement) {
+        if (result instanceof Optional<?> row) {
+            return row.map(replacement);
+        }
+        if (result instanceof Slice<?> page) {
+            return page.map(replacement);
+        }
+        if (result instanceof Window<?> window) {
+            return window.map(replacement);
+        }
+        if (result instanceof List || result instanceof Set) {
+            Collection<@Nullable Object> rows = result instanceof List ? new ArrayList<>() : new LinkedHashSet<>();
+            ((Collection<?>) result).forEach(row -> rows.add(map(row, replacement)));
+            return rows;
+        }
+        return result == null ? null : replacement.apply(result);
     }
 
     private static void add(@Nullable Object row, List<@Nullable Object> found) {

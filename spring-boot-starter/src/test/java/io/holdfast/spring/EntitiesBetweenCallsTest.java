@@ -132,12 +132,31 @@ class EntitiesBetweenCallsTest extends JpaApplication {
 
     public interface Funds {
         int funds();
+
+        Wallet creditReturning();
+
+        List<Card> addCard();
     }
 
     public record FundsQuery(EntityManager entities) implements Funds {
         @Override
         public int funds() {
             return entities.createQuery("from Wallet", Wallet.class).getSingleResult().balance.cents;
+        }
+
+        @Override
+        public Wallet creditReturning() {
+            return (Wallet) entities.createNativeQuery(
+                    "select * from final table (update Wallet set cents = cents + 5)", Wallet.class).getSingleResult();
+        }
+
+        @Override
+        public List<Card> addCard() {
+            Card card = new Card();
+            card.id = entities.createQuery("select max(id) + 1 from Card", Long.class).getSingleResult();
+            card.wallet = entities.getReference(Wallet.class, 1L);
+            entities.persist(card);
+            return List.of(card);
         }
     }
 
@@ -303,6 +322,18 @@ class EntitiesBetweenCallsTest extends JpaApplication {
                         .getSingleResult();
             }).intValue()).isEqualTo(30);
             assertThat(wallet.balance.cents).isZero();
+        });
+    }
+
+    @Test
+    void aQueryThatWritesRunsOnceAndReturnsCurrentRows() {
+        check("Done", 35, calls -> {
+            Wallet wallet = calls.wallet();
+            calls.wallets.credit();
+            assertThat(Objects.requireNonNull(calls.wallets.addCard().get(0).wallet).balance.cents).isEqualTo(30);
+            assertThat(calls.wallets.creditReturning().balance.cents).isEqualTo(35);
+            assertThat(wallet.balance.cents).isZero();
+            assertThat(sql.queryForList("select id from Card")).hasSize(2);
         });
     }
 
