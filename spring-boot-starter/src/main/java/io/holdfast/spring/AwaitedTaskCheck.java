@@ -83,6 +83,9 @@ final class AwaitedTaskCheck {
         if (!withElement(body).isEmpty()) {
             requireEarlyElement(code, method, body);
         }
+        if (!usesContext(body, "propagating")) {
+            SharedFutureCheck.verify(code, method, body);
+        }
         for (AwaitedTask task : AwaitedTask.ofBody(code, method, body)) {
             if (refusesWrites) {
                 task.calls().stream().filter(call -> writes(task, call)).findFirst().ifPresent(call -> {
@@ -95,6 +98,7 @@ final class AwaitedTaskCheck {
                 case COROUTINE, COROUTINE_WITHOUT_CONTEXT -> {
                     if (lacksElement(task, code, method, body)) {
                         requireNoReservation(task, body, ADD_ELEMENT);
+                        requireNoSharedWorker(task, code, method);
                     }
                 }
                 case COROUTINE_IN_OTHER_SCOPE -> requireNoReservation(task, body,
@@ -121,6 +125,16 @@ final class AwaitedTaskCheck {
         ReservingCalls.firstIn(task.region(), body).ifPresent(call -> {
             throw refusal(task, call, WITHOUT_TRANSACTION, action);
         });
+    }
+
+    /** A branch call throws on a thread without a transaction, but such a worker has that of the coroutine which has started it. */
+    private static void requireNoSharedWorker(AwaitedTask task, ReachableCode code, Method method) {
+        if (code.callsBranch(task.region())
+                && code.fieldsOf(method, Object.class).stream().anyMatch(DispatcherFields::isLimited)) {
+            throw new WrongSetupException("[holdfast " + CODE + "] " + task.path() + " calls a branch on a dispatcher"
+                    + " with limited parallelism, whose worker may carry the transaction of another caller.",
+                    ADD_ELEMENT + ".");
+        }
     }
 
     /** Each {@code runBlocking} begins with an empty context, whatever the others of the body have. */

@@ -23,6 +23,11 @@ final class DispatcherFields {
                 && context.stream().anyMatch(DispatcherFields::isPlainDispatcher);
     }
 
+    static boolean isLimited(UsedField used) {
+        return carriesNothing(used) && elementsOf(valueOf(used)).stream()
+                .anyMatch(element -> element.getClass().getName().endsWith(".LimitedDispatcher"));
+    }
+
     private static List<Object> elementsOf(@Nullable Object context) {
         if (context == null || !context.getClass().getName().equals("kotlin.coroutines.CombinedContext")) {
             return context == null ? List.of() : List.of(context);

@@ -348,6 +348,13 @@ final class ReachableCode {
                                 && source.getLocation().getPath().endsWith("/"));
     }
 
+    boolean callsBranch(CodeRegion region) {
+        return region.calls().stream().anyMatch(ReachableCode::isBranchCall)
+                || region.bodies().stream().flatMap(body -> body.calls().stream())
+                        .flatMap(call -> Stream.<Class<?>>ofNullable(code.load(call.owner())))
+                        .anyMatch(Client::isContract);
+    }
+
     /** A participant may be injected by its class. */
     private static boolean isBranchCall(Call call) {
         return (call.receiver() == null || call.receiver() instanceof Advised)

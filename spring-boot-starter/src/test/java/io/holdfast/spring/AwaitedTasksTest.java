@@ -17,8 +17,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorCompletionService;
@@ -415,6 +417,46 @@ class AwaitedTasksTest {
         }
     }
 
+    static class Prices {
+        final Map<String, CompletableFuture<String>> pending = new ConcurrentHashMap<>();
+        final Refills refills = new ComputesInParallel();
+
+        CompletableFuture<String> cheapest() {
+            return pending.computeIfAbsent("tea", CompletableFuture::completedFuture);
+        }
+    }
+
+    static class ReservesInASharedStage extends Prices {
+        @GlobalTransaction
+        public void order() {
+            cheapest().thenAccept(refills::refill).join();
+        }
+    }
+
+    static class ReservesAfterASharedStage extends Prices {
+        @GlobalTransaction
+        public void order() {
+            refills.refill(cheapest().thenApply(String::strip).join());
+        }
+    }
+
+    static class ReservesOnALimitedDispatcher extends Prices {
+        final CoroutineDispatcher limited = ExecutorsKt.from((Executor) Runnable::run)
+                .limitedParallelism(1, "limited");
+
+        @GlobalTransaction
+        public Object order() throws InterruptedException {
+            return BuildersKt.runBlocking(limited,
+                    new Function2<CoroutineScope, Continuation<? super Object>, Object>() {
+                        @Override
+                        public Object invoke(CoroutineScope scope, Continuation<? super Object> next) {
+                            refills.refill("tea");
+                            return "";
+                        }
+                    });
+        }
+    }
+
     static class BodyWithACoroutine {
         final RestClient bank = RestClient.create();
 
@@ -552,7 +594,8 @@ class AwaitedTasksTest {
             ChangesWhatAFutureHasLoaded.class, ChangesALoadedCollection.class, ChangesALoadedPart.class,
             WritesThroughAHelper.class, WritesBesideAnAuditLog.class,
             BodyWithAThread.class, BodyWithAnExecutor.class,
-            BodyWithACoroutine.class, BodyWithAStaticDispatcher.class, BodyWithAnAdapter.class,
+            BodyWithACoroutine.class, ReservesInASharedStage.class, ReservesOnALimitedDispatcher.class,
+            BodyWithAStaticDispatcher.class, BodyWithAnAdapter.class,
             WritesThroughTwoAdapters.class, BodyWithAnHttpMethod.class, BodyThatLogsItsGid.class,
             BodyWithADeclarativeClient.class})
     void anAwaitedEffectIsRefused(Class<?> bean) {
@@ -562,7 +605,8 @@ class AwaitedTasksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {ComputesInParallel.class, ReadsBeforeAWrite.class, ReadsBesideItsTransaction.class,
+    @ValueSource(classes = {ComputesInParallel.class, ReservesAfterASharedStage.class, ReadsBeforeAWrite.class,
+            ReadsBesideItsTransaction.class,
             DetachesAWrite.class, SavesWhatAFutureHasLoaded.class,
             HarmlessBodies.class, BodyWithAPropagatingDispatcher.class, HarmlessAdapters.class,
             CopiesALoadedCollection.class})
