@@ -18,6 +18,10 @@ interface CallObserver {
     default void afterMiss() {
     }
 
+    /** The next call declares that level. */
+    default void joinedAtReadCommitted() {
+    }
+
     default void beginCall() {
     }
 

@@ -177,6 +177,14 @@ final class CalledTransactions implements AutoCloseable {
         return calls != null && !calls.isOneCall && !calls.isInCall && !TemplateCall.isRunning();
     }
 
+    /** Called before a method that declares READ COMMITTED joins. Within another call it would not get that level without the fence either. */
+    static void beforeReadCommitted() {
+        CalledTransactions calls = CURRENT.get();
+        if (calls != null && !calls.isInCall && calls.stage == Stage.OPEN) {
+            calls.observers.forEach(CallObserver::joinedAtReadCommitted);
+        }
+    }
+
     static void beforeCachedQuery() {
         CalledTransactions calls = CURRENT.get();
         if (calls != null) {

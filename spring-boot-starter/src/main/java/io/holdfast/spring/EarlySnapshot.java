@@ -13,7 +13,11 @@ import org.springframework.dao.ConcurrencyFailureException;
  */
 final class EarlySnapshot implements CallObserver {
 
-    private static final Pattern READS_TABLE = Pattern.compile("(?i)\\bfrom\\b");
+    private static final Pattern READS_TABLE = Pattern.compile("(?i)\\bfrom\\b(?!\\s*+dual\\b)");
+    /** A procedure, or a function other than the usual ones of the database. */
+    private static final Pattern CALLS_ROUTINE = Pattern
+            .compile("(?i)^[\\s{?=]*+call\\b|\\b(?!(?:select|now|sysdate|cur\\w++"
+                    + "|\\w*timestamp|uuid\\w*+|nextval|lastval|last_insert_id|row_count|found_rows|\\w+_lock|version)\\b)\\w++\\(");
     private static final Pattern DELETES = Pattern.compile("(?i)\\s*delete\\b");
 
     /** Ends the attempt, which is then repeated at a stricter level. */
@@ -64,6 +68,12 @@ final class EarlySnapshot implements CallObserver {
         }
     }
 
+    /** Start-up has not found that method, as behind an event. */
+    @Override
+    public void joinedAtReadCommitted() {
+        startOver();
+    }
+
     @Override
     public void beginCall() {
         call = Progress.NOTHING;
@@ -82,21 +92,38 @@ final class EarlySnapshot implements CallObserver {
         isCachedQuery = isNextQueryCached || isCachedQuery && sql.equals(lastStatement);
         isNextQueryCached = false;
         lastStatement = sql;
-        if (SqlText.mayChangeData(sql) || SqlText.locks(sql)) {
-            if (isTaken && call != Progress.QUERY) {
-                isLockedInTemplate = isLockedInTemplate || TemplateCall.isRunning();
-                call = call == Progress.NOTHING ? Progress.ONLY_LOCKS : call;
+        boolean wasTaken = isTaken;
+        boolean locks = SqlText.mayChangeData(sql) || SqlText.locks(sql);
+        boolean readsTable = !locks && READS_TABLE.matcher(sql).find();
+        if (readsTable || CALLS_ROUTINE.matcher(sql).find() && (!locks || isProcedure(sql))) {
+            beforeRead(sql);
+            // Otherwise the call would not certainly have a snapshot of its own.
+            if (call == Progress.NOTHING && readsTable && !isCachedQuery) {
+                call = Progress.QUERY;
             }
-        } else if (READS_TABLE.matcher(sql).find()) {
-            if (call == Progress.ONLY_LOCKS || isLockedInTemplate && TemplateCall.isRunning()
-                    || !missed.isEmpty() && !Collections.disjoint(missed, SqlText.words(sql))) {
-                isFound = true;
-                onFound.run();
-                requireNoFinding();
-            }
-            isTaken = true;
-            call = call == Progress.NOTHING && !isCachedQuery ? Progress.QUERY : call;
         }
+        if (locks && wasTaken && call != Progress.QUERY) {
+            isLockedInTemplate = isLockedInTemplate || TemplateCall.isRunning();
+            call = call == Progress.NOTHING ? Progress.ONLY_LOCKS : call;
+        }
+    }
+
+    private static boolean isProcedure(String sql) {
+        return CALLS_ROUTINE.matcher(sql).lookingAt();
+    }
+
+    private void beforeRead(String sql) {
+        if (call == Progress.ONLY_LOCKS || isLockedInTemplate && TemplateCall.isRunning()
+                || !missed.isEmpty() && !Collections.disjoint(missed, SqlText.words(sql))) {
+            startOver();
+        }
+        isTaken = true;
+    }
+
+    private void startOver() {
+        isFound = true;
+        onFound.run();
+        requireNoFinding();
     }
 
     @Override

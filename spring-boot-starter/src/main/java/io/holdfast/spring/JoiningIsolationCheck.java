@@ -47,6 +47,10 @@ record JoiningIsolationCheck(TransactionAttributeSource source) implements Trans
                     + " declares a stricter isolation than the transaction of the branch has, which it would join."
                     + " Declare that isolation on the pool, or on the operation unless it is a workflow");
         }
+        if (declared != null && declared.getIsolationLevel() == TransactionDefinition.ISOLATION_READ_COMMITTED
+                && Library.JDBC.isPresent() && !DeclaredTransaction.leavesTransaction(declared)) {
+            CalledTransactions.beforeReadCommitted();
+        }
         return declared;
     }
 

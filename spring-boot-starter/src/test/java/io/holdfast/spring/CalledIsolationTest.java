@@ -22,11 +22,13 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** A service joins the transaction of a fence, which needs at least the isolation that the service declares. */
 class CalledIsolationTest {
 
-    static class Ledger {
+    public static class Ledger {
         private final List<Integer> levels;
         private final JdbcTemplate db;
 
@@ -314,6 +316,17 @@ class CalledIsolationTest {
         }
     }
 
+    static class FreshReadsByReflection extends LocksFirst {
+        FreshReadsByReflection(DataSource db, Ledger ledger) {
+            super(db, ledger);
+        }
+
+        @Override
+        public void pay(int amount) {
+            ReflectionUtils.invokeMethod(ClassUtils.getMethod(Ledger.class, "spend"), ledger);
+        }
+    }
+
     static class IsOneTransaction extends ReadsBeforeTheLock {
         IsOneTransaction(DataSource db, Ledger ledger) {
             super(db, ledger);
@@ -341,7 +354,8 @@ class CalledIsolationTest {
     @CsvSource({"LocksInALoop, REPEATABLE_READ, SERIALIZABLE", "HidesTheRestart, REPEATABLE_READ, SERIALIZABLE",
             "LocksByUpdate, REPEATABLE_READ, SERIALIZABLE", "LocksInATemplate, REPEATABLE_READ, SERIALIZABLE",
             "RunsItsOwnStatements, REPEATABLE_READ, REPEATABLE_READ",
-            "ReadsAfterAMiss, REPEATABLE_READ, SERIALIZABLE", "IsOneTransaction, REPEATABLE_READ, REPEATABLE_READ",
+            "FreshReadsByReflection, REPEATABLE_READ, SERIALIZABLE", "ReadsAfterAMiss, REPEATABLE_READ, SERIALIZABLE",
+            "IsOneTransaction, REPEATABLE_READ, REPEATABLE_READ",
             "LocksInAStep, REPEATABLE_READ, SERIALIZABLE", "LocksFirst, REPEATABLE_READ, REPEATABLE_READ",
             "ReadsBeforeTheLock, REPEATABLE_READ, SERIALIZABLE",
             "ReadsBeforeTheLock, READ_COMMITTED, READ_COMMITTED", "OnlyFreshReads, REPEATABLE_READ, READ_COMMITTED",

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EarlySnapshotTest {
@@ -23,5 +25,23 @@ class EarlySnapshotTest {
 
         assertThat(catchThrowable(() -> snapshot.beforeStatement("select sum(cents) from ledger")) != null)
                 .isEqualTo(isFound.get()).isEqualTo(isCached);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"select price_of(1), , true", "{call get_price(1)}, , true", "select now(), , false",
+            "select last_insert_id(), , false", "select cents from price, select now() from dual, true",
+            "select cents from price, select cents from price, false"})
+    void aRoutineMayTakeTheSnapshotAndTheClockDoesNot(String beforeCall, @Nullable String beforeLock, boolean isFound) {
+        EarlySnapshot snapshot = new EarlySnapshot(() -> {
+        });
+        snapshot.beforeStatement(beforeCall);
+        snapshot.beginCall();
+        if (beforeLock != null) {
+            snapshot.beforeStatement(beforeLock);
+        }
+        snapshot.beforeStatement("select 1 from account for update");
+
+        assertThat(catchThrowable(() -> snapshot.beforeStatement("select sum(cents) from ledger")) != null)
+                .isEqualTo(isFound);
     }
 }
