@@ -4,6 +4,7 @@ import io.holdfast.fence.Transactions.Body;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.aopalliance.aop.Advice;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -32,7 +33,8 @@ final class CalledTransactions implements AutoCloseable {
     private boolean isInCall;
     /** Of the last call or MyBatis query. */
     private @Nullable TemplateCall template;
-    private boolean hasEntitiesOfTemplate;
+    /** The one that counts as the running call for the entities; null for none. */
+    private @Nullable TemplateCall templateOfEntities;
     private @Nullable Method repositoryQuery;
 
     private final @Nullable CalledTransactions outer = CURRENT.get();
@@ -115,8 +117,8 @@ final class CalledTransactions implements AutoCloseable {
     static void beforeStatement(String sql) {
         CalledTransactions calls = CURRENT.get();
         if (calls != null && calls.stage == Stage.OPEN) {
-            if (calls.entities != null && calls.hasEntitiesOfTemplate && !calls.isInCall) {
-                calls.entities.afterTemplate();
+            if (calls.templateOfEntities != null && !calls.isInCall) {
+                calls.followTemplate();
             }
             calls.follow(sql);
             if (calls.entities != null && !calls.isOneCall) {
@@ -131,7 +133,10 @@ final class CalledTransactions implements AutoCloseable {
             calls.follow(sql);
             if (calls.entities != null && !calls.isOneCall) {
                 calls.entities.beforeOwnStatement(sql);
-                calls.hasEntitiesOfTemplate = calls.hasEntitiesOfTemplate || TemplateCall.isRunning();
+                if (!calls.isInCall && calls.templateOfEntities == null) {
+                    // Hibernate cannot be flushed while it prepares a statement.
+                    calls.templateOfEntities = TemplateCall.current().orElse(null);
+                }
                 if (calls.repositoryQuery == null && SqlText.locks(sql)) {
                     calls.entities.reloadAfter(sql);
                 }
@@ -192,11 +197,30 @@ final class CalledTransactions implements AutoCloseable {
         }
     }
 
-    static void beforeTemplate() {
+    /** Called when a template begins, and before it commits. */
+    static void atTemplateBoundary() {
         CalledTransactions calls = CURRENT.get();
-        if (calls != null && calls.template != null && !calls.isInCall && !TemplateCall.isNested()) {
+        if (calls != null && calls.stage == Stage.OPEN && !calls.isInCall && !calls.isOneCall
+                && !TemplateCall.isNested()) {
             calls.template = null;
+            if (calls.entities != null) {
+                calls.templateOfEntities = TemplateCall.current().orElse(null);
+                calls.entities.betweenTemplates();
+            }
         }
+    }
+
+    /** Returns whether a template is running. The calls within one are a single call for the entities. */
+    private boolean followTemplate() {
+        if (entities == null || isOneCall || stage != Stage.OPEN) {
+            return false;
+        }
+        TemplateCall running = TemplateCall.current().orElse(null);
+        if (!Objects.equals(running, templateOfEntities)) {
+            templateOfEntities = running;
+            entities.betweenTemplates();
+        }
+        return running != null;
     }
 
     private boolean continuesTemplate() {
@@ -231,27 +255,28 @@ final class CalledTransactions implements AutoCloseable {
     }
 
     private @Nullable Object runOutermost(TransactionalCall kind, MethodInvocation call) throws Throwable {
+        EntitiesBetweenCalls ofCall = followTemplate() ? null : entities;
         isInCall = true;
         try {
             if (Library.MYBATIS_SPRING.isPresent() && !isOneCall && !continuesTemplate()) {
                 MyBatisCaches.clearSessions();
             }
-            if (entities != null) {
-                entities.before(kind);
+            if (ofCall != null) {
+                ofCall.before(kind);
             }
             observers.forEach(CallObserver::beginCall);
             Object result = proceed(kind, call);
             if (kind.writes()) {
                 MyBatisBatches.runQueued();
             }
-            if (entities != null) {
-                entities.after(kind);
+            if (ofCall != null) {
+                ofCall.after(kind);
             }
             return result;
         } finally {
             isInCall = false;
-            if (entities != null) {
-                entities.endCall();
+            if (ofCall != null) {
+                ofCall.endCall();
             }
             observers.forEach(CallObserver::endCall);
         }

@@ -47,6 +47,7 @@ final class EntitiesBetweenCalls {
     private final Map<Object, Long> readIn = new IdentityHashMap<>();
     private final Map<Object, Long> firstReadIn = new IdentityHashMap<>();
     private final OverwrittenEntities overwritten = new OverwrittenEntities();
+    private final ImmutableEntities immutables = new ImmutableEntities();
     private final EntityReloads reloads = new EntityReloads();
     private final Map<SharedSessionContractImplementor, AfterStatement> afterLocks = new IdentityHashMap<>(1);
     private long call;
@@ -188,9 +189,10 @@ final class EntitiesBetweenCalls {
         return overwritten.writes();
     }
 
-    /** A template may have ended, and its commit would have flushed. */
-    void afterTemplate() {
+    /** A template has begun or ended. It counts as a writing call, whose commit would have flushed. */
+    void betweenTemplates() {
         flush(MAX_FLUSHED_BY_SAVE);
+        outdate();
     }
 
     /** For a locking statement of Hibernate, whose rows may change while it waits. */
@@ -216,6 +218,7 @@ final class EntitiesBetweenCalls {
     void requireNoHiddenFailure() {
         afterLocks.values().forEach(AfterStatement::requireNoFailure);
         overwritten.requireNoLostChange();
+        immutables.requireNoLostChange();
     }
 
     static List<SharedSessionContractImplementor> sessions() {
@@ -339,8 +342,9 @@ final class EntitiesBetweenCalls {
     private void beforeMergeOfCopy(Object copy, SharedSessionContractImplementor session) {
         Object original = ImmutableEntities.originalOf(copy, session);
         EntityEntry entry = original == null ? null : session.getPersistenceContextInternal().getEntry(original);
-        if (original != null && entry != null && firstReadIn.getOrDefault(original, call) < call) {
-            ImmutableEntities.beforeMerge(copy, original, entry, session);
+        if (original != null && entry != null) {
+            immutables.beforeMerge(copy, original, entry,
+                    readIn.getOrDefault(original, call) < call && !TemplateCall.isRunning(), session);
         }
     }
 

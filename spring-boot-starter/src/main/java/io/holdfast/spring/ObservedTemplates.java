@@ -14,6 +14,9 @@ final class ObservedTemplates implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
+        if (!Library.MYBATIS_SPRING.isPresent() && !Library.HIBERNATE.isPresent()) {
+            return bean;
+        }
         observe(bean);
         BeanFields.forEach(AdviceChain.singletonTarget(bean), TransactionOperations.class::isAssignableFrom,
                 ObservedTemplates::observe);
@@ -31,12 +34,15 @@ final class ObservedTemplates implements BeanPostProcessor {
 
         @Override
         public TransactionStatus getTransaction(@Nullable TransactionDefinition definition) {
-            CalledTransactions.beforeTemplate();
+            CalledTransactions.atTemplateBoundary();
             return manager.getTransaction(definition);
         }
 
         @Override
         public void commit(TransactionStatus status) {
+            if (!status.isNewTransaction() && !status.isRollbackOnly()) {
+                CalledTransactions.atTemplateBoundary();
+            }
             manager.commit(status);
         }
 

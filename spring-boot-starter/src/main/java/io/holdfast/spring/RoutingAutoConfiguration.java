@@ -29,6 +29,12 @@ public class RoutingAutoConfiguration {
                 new ShardingHints(), settings::verifiesThreadLocals));
     }
 
+    @Bean
+    @ConditionalOnClass(name = "org.springframework.jdbc.datasource.DataSourceTransactionManager")
+    static BeanPostProcessor holdfastObservedTemplates() {
+        return new ObservedTemplates();
+    }
+
     /** The starters of MyBatis and MyBatis-Plus install beans of this type. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.apache.ibatis.plugin.Interceptor")
@@ -38,12 +44,6 @@ public class RoutingAutoConfiguration {
         @ConditionalOnClass(name = "org.mybatis.spring.SqlSessionHolder")
         static BeanPostProcessor holdfastMyBatisPlugins() {
             return new MyBatisPlugins();
-        }
-
-        @Bean
-        @ConditionalOnClass(name = "org.mybatis.spring.SqlSessionHolder")
-        static BeanPostProcessor holdfastObservedTemplates() {
-            return new ObservedTemplates();
         }
 
         @Bean

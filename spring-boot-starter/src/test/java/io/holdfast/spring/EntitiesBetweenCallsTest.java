@@ -478,6 +478,60 @@ class EntitiesBetweenCallsTest extends JpaApplication {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCallSeesItsCopyInTheOriginalThatItHasLoaded(boolean isTemplate) {
+        check("Done", 20, calls -> {
+            sql.update("insert into Coupon (id, cents, used) values (1, 30, 0)");
+            calls.coupons.findById(1L);
+            Runnable redeem = () -> {
+                Coupon coupon = calls.coupons.findById(1L).orElseThrow();
+                calls.coupons.save(new Coupon(20));
+                calls.wallet().balance.cents += coupon.cents;
+            };
+            if (isTemplate) {
+                calls.template.executeWithoutResult(status -> redeem.run());
+            } else {
+                calls.service.write(redeem);
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, whose row has changed", "false, was changed and not saved"})
+    void aDetachedOriginalCannotLoseAWrite(boolean isCopied, String response) {
+        check(response, 0, calls -> {
+            sql.update("insert into Coupon (id, cents, used) values (1, 30, 0)");
+            Coupon coupon = calls.coupons.findById(1L).orElseThrow();
+            calls.coupons.save(new Coupon(20));
+            Coupon changed = isCopied ? new Coupon(coupon.cents) : coupon;
+            changed.used++;
+            if (isCopied) {
+                calls.coupons.save(changed);
+            }
+        });
+    }
+
+    @Test
+    void anObservedTemplateIsFlushedInEachIteration() {
+        check("Done", 60, calls -> {
+            new ObservedTemplates().postProcessAfterInitialization(calls.template, "template");
+            List.of(0, 30).forEach(stored -> calls.template.executeWithoutResult(status -> {
+                assertThat(sql.queryForObject("select cents from Wallet", Integer.class)).isEqualTo(stored);
+                calls.wallet().balance.cents += 30;
+            }));
+        });
+    }
+
+    @Test
+    void aTemplateIsNotFlushedWhileItRuns() {
+        check("Done", 30, calls -> calls.template.executeWithoutResult(status -> {
+            calls.wallet().balance.cents += 30;
+            calls.coupons.save(new Coupon(5));
+            assertThat(sql.queryForObject("select cents from Wallet", Integer.class)).isZero();
+        }));
+    }
+
     @Test
     void anAssociationFollowsTheCopyThatWasSaved() {
         check("Done", 0, calls -> {
@@ -501,7 +555,7 @@ class EntitiesBetweenCallsTest extends JpaApplication {
             Coupon coupon = calls.coupons.findById(1L).orElseThrow();
             if (isInService) {
                 calls.service
-                        .write(() -> calls.coupons.findById(1L).ifPresent(old -> calls.coupons.save(new Coupon(0))));
+                        .write(() -> calls.coupons.save(new Coupon(0)));
             } else {
                 calls.coupons.save(new Coupon(0));
             }
