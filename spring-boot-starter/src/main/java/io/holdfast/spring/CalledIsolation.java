@@ -130,10 +130,19 @@ final class CalledIsolation {
         return new CalledIsolation(strictest, FreshReads.NOT_NEEDED, false);
     }
 
-    /** For a transaction with REPEATABLE READ; null if its calls would share a snapshot in any case. */
+    /**
+     * For a transaction with REPEATABLE READ; null if its calls would share a snapshot in any case.
+     *
+     * @param canRaise false if another level would fail every later operation, and not only those that need it
+     */
     @Nullable
-    EarlySnapshot watchSnapshot() {
-        return areSeparate ? new EarlySnapshot(() -> freshReads = FreshReads.NEEDED_BY_SOME) : null;
+    EarlySnapshot watchSnapshot(boolean canRaise) {
+        return areSeparate ? new EarlySnapshot(canRaise ? this::raise : FenceIsolation::fixedLevel) : null;
+    }
+
+    private RuntimeException raise() {
+        freshReads = FreshReads.NEEDED_BY_SOME;
+        return new EarlySnapshot.HidesRowsException();
     }
 
     /** The level at which all the methods are correct. SERIALIZABLE satisfies both those that need a snapshot and those that must not have one. */

@@ -3,7 +3,9 @@ package io.holdfast.spring;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.springframework.dao.ConcurrencyFailureException;
 
 /**
@@ -24,7 +26,7 @@ final class EarlySnapshot implements CallObserver {
     static final class HidesRowsException extends ConcurrencyFailureException {
         private static final long serialVersionUID = 1L;
 
-        private HidesRowsException() {
+        HidesRowsException() {
             super("the operation would read the snapshot of an earlier query after a lock or write. It is"
                     + " repeated with the isolation level SERIALIZABLE");
         }
@@ -35,19 +37,20 @@ final class EarlySnapshot implements CallObserver {
         BETWEEN_CALLS, NOTHING, ONLY_LOCKS, QUERY
     }
 
-    private final Runnable onFound;
+    private final Supplier<RuntimeException> onFound;
     private Progress call = Progress.BETWEEN_CALLS;
     private boolean isTaken;
     /** All templates count as one call. */
     private boolean isLockedInTemplate;
-    private boolean isFound;
+    private @Nullable RuntimeException finding;
     private boolean isNextQueryCached;
     private boolean isCachedQuery;
     private String lastStatement = "";
     private final Set<String> missedInCall = new HashSet<>();
     private final Set<String> missed = new HashSet<>();
 
-    EarlySnapshot(Runnable onFound) {
+    /** @param onFound creates the exception that ends the attempt */
+    EarlySnapshot(Supplier<RuntimeException> onFound) {
         this.onFound = onFound;
     }
 
@@ -121,15 +124,14 @@ final class EarlySnapshot implements CallObserver {
     }
 
     private void startOver() {
-        isFound = true;
-        onFound.run();
-        requireNoFinding();
+        finding = onFound.get();
+        throw finding;
     }
 
     @Override
     public void requireNoFinding() {
-        if (isFound) {
-            throw new HidesRowsException();
+        if (finding != null) {
+            throw finding;
         }
     }
 }

@@ -45,12 +45,20 @@ final class FenceIsolation {
             return TransactionDefinition.ISOLATION_DEFAULT;
         }
         if (isResetWrongly) {
-            throw new IllegalStateException("this operation needs another isolation level than its pool has."
-                    + " ShardingSphere reports READ UNCOMMITTED as its default, which the connection would have"
-                    + " afterwards. Set the level of the databases on the pool around ShardingSphere, for example with"
-                    + " spring.datasource.hikari.transaction-isolation=TRANSACTION_REPEATABLE_READ");
+            throw fixedLevel();
         }
         return level;
+    }
+
+    boolean canChangeLevel() {
+        return !isResetWrongly;
+    }
+
+    static IllegalStateException fixedLevel() {
+        return new IllegalStateException("this operation needs another isolation level than its pool has."
+                + " ShardingSphere reports READ UNCOMMITTED as its default, which the connection would have"
+                + " afterwards. Set the level of the databases on the pool around ShardingSphere, for example with"
+                + " spring.datasource.hikari.transaction-isolation=TRANSACTION_REPEATABLE_READ");
     }
 
     /** Of a transaction whose level this has chosen. */

@@ -156,9 +156,12 @@ final class SpringTransactions implements Transactions {
     }
 
     private List<CallObserver> observers(DeclaredTransaction declared, boolean isRepeatableRead) {
-        return Stream.<@Nullable CallObserver>of(isRepeatableRead ? declared.calledIsolation().watchSnapshot() : null,
-                declared.isTransactional() ? null : UncommittedTables.register(),
-                checksLocks ? new ReleasedSessionLocks() : null, partitions == null ? null : partitions.observer())
+        return Stream
+                .<@Nullable CallObserver>of(
+                        isRepeatableRead ? declared.calledIsolation().watchSnapshot(isolation.canChangeLevel()) : null,
+                        declared.isTransactional() ? null : UncommittedTables.register(),
+                        checksLocks ? new ReleasedSessionLocks() : null,
+                        partitions == null ? null : partitions.observer())
                 .<CallObserver>flatMap(Stream::ofNullable).toList();
     }
 

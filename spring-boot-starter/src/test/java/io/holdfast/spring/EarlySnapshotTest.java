@@ -3,7 +3,6 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,8 +13,7 @@ class EarlySnapshotTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aCallDoesNotExpectTheSnapshotOfAQueryThatItHasCached(boolean isCached) {
-        AtomicBoolean isFound = new AtomicBoolean();
-        EarlySnapshot snapshot = new EarlySnapshot(() -> isFound.set(true));
+        EarlySnapshot snapshot = new EarlySnapshot(EarlySnapshot.HidesRowsException::new);
         snapshot.beginCall();
         if (isCached) {
             snapshot.beforeCachedQuery();
@@ -24,7 +22,7 @@ class EarlySnapshotTest {
         snapshot.beforeStatement("select 1 from account for update");
 
         assertThat(catchThrowable(() -> snapshot.beforeStatement("select sum(cents) from ledger")) != null)
-                .isEqualTo(isFound.get()).isEqualTo(isCached);
+                .isEqualTo(isCached);
     }
 
     @ParameterizedTest
@@ -32,8 +30,7 @@ class EarlySnapshotTest {
             "select last_insert_id(), , false", "select cents from price, select now() from dual, true",
             "select cents from price, select cents from price, false"})
     void aRoutineMayTakeTheSnapshotAndTheClockDoesNot(String beforeCall, @Nullable String beforeLock, boolean isFound) {
-        EarlySnapshot snapshot = new EarlySnapshot(() -> {
-        });
+        EarlySnapshot snapshot = new EarlySnapshot(EarlySnapshot.HidesRowsException::new);
         snapshot.beforeStatement(beforeCall);
         snapshot.beginCall();
         if (beforeLock != null) {
