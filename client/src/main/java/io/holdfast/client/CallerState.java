@@ -33,6 +33,10 @@ public final class CallerState {
         this.appliesTo = appliesTo;
     }
 
+    String ofThread() {
+        return reader.get();
+    }
+
     /** @throws IllegalStateException if the calls from the coordinator would not see the state of this thread */
     void requireRestorable(String branch, Tenants tenants) {
         if (!appliesTo.test(branch)) {

@@ -430,6 +430,11 @@ public final class Client implements Holdfast {
         callerStates.add(state);
     }
 
+    /** Describes all such state of this thread. */
+    public List<String> threadState() {
+        return callerStates.stream().map(CallerState::ofThread).toList();
+    }
+
     /** Refuses the use of a fence on a database that fails this check. */
     public void verify(DatabaseCheck check) {
         databaseChecks.add(check);

@@ -10,6 +10,7 @@ import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -72,7 +73,9 @@ final class TransactionalListeners implements BeanDefinitionRegistryPostProcesso
         public ApplicationListener<?> createApplicationListener(String beanName, Class<?> type, Method method) {
             // For its checks.
             super.createApplicationListener(beanName, type, method);
-            Adapter adapter = new Adapter(beanName, type, method);
+            Adapter adapter = new Adapter(beanName, type, method, beans instanceof ConfigurableListableBeanFactory all
+                    ? new DeferredListenerCheck(all, beanName, method)
+                    : null);
             if (adapter.getTransactionPhase() == TransactionPhase.BEFORE_COMMIT && ReturnedValues.isSuspending(method)
                     && beans != null && DeclarationChecks.isOn(beans, CODE)) {
                 throw new WrongSetupException("[holdfast " + CODE + "] the listener " + type.getSimpleName() + "."
@@ -89,9 +92,11 @@ final class TransactionalListeners implements BeanDefinitionRegistryPostProcesso
     private static final class Adapter extends TransactionalApplicationListenerMethodAdapter {
 
         private final boolean hasFallback;
+        private final @Nullable DeferredListenerCheck deferral;
 
-        Adapter(String beanName, Class<?> type, Method method) {
+        Adapter(String beanName, Class<?> type, Method method, @Nullable DeferredListenerCheck deferral) {
             super(beanName, type, method);
+            this.deferral = deferral;
             TransactionalEventListener declared = AnnotatedElementUtils.findMergedAnnotation(method,
                     TransactionalEventListener.class);
             hasFallback = declared != null && declared.fallbackExecution();
@@ -111,6 +116,9 @@ final class TransactionalListeners implements BeanDefinitionRegistryPostProcesso
             if (!TransactionalEvents.defer(this, event)) {
                 if (resolveArguments(event) != null) {
                     TransactionalEvents.refuseSkipped(event, hasFallback);
+                    if (deferral != null) {
+                        deferral.onEvent();
+                    }
                 }
                 super.onApplicationEvent(event);
             }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.api.Operation;
+import io.holdfast.client.CallerState;
+import io.holdfast.client.Client;
 import io.holdfast.client.TransactionContext;
 import jakarta.persistence.EntityManager;
 import java.util.concurrent.CompletableFuture;
@@ -117,6 +119,31 @@ class CallsBesideTheFenceTest extends JpaApplication {
             }
         });
         assertThat(seen.get().join()).isEqualTo(30);
+    }
+
+    record Credit(int cents) {}
+
+    record Credits(JdbcTemplate sql) {
+        @TransactionalEventListener
+        public void on(Credit credit) {
+            sql.update("update Voucher set cents = ?", credit.cents());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, another tenant", "false, Done"})
+    void aDeferredListenerCannotLoseTheTenantOfItsEvent(boolean isScoped, String response) {
+        ThreadLocal<String> tenant = ThreadLocal.withInitial(() -> "default");
+        application(Voucher.class).withUserConfiguration(EntitiesBetweenCallsTest.Advice.class)
+                .withBean(Credits.class, () -> new Credits(new JdbcTemplate(pool))).run(context -> {
+                    context.getBean(Client.class).verify(new CallerState("the tenant", tenant::get, branch -> false));
+                    code = () -> {
+                        tenant.set(isScoped ? "acme" : "default");
+                        context.publishEvent(new Credit(5));
+                        tenant.remove();
+                    };
+                    assertThat(deliver(context, Operation.ACTION)).asString().contains(response);
+                });
     }
 
     @Test
