@@ -130,6 +130,13 @@ public class JoiningAutoConfiguration {
             filter.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
             return filter;
         }
+
+        @Bean
+        FilterRegistrationBean<Filter> holdfastSwallowedFailures() {
+            FilterRegistrationBean<Filter> filter = new FilterRegistrationBean<>(new SwallowedFailures());
+            filter.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
+            return filter;
+        }
     }
 
     /** The same with WebFlux. */
