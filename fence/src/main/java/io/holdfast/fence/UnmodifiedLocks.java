@@ -9,11 +9,14 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the locking reads of an XA Try that would not last until the decision. MariaDB releases shared locks at the prepare, and after a
@@ -28,6 +31,11 @@ final class UnmodifiedLocks {
             .compile("\\b(?:(for\\s+update)|for\\s+share|lock\\s+in\\s+share\\s+mode)\\b");
     private static final Pattern TABLE = Pattern
             .compile("\\b(?:from|join|into|update(?:\\s+ignore|\\s+low_priority)*)\\s+" + NAME);
+    /** With its alias, or else the next keyword. */
+    private static final Pattern SOURCE = Pattern
+            .compile("\\b(?:from|join)\\s+" + NAME + "(?=`?\\s+(?:as\\s+)?(\\w+)|)");
+    private static final Pattern FROM_IN_FUNCTION = Pattern
+            .compile("\\b(?:extract|trim|substr|substring)\\s*\\([^()]*?\\bfrom\\b");
     private static final Pattern MODIFIES = Pattern
             .compile("^\\s*(update|delete|replace)\\b|\\bon\\s+duplicate\\s+key\\b");
     private static final Pattern INSERTS = Pattern.compile("\\s*insert\\b");
@@ -55,12 +63,19 @@ final class UnmodifiedLocks {
     private final Set<String> matchedBeforeRead = new HashSet<>();
     private Set<String> updating = Set.of();
     private final LongSupplier changedRows;
+    private final BooleanSupplier locksSources;
+    /** The other tables that writing statements read. */
+    private final Set<String> sources = new HashSet<>();
     private boolean hasCalledProcedure;
     /** Before the first modification, if that is an update or follows a lock; negative otherwise. */
     private long changedBefore = -1;
 
-    /** @param changedRows see {@link #changedRowsOf} */
-    UnmodifiedLocks(LongSupplier changedRows) {
+    /**
+     * @param changedRows  see {@link #changedRowsOf}
+     * @param locksSources see {@link #locksSourcesOn}
+     */
+    UnmodifiedLocks(LongSupplier changedRows, BooleanSupplier locksSources) {
+        this.locksSources = locksSources;
         this.changedRows = changedRows;
     }
 
@@ -79,10 +94,13 @@ final class UnmodifiedLocks {
             if (modified.isEmpty() && !(locks.isEmpty() && updating.isEmpty())) {
                 changedBefore = changedRows.getAsLong();
             }
-            modified.addAll(tables(sql));
+            Set<String> read = sourcesOf(sql);
+            sources.addAll(read);
+            tables(sql).stream().filter(table -> !read.contains(table)).forEach(modified::add);
         } else {
             if (INSERTS.matcher(sql).lookingAt()) {
                 extended.addAll(targetOf(sql));
+                sources.addAll(sourcesOf(sql));
             }
             if (lock.find()) {
                 locks.add(new Lock(tables(sql.substring(Math.min(lock.start(), Math.max(0, sql.indexOf("select"))),
@@ -90,6 +108,26 @@ final class UnmodifiedLocks {
             }
         }
         hasCalledProcedure |= CALLS.matcher(sql).lookingAt();
+    }
+
+    /** The tables of the subqueries and joins of a write, except those whose columns it assigns. */
+    private static Set<String> sourcesOf(String write) {
+        String sql = FROM_IN_FUNCTION.matcher(write).replaceAll(" ");
+        return SOURCE.matcher(sql).results().filter(source -> !source.group(1).equals("dual")
+                && !targetOf(sql).contains(source.group(1))
+                && Stream.of(source.group(1), source.group(2)).filter(Objects::nonNull).noneMatch(name -> Pattern
+                        .compile("(?:\\bset\\b|,)\\s*`?" + Pattern.quote(name) + "`?\\.[\\w`]+\\s*=").matcher(sql)
+                        .find()))
+                .map(source -> source.group(1)).collect(Collectors.toSet());
+    }
+
+    /** Whether a write takes shared locks on the rows that it reads. */
+    static boolean locksSourcesOn(Connection connection) {
+        try {
+            return connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED;
+        } catch (SQLException unknown) {
+            return true;
+        }
     }
 
     /** A write serves as a lock if a query follows it. */
@@ -145,6 +183,13 @@ final class UnmodifiedLocks {
                         + " MariaDB and MySQL can release such locks before the decision, at the prepare or in a"
                         + " restart. Lock them with an update that changes a value, such as version = version + 1");
             }
+        }
+        sources.removeAll(modified);
+        if (!sources.isEmpty() && locksSources.getAsBoolean()) {
+            throw new IllegalStateException("a write of an XA Try reads " + sources + ", and so locks its rows without"
+                    + " modifying them. MariaDB and MySQL can release such locks before the decision. Lock them with an"
+                    + " update that changes a value, such as version = version + 1. If they may change before the"
+                    + " decision, read them in a query of their own");
         }
     }
 }

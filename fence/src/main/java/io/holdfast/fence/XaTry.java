@@ -79,7 +79,10 @@ final class XaTry {
     void beforeMethod() throws SQLException {
         xa.beforeMethod(connection);
         isMethodRunning = true;
-        locks = xa instanceof MariaDbXa ? new UnmodifiedLocks(() -> UnmodifiedLocks.changedRowsOf(connection)) : null;
+        locks = xa instanceof MariaDbXa
+                ? new UnmodifiedLocks(() -> UnmodifiedLocks.changedRowsOf(connection),
+                        () -> UnmodifiedLocks.locksSourcesOn(connection))
+                : null;
     }
 
     void beforeStatement(String sql) {
