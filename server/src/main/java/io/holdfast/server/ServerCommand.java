@@ -138,6 +138,7 @@ public final class ServerCommand implements Callable<Integer> {
         put(options, Setting.TLS_KEY, tlsKey);
         put(options, Setting.BACKUP_DIRECTORY, backups);
         put(options, Setting.INSECURE, insecure ? "true" : null);
+        put(options, Setting.PAUSED, paused ? "true" : null);
         put(options, Setting.CLUSTER_NODE, node);
         if (tokenFile == null) {
             put(options, Setting.TOKEN, System.getenv("HOLDFAST_TOKEN"));
@@ -176,7 +177,7 @@ public final class ServerCommand implements Callable<Integer> {
                 AddressGuard guard = new AddressGuard(AllowList.parse(settings.allow()), NameResolver.SYSTEM);
                 HttpParticipants participants = new HttpParticipants(guard, metrics.registry())) {
             WorkerPool workers = new WorkerPool(participants, settings.workers().required());
-            if (paused) {
+            if (settings.workers().isPaused()) {
                 workers.pause();
                 LOG.warn("the server is paused: it calls no participant until it is started without --paused");
             }

@@ -7,12 +7,13 @@ package io.holdfast.server.config;
  * @param leastLocal how many workers the server always starts itself
  * @param mostLocal  how many it starts at most, under load; 0 for none
  * @param localSlots how many calls each of them makes at the same time
+ * @param isPaused   whether no process calls any participant
  */
-public record WorkersConfig(boolean required, int leastLocal, int mostLocal, int localSlots) {
+public record WorkersConfig(boolean required, int leastLocal, int mostLocal, int localSlots, boolean isPaused) {
 
     static final int DEFAULT_SLOTS = 64;
     /** The server makes all calls itself until a worker connects. */
-    public static final WorkersConfig NONE = new WorkersConfig(false, 0, 0, DEFAULT_SLOTS);
+    public static final WorkersConfig NONE = new WorkersConfig(false, 0, 0, DEFAULT_SLOTS, false);
     /** A machine that needs more should leave the calls to other machines. */
     static final int MOST = 64;
 
