@@ -13,37 +13,37 @@
     </license>
   </licenses>
 
-  <!-- In the order of the architecture: every arrow points upwards in this list. docs/architecture.md has the picture. -->
+  <!-- In the order of the architecture: every arrow points upwards in this list. docs/internals/architecture.md has the picture. -->
   <modules>
-    <module>api</module>
-    <module>check</module>
-    <module>core</module>
-    <module>wire</module>
-    <module>rpc</module>
-    <module>engine</module>
-    <module>files</module>
-    <module>log</module>
-    <module>store</module>
-    <module>raft</module>
-    <module>server</module>
-    <module>simulator</module>
-    <module>components</module>
-    <module>testkit</module>
-    <module>fence</module>
-    <module>router</module>
-    <module>move</module>
-    <module>client</module>
-    <module>redis</module>
-    <module>embedded</module>
-    <module>embedded-store</module>
-    <module>test</module>
-    <module>spring-boot-starter</module>
-    <module>processor</module>
-    <module>examples</module>
-    <module>bench</module>
-    <module>cli</module>
-    <module>conformance/dtmcli-java</module>
-    <module>tests</module>
+    <module>api/java</module>
+    <module>sdk/participant-check</module>
+    <module>coordinator/core</module>
+    <module>coordinator/format</module>
+    <module>api/grpc</module>
+    <module>coordinator/engine</module>
+    <module>coordinator/files</module>
+    <module>coordinator/log</module>
+    <module>coordinator/store</module>
+    <module>coordinator/raft</module>
+    <module>coordinator/server</module>
+    <module>tools/simulator</module>
+    <module>tools/local-servers</module>
+    <module>tests/fixtures</module>
+    <module>sdk/fence</module>
+    <module>migration/router</module>
+    <module>migration/controller</module>
+    <module>sdk/client</module>
+    <module>sdk/redis</module>
+    <module>sdk/embedded</module>
+    <module>sdk/embedded-store</module>
+    <module>sdk/testing</module>
+    <module>sdk/spring-boot-starter</module>
+    <module>sdk/processor</module>
+    <module>tools/demo</module>
+    <module>tools/bench</module>
+    <module>tools/cli</module>
+    <module>tests/clients/dtmcli-java</module>
+    <module>tests/system</module>
   </modules>
 
   <properties>
@@ -222,7 +222,7 @@
         <configuration>
           <upToDateChecking><enabled>true</enabled></upToDateChecking>
           <java>
-            <eclipse><file>${holdfast.root}/config/eclipse-formatter.xml</file></eclipse>
+            <eclipse><file>${holdfast.root}/scripts/config/eclipse-formatter.xml</file></eclipse>
             <importOrder/><trimTrailingWhitespace/><endWithNewline/>
           </java>
         </configuration>
@@ -312,7 +312,7 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Pbroken-guarantees: each patch that breaks a guarantee, on a copy; docs/guarantees.md. -->
+      <!-- mvn -Pbroken-guarantees: each patch that breaks a guarantee, on a copy; docs/concepts/guarantees.md. -->
       <id>broken-guarantees</id>
       <build>
         <defaultGoal>validate</defaultGoal>
@@ -329,7 +329,7 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Pplanted-bugs: in how many seeds the simulator finds each of them; docs/reliability.md. -->
+      <!-- mvn -Pplanted-bugs: in how many seeds the simulator finds each of them; docs/internals/reliability.md. -->
       <id>planted-bugs</id>
       <build>
         <defaultGoal>validate</defaultGoal>
@@ -346,11 +346,11 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Dlibraries install -pl .,bom,api,fence: what services depend on, with sources and Javadoc. docs/install.md. -->
+      <!-- mvn -Dlibraries install -pl .,:holdfast-bom,:holdfast-api,:holdfast-fence: what services depend on, with sources and Javadoc. docs/operations/install.md. -->
       <id>libraries</id>
       <activation><property><name>libraries</name></property></activation>
       <!-- Only here: it has no parent, so that it does not know the plugins that the others do. -->
-      <modules><module>bom</module></modules>
+      <modules><module>sdk/bom</module></modules>
       <properties><maven.test.skip>true</maven.test.skip></properties>
       <build>
         <plugins>

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Takes all figures of this machine and puts them into docs/performance.md.
+# Takes all figures of this machine and puts them into docs/internals/performance.md.
 #
 #   scripts/bench-record.sh [OPTION]...     options of "holdfast bench", for example --seconds 30 or --only calls
 #
@@ -9,7 +9,7 @@
 set -eu
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
-page=$root/docs/performance.md
+page=$root/docs/internals/performance.md
 directory=${BENCH_DIR:-$root/target}
 
 mkdir -p "$root/target"
@@ -24,4 +24,4 @@ awk -v table="$table" '
     /^<!-- figures: begin -->$/ { inside = 1; while ((getline line < table) > 0) print line }
 ' "$page" >"$table.page"
 cat "$table.page" >"$page"
-echo "bench-record: docs/performance.md has the new figures; target/bench.json has all of them"
+echo "bench-record: docs/internals/performance.md has the new figures; target/bench.json has all of them"

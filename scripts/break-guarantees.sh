@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows that the tests notice when a guarantee is broken: applies each patch in tests/src/test/guarantees to a copy of the tree
+# Shows that the tests notice when a guarantee is broken: applies each patch in tests/system/src/test/guarantees to a copy of the tree
 # and runs the tests that its header names. Each of them must fail. Before that, all of them must pass on an unchanged copy.
 #
 #   scripts/break-guarantees.sh [--again] [NAME...]
@@ -14,7 +14,7 @@ set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 work=$root/target/broken
-patches=$root/tests/src/test/guarantees
+patches=$root/tests/system/src/test/guarantees
 # One patch takes a fraction of it; a broken guarantee may well be a test that never ends.
 max_seconds=600
 # A broken guarantee shows within the first seeds; the whole list is for the tree as it should be.
@@ -31,7 +31,7 @@ for argument in "$@"; do
   esac
 done
 
-JAVA_HOME=$("$root/cli/src/main/dist/bin/find-java")
+JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java")
 export JAVA_HOME
 # Copies lie inside a git work tree and are none of their own.
 export GIT_CEILING_DIRECTORIES=$work

@@ -27,7 +27,7 @@ esac
 }
 wanted=$((${seeds#*-} - ${seeds%-*} + 1))
 
-JAVA_HOME=$("$root/cli/src/main/dist/bin/find-java") || exit
+JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java") || exit
 export JAVA_HOME
 mkdir -p "$(dirname "$state")" || exit 1
 touch "$state" || exit 1
@@ -46,7 +46,7 @@ other=$(awk -v kills="kills=$kills" 'NF && $2 != kills' "$state" | wc -l)
 
 echo "crash-500: $(passed | wc -l) of $wanted seeds have passed before"
 # shellcheck disable=SC2086 # several arguments in one variable
-(cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -pl tests -am verify -Dtest=SigkillIT \
+(cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -pl :holdfast-tests -am verify -Dtest=SigkillIT \
     -Dsurefire.failIfNoSpecifiedTests=false \
     "-Dholdfast.kills=$kills" "-Dholdfast.crash.aim=$aim" "-Dholdfast.seeds=$seeds" "-Dholdfast.crash.state=$state")
 code=$?

@@ -28,7 +28,7 @@ wanted=$((${seeds#*-} - ${seeds%-*} + 1))
     exit 3
 }
 
-JAVA_HOME=$("$root/cli/src/main/dist/bin/find-java") || exit
+JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java") || exit
 export JAVA_HOME
 mkdir -p "$(dirname "$state")" || exit 1
 touch "$state" || exit 1
@@ -42,7 +42,7 @@ passed() {
 echo "faults: $(passed | wc -l) of $wanted seeds have passed before"
 # Whatever is missing fails, because a seed that was skipped has not passed.
 # shellcheck disable=SC2086 # several arguments in one variable
-(cd "$root" && HOLDFAST_REQUIRE_ALL=1 mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -Pnightly -pl tests -am verify -Dtest=FaultsIT \
+(cd "$root" && HOLDFAST_REQUIRE_ALL=1 mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -Pnightly -pl :holdfast-tests -am verify -Dtest=FaultsIT \
     -Dsurefire.failIfNoSpecifiedTests=false \
     "-Dholdfast.seeds=$seeds" "-Dholdfast.faultSeconds=$seconds" "-Dholdfast.faultState=$state")
 code=$?

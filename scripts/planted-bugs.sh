@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows how soon the simulator finds bugs that were planted: applies each patch of tests/src/test/guarantees that names SeedsSimTest,
+# Shows how soon the simulator finds bugs that were planted: applies each patch of tests/system/src/test/guarantees that names SeedsSimTest,
 # compiles what it changes and searches through seeds with it.
 #
 #   scripts/planted-bugs.sh [--seeds N] [--again] [NAME...]
@@ -13,8 +13,8 @@ set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 work=$root/target/planted
-patches=$root/tests/src/test/guarantees
-lib=$root/cli/target/quick/holdfast/lib
+patches=$root/tests/system/src/test/guarantees
+lib=$root/tools/cli/target/quick/holdfast/lib
 seeds=100
 most_seeds=2000
 # Few transactions, and nobody but the clock wakes a node: as SeedsSimTest has them too.
@@ -35,7 +35,7 @@ while [ $# -gt 0 ]; do
   shift
 done
 
-JAVA_HOME=$("$root/cli/src/main/dist/bin/find-java")
+JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java")
 export JAVA_HOME
 unset MAVEN_CMD_LINE_ARGS MAVEN_PROJECTBASEDIR
 "$root/holdfast" --version >/dev/null

@@ -20,7 +20,7 @@ for option in "$@"; do
         ;;
     esac
 done
-JAVA_HOME=$("$root/cli/src/main/dist/bin/find-java")
+JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java")
 export JAVA_HOME
 if ! command -v mvn >/dev/null; then
     echo "release: Maven 3.8 or newer is needed to build, and there is no mvn on the PATH" >&2
@@ -29,7 +29,7 @@ fi
 
 commit=$(git -C "$root" describe --always --dirty --abbrev=12 --exclude='*' 2>/dev/null || true)
 when=$(git -C "$root" log -1 --format=%cI 2>/dev/null || date -Is)
-built=$root/cli/target/release/holdfast
+built=$root/tools/cli/target/release/holdfast
 out=$root/target/release
 rm -rf "$out" "$built"
 mkdir -p "$out"
@@ -37,7 +37,7 @@ mkdir -p "$out"
 echo "release: building" >&2
 # shellcheck disable=SC2086 # several arguments in one variable
 (cd "$root" && mvn -B -ntp -q ${HOLDFAST_MAVEN_ARGS:-} -T2 -Dquick -Dholdfast.target=target/release "-Dholdfast.commit=$commit" \
-    -pl cli -am package org.cyclonedx:cyclonedx-maven-plugin:2.9.3:makeBom -DoutputFormat=json -DoutputName=sbom \
+    -pl :holdfast-cli -am package org.cyclonedx:cyclonedx-maven-plugin:2.9.3:makeBom -DoutputFormat=json -DoutputName=sbom \
     -Dcyclonedx.skipNotDeployed=false -DincludeTestScope=false -Dorg.slf4j.simpleLogger.defaultLogLevel=error)
 
 version=$(ls "$built"/lib/holdfast-cli-*.jar)
@@ -59,7 +59,7 @@ rm -r "$out/rocks"
 mkdir -p "$tree/systemd" "$tree/completion"
 cp "$root"/ops/systemd/* "$tree/systemd/"
 cp "$root"/{LICENSE,NOTICE,CHANGELOG.md} "$tree/"
-cp "$root/cli/target/release/sbom.json" "$tree/"
+cp "$root/tools/cli/target/release/sbom.json" "$tree/"
 "$tree/bin/holdfast" completion >"$tree/completion/holdfast.bash"
 
 # The same bytes from the same commit.

@@ -13,7 +13,7 @@ commit=${1:-3af37e0}
     echo "upgrade: $commit is no commit of this repository: it needs the whole history" >&2
     exit 2
 }
-JAVA_HOME=$("$root/cli/src/main/dist/bin/find-java") || exit
+JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java") || exit
 export JAVA_HOME
 
 earlier=$root/target/earlier/$full
@@ -22,9 +22,9 @@ if [ ! -f "$earlier/built" ]; then
     rm -rf "$earlier"
     mkdir -p "$earlier" && git -C "$root" archive "$full" | tar x -C "$earlier" || exit 3
     # shellcheck disable=SC2086 # several arguments in one variable
-    (cd "$earlier" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -Dquick -pl cli -am package) || exit 3
+    (cd "$earlier" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -Dquick -pl :holdfast-cli -am package) || exit 3
     : >"$earlier/built"
 fi
 # shellcheck disable=SC2086 # several arguments in one variable
-(cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -pl tests -am verify -Dtest=UpgradeIT \
+(cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -pl :holdfast-tests -am verify -Dtest=UpgradeIT \
     -Dsurefire.failIfNoSpecifiedTests=false "-Dholdfast.earlier=$lib/*") || exit 1

@@ -1,4 +1,4 @@
-# Alerts for Prometheus. They expect the label job="holdfast". docs/on-call.md explains what to do about each alert, docs/metrics.md
+# Alerts for Prometheus. They expect the label job="holdfast". docs/on-call.md explains what to do about each alert, docs/reference/metrics.md
 # explains the metrics. Every node of a group knows all transactions, so alerts about transactions fire only for the leader. Checked by
 # AlarmRulesTest: promtool test rules ops/prometheus/holdfast-alerts-test.yml.
 groups:

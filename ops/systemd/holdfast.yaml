@@ -4,7 +4,7 @@
 data: /var/lib/holdfast/data
 
 # If the disk is not mounted, the directory is empty. This setting keeps the server from starting there without its data.
-# docs/install.md explains the first start.
+# docs/operations/install.md explains the first start.
 store:
   mustExist: true
 

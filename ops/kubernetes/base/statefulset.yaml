@@ -14,7 +14,7 @@ spec:
   minReadySeconds: 10
   updateStrategy:
     type: RollingUpdate
-  # A node that comes back without its data must not come back at all: docs/cluster.md.
+  # A node that comes back without its data must not come back at all: docs/operations/cluster.md.
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
