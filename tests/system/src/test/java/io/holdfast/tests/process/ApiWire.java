@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.Executors;
 
 /** The native interface as a client writes it. Every answer is held against the OpenAPI document. Thread-safe. */
-final class ApiWire implements AutoCloseable {
+public final class ApiWire implements AutoCloseable {
 
     private static final OpenApiContract CONTRACT = new OpenApiContract(document());
     /** Above the longest wait. */
@@ -31,7 +31,7 @@ final class ApiWire implements AutoCloseable {
             .executor(Executors.newVirtualThreadPerTaskExecutor()).connectTimeout(Duration.ofSeconds(5)).build();
     private final String server;
 
-    ApiWire(String server) {
+    public ApiWire(String server) {
         this.server = server;
     }
 
@@ -43,19 +43,19 @@ final class ApiWire implements AutoCloseable {
         }
     }
 
-    Answer post(String path, String body) throws IOException, InterruptedException {
+    public Answer post(String path, String body) throws IOException, InterruptedException {
         return send(request(path).POST(BodyPublishers.ofString(body)));
     }
 
-    Answer get(String path) throws IOException, InterruptedException {
+    public Answer get(String path) throws IOException, InterruptedException {
         return send(request(path).GET());
     }
 
-    HttpRequest.Builder request(String path) {
+    public HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create(server + "/api/v1/" + path)).timeout(ANSWER_LIMIT);
     }
 
-    Answer send(HttpRequest.Builder builder) throws IOException, InterruptedException {
+    public Answer send(HttpRequest.Builder builder) throws IOException, InterruptedException {
         HttpResponse<String> response = http.send(builder.build(), BodyHandlers.ofString());
         assertThat(CONTRACT.problems(response.request().method(), response.uri().getRawPath(), response.statusCode(),
                 response.headers().firstValue("content-type").orElse(""), response.body()))
@@ -64,13 +64,13 @@ final class ApiWire implements AutoCloseable {
     }
 
     /** The transaction as it is shown. */
-    JsonNode transaction(String gid) throws IOException, InterruptedException {
+    public JsonNode transaction(String gid) throws IOException, InterruptedException {
         Answer answer = get("transactions/" + gid);
         assertThat(answer.status()).as("%s", answer).isEqualTo(200);
         return answer.json();
     }
 
-    String state(String gid) throws IOException, InterruptedException {
+    public String state(String gid) throws IOException, InterruptedException {
         return transaction(gid).path("state").asText();
     }
 

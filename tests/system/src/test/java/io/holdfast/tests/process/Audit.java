@@ -18,7 +18,7 @@ public final class Audit {
     private final Kept kept;
     private int expired;
 
-    Audit(DtmWire wire, FencedBranches participant, Kept kept) {
+    public Audit(DtmWire wire, FencedBranches participant, Kept kept) {
         this.wire = wire;
         this.participant = participant;
         this.kept = kept;
@@ -41,12 +41,12 @@ public final class Audit {
     }
 
     /** Those that retention had forgotten, so that participants alone could be asked. */
-    int expired() {
+    public int expired() {
         return expired;
     }
 
     /** Empty if every promise was kept. */
-    List<String> violations(Promise promise) throws IOException, InterruptedException {
+    public List<String> violations(Promise promise) throws IOException, InterruptedException {
         // Asked first: while the server answers, time passes.
         boolean mustBeKnown = kept.mustKnow(promise);
         JsonNode found = wire.query(promise.gid);

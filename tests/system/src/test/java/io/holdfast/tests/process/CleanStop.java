@@ -6,7 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /** Looks whether the log of a server that has ended bears the mark of a clean stop. For logs of one segment. */
-final class CleanStop {
+public final class CleanStop {
 
     /** Of the log's format, which is fixed for ever. */
     private static final int BLOCK_BYTES = 4_096;
@@ -16,7 +16,7 @@ final class CleanStop {
     private CleanStop() {
     }
 
-    static boolean isMarked(Path data) throws IOException {
+    public static boolean isMarked(Path data) throws IOException {
         return typeOfTheLastFrame(data.resolve("log/log-000.seg")) == CLOSED;
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Commands of {@code holdfast} that end by themselves, each in a JVM of its own, as the launcher would run them. */
-final class Cli {
+public final class Cli {
 
     private static final long LIMIT_SECONDS = 60;
 
@@ -19,14 +19,14 @@ final class Cli {
     private int runs;
 
     /** @param directory where the output of commands goes */
-    Cli(Path directory) {
+    public Cli(Path directory) {
         this.directory = directory;
     }
 
     /** How a command ended. */
-    record Outcome(int exitCode, String out, String err) {}
+    public record Outcome(int exitCode, String out, String err) {}
 
-    Outcome run(String... arguments) throws IOException, InterruptedException {
+    public Outcome run(String... arguments) throws IOException, InterruptedException {
         String name = "cli-" + runs++;
         Path out = directory.resolve(name + ".out");
         Path err = directory.resolve(name + ".err");
@@ -44,7 +44,7 @@ final class Cli {
     }
 
     /** Starts one, to be ended by the caller. */
-    Process start(Path out, Path err, String... arguments) throws IOException {
+    public Process start(Path out, Path err, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-Xmx256m",

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * One client: a transaction after the other, each question repeated with the same ids until it is answered. Writes down what it
  * was told. Runs on a thread of its own.
  */
-final class CrashClient implements Runnable {
+public final class CrashClient implements Runnable {
 
     private static final int SAGA_STEPS = 3;
     /** In seconds of server time, which stands still while there is no server. */
@@ -32,7 +32,7 @@ final class CrashClient implements Runnable {
     private int count;
 
     /** What all clients share. {@code mayBegin} turns false when the run ends, {@code mayAsk} when patience does. */
-    record Load(DtmWire wire, FencedBranches participant, String participantUrl, Queue<Promise> promises,
+    public record Load(DtmWire wire, FencedBranches participant, String participantUrl, Queue<Promise> promises,
             Queue<String> violations, AtomicLong answers, BooleanSupplier mayBegin, BooleanSupplier mayAsk) {}
 
     CrashClient(String name, SplittableRandom random, Load load) {

@@ -31,7 +31,7 @@ public final class Crowd implements AutoCloseable {
     private volatile boolean mayAsk = true;
 
     /** Starts so many clients, which go on until {@link #settle}, whether there is a server or not. */
-    Crowd(String server, int size, long seed) throws IOException {
+    public Crowd(String server, int size, long seed) throws IOException {
         this(Reach.of(List.of(server)), size, seed, Kept.FOR_EVER);
     }
 
@@ -39,7 +39,7 @@ public final class Crowd implements AutoCloseable {
      * @param servers any of which can be asked
      * @param kept    how long they keep what has finished
      */
-    Crowd(List<String> servers, int size, long seed, Kept kept) throws IOException {
+    public Crowd(List<String> servers, int size, long seed, Kept kept) throws IOException {
         this(Reach.of(servers), size, seed, kept);
     }
 
@@ -108,7 +108,7 @@ public final class Crowd implements AutoCloseable {
     }
 
     /** Transactions that {@link #violations} found to be forgotten by retention. */
-    int expired() {
+    public int expired() {
         return expired;
     }
 
@@ -122,7 +122,7 @@ public final class Crowd implements AutoCloseable {
     }
 
     /** Transactions whose outcome, or storing, was acknowledged as {@code told}. */
-    long told(Told told) {
+    public long told(Told told) {
         return promises.stream().filter(promise -> promise.told().contains(told)).count();
     }
 
@@ -130,7 +130,7 @@ public final class Crowd implements AutoCloseable {
         return promises.stream().filter(promise -> !promise.told().isEmpty()).count();
     }
 
-    long deliveries() {
+    public long deliveries() {
         return branches.deliveries();
     }
 

@@ -18,14 +18,14 @@ import java.util.stream.Stream;
  * A shell in an empty directory, for the commands of a document as they stand there: {@code ./holdfast} runs what this build has
  * packaged, and its server gets a free port. Nothing outlives this JVM.
  */
-final class DocumentShell implements AutoCloseable {
+public final class DocumentShell implements AutoCloseable {
 
-    final int port = FreePort.choose();
+    public final int port = FreePort.choose();
     private final Path place;
     private final List<Process> started = new ArrayList<>();
     private final Thread endWithJvm = new Thread(this::endAll);
 
-    DocumentShell(Path place) throws IOException {
+    public DocumentShell(Path place) throws IOException {
         this.place = place;
         Runtime.getRuntime().addShutdownHook(endWithJvm);
         script("holdfast", "case \"$1 $2\" in\nserver*) set -- \"$@\" --port " + port
@@ -42,12 +42,12 @@ final class DocumentShell implements AutoCloseable {
      *
      * @param marker what the comments begin with
      */
-    static Map<String, String> blocks(Path document, String marker) throws IOException {
+    public static Map<String, String> blocks(Path document, String marker) throws IOException {
         return blocks(document, marker, "sh");
     }
 
     /** As {@link #blocks(Path, String)}, of another language. */
-    static Map<String, String> blocks(Path document, String marker, String language) throws IOException {
+    public static Map<String, String> blocks(Path document, String marker, String language) throws IOException {
         Map<String, String> blocks = new LinkedHashMap<>();
         Pattern.compile("(?:<!-- " + marker + ": (\\S+) -->\n *)?```" + language + "\n(.*?)```", Pattern.DOTALL)
                 .matcher(Files.readString(document)).results()
@@ -56,7 +56,7 @@ final class DocumentShell implements AutoCloseable {
     }
 
     /** Runs shell commands; what they print goes to a file of that name, anew each time. */
-    Process run(String name, String commands, String... environment) throws IOException {
+    public Process run(String name, String commands, String... environment) throws IOException {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", commands).directory(place.toFile())
                 .redirectErrorStream(true).redirectOutput(place.resolve(name + ".out").toFile());
         builder.environment().put("PATH", place.resolve("tools") + ":" + builder.environment().get("PATH"));
@@ -68,23 +68,23 @@ final class DocumentShell implements AutoCloseable {
         return process;
     }
 
-    String said(String name) throws IOException {
+    public String said(String name) throws IOException {
         return Files.readString(place.resolve(name + ".out"));
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + port;
     }
 
     /** Whether the server that was run under this name takes requests; fails if it has ended. */
-    boolean listens(Process server, String name) throws IOException {
+    public boolean listens(Process server, String name) throws IOException {
         if (!server.isAlive()) {
             throw new AssertionError("the server ended; it said: " + said(name));
         }
         return said(name).contains(" listening on " + url() + " ");
     }
 
-    void script(String name, String body) throws IOException {
+    public void script(String name, String body) throws IOException {
         Path file = place.resolve(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, "#!/bin/sh\n" + body + "\n");
@@ -92,12 +92,12 @@ final class DocumentShell implements AutoCloseable {
     }
 
     /** SIGKILL, to the shell and to what it runs. */
-    static void end(Process process) {
+    public static void end(Process process) {
         end(process, ProcessHandle::destroyForcibly);
     }
 
     /** SIGTERM, to the shell and to what it runs; waits until all have ended. */
-    static void stop(Process process) {
+    public static void stop(Process process) {
         end(process, ProcessHandle::destroy);
     }
 

@@ -22,7 +22,7 @@ import java.util.function.Function;
  * questions sent again. Thread-safe. */
 public final class DtmWire implements AutoCloseable {
 
-    static final ObjectMapper JSON = new ObjectMapper();
+    public static final ObjectMapper JSON = new ObjectMapper();
 
     private static final List<String> UNFINISHED = List.of("prepared", "submitted", "aborting");
 
@@ -32,7 +32,7 @@ public final class DtmWire implements AutoCloseable {
     private final Reach reach;
     private final AtomicInteger at = new AtomicInteger();
 
-    DtmWire(String server) {
+    public DtmWire(String server) {
         this(Reach.of(List.of(server)));
     }
 
@@ -58,7 +58,7 @@ public final class DtmWire implements AutoCloseable {
         }
     }
 
-    static ObjectNode object() {
+    public static ObjectNode object() {
         return JSON.createObjectNode();
     }
 
@@ -67,7 +67,7 @@ public final class DtmWire implements AutoCloseable {
         return object().put("gid", gid).put("trans_type", mode).put("retry_interval", 1).put("request_timeout", 1);
     }
 
-    static ObjectNode branch(String gid, String branchId, String url) {
+    public static ObjectNode branch(String gid, String branchId, String url) {
         return object().put("gid", gid).put("trans_type", "tcc").put("branch_id", branchId)
                 .put("confirm", url + "/confirm").put("cancel", url + "/cancel").put("data", "{\"amount\":30}");
     }
@@ -76,7 +76,7 @@ public final class DtmWire implements AutoCloseable {
         return post(name, body.toString());
     }
 
-    Answer post(String name, String body) throws IOException, InterruptedException {
+    public Answer post(String name, String body) throws IOException, InterruptedException {
         return send(base -> HttpRequest.newBuilder(base.resolve(name)).POST(BodyPublishers.ofString(body)));
     }
 
@@ -96,7 +96,7 @@ public final class DtmWire implements AutoCloseable {
         }
     }
 
-    Answer delete(String name) throws IOException, InterruptedException {
+    public Answer delete(String name) throws IOException, InterruptedException {
         return send(base -> HttpRequest.newBuilder(base.resolve(name)).DELETE());
     }
 
@@ -118,12 +118,12 @@ public final class DtmWire implements AutoCloseable {
     }
 
     /** What Prometheus would scrape. */
-    String metrics() throws IOException, InterruptedException {
+    public String metrics() throws IOException, InterruptedException {
         return get("../metrics").body();
     }
 
     /** The transaction and its branches; the transaction is null if the server does not know it. */
-    JsonNode query(String gid) throws IOException, InterruptedException {
+    public JsonNode query(String gid) throws IOException, InterruptedException {
         Answer answer = get("query?gid=" + gid);
         if (answer.status() != 200) {
             throw new AssertionError("query of " + gid + " was answered " + answer);
@@ -136,7 +136,7 @@ public final class DtmWire implements AutoCloseable {
     }
 
     /** What the server lists as not finished, over all pages. */
-    List<JsonNode> unfinished() throws IOException, InterruptedException {
+    public List<JsonNode> unfinished() throws IOException, InterruptedException {
         List<JsonNode> found = new ArrayList<>();
         for (String status : UNFINISHED) {
             found.addAll(all("status=" + status));
@@ -145,7 +145,7 @@ public final class DtmWire implements AutoCloseable {
     }
 
     /** Everything that matches, over all pages. */
-    List<JsonNode> all(String filter) throws IOException, InterruptedException {
+    public List<JsonNode> all(String filter) throws IOException, InterruptedException {
         List<JsonNode> found = new ArrayList<>();
         String position = "";
         do {

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * A participant that never dies and keeps its books right: a fence in front of every effect, and a journal of what was
  * delivered. Its answers come late, twice or never, by a seeded plan, until {@link #behave}. Thread-safe.
  */
-final class FencedBranches implements Behaviour {
+public final class FencedBranches implements Behaviour {
 
     private static final int OK = 200;
     private static final int REFUSED = 409;
@@ -49,17 +49,17 @@ final class FencedBranches implements Behaviour {
     }
 
     /** Calls that arrived. */
-    long deliveries() {
+    public long deliveries() {
         return deliveries.get();
     }
 
     /** What no fence excuses, seen while it happened. */
-    List<String> violations() {
+    public List<String> violations() {
         return List.copyOf(violations);
     }
 
     /** Try. Returns whether it holds; a cancelled branch refuses it. */
-    boolean attempt(String gid, String branchId) {
+    public boolean attempt(String gid, String branchId) {
         Journal journal = journal(gid, branchId);
         synchronized (journal) {
             if (journal.backwardDelivered > 0) {
@@ -172,5 +172,6 @@ final class FencedBranches implements Behaviour {
      * @param forwardDelivered  calls of Confirm or action
      * @param backwardDelivered calls of Cancel or compensation
      */
-    record Effect(boolean tried, boolean forwardDone, boolean undone, int forwardDelivered, int backwardDelivered) {}
+    public record Effect(boolean tried, boolean forwardDone, boolean undone, int forwardDelivered,
+            int backwardDelivered) {}
 }

@@ -15,13 +15,13 @@ import java.util.Map;
 public record Place(String address, List<String> prefix, Map<String, String> environment, String release) {
 
     /** Beside the test. */
-    static final Place HERE = new Place("127.0.0.1", List.of(), Map.of());
+    public static final Place HERE = new Place("127.0.0.1", List.of(), Map.of());
 
     public Place(String address, List<String> prefix, Map<String, String> environment) {
         this(address, prefix, environment, "");
     }
 
-    Place withRelease(String classPath) {
+    public Place withRelease(String classPath) {
         return new Place(address, prefix, environment, classPath);
     }
 }

@@ -4,16 +4,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** What the server has told about one transaction. Thread-safe. */
-final class Promise {
+public final class Promise {
 
-    enum Kind {
+    public enum Kind {
         TCC,
         SAGA,
         /** A Saga with a step whose participant always refuses. */
         DOOMED_SAGA
     }
 
-    enum Told {
+    public enum Told {
         /** Confirmed, or will be. */
         CONFIRM,
         /** Cancelled or compensated, or will be. */
@@ -22,14 +22,14 @@ final class Promise {
         STORED
     }
 
-    final String gid;
-    final Kind kind;
+    public final String gid;
+    public final Kind kind;
     private final Set<String> branches = ConcurrentHashMap.newKeySet();
     private final Set<Told> told = ConcurrentHashMap.newKeySet();
     private volatile boolean begun;
     private final long madeAtMillis = System.currentTimeMillis();
 
-    Promise(String gid, Kind kind) {
+    public Promise(String gid, Kind kind) {
         this.gid = gid;
         this.kind = kind;
     }
@@ -57,11 +57,11 @@ final class Promise {
         return begun;
     }
 
-    Set<String> branches() {
+    public Set<String> branches() {
         return branches;
     }
 
-    Set<Told> told() {
+    public Set<Told> told() {
         return told;
     }
 }

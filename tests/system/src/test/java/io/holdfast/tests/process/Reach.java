@@ -18,7 +18,7 @@ public record Reach(List<String> servers, String token, Duration answerLimit, St
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(40);
 
     /** All on this machine, where no token is wanted. */
-    static Reach of(List<String> servers) {
+    public static Reach of(List<String> servers) {
         return new Reach(servers, "", ANSWER_LIMIT, "127.0.0.1");
     }
 

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The metrics of a server. */
-final class Scrape {
+public final class Scrape {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -19,14 +19,14 @@ final class Scrape {
     }
 
     /** What the server shows now: a scrape shows what the one before has asked for. */
-    static double value(ServerProcess server, String name) throws IOException, InterruptedException {
+    public static double value(ServerProcess server, String name) throws IOException, InterruptedException {
         // Figures are asked for once a second at most.
         Eventually.pass(50);
         return read(server, Pattern.quote(name));
     }
 
     /** The sum over all series of a metric with this label, for example {@code area="heap"}. */
-    static double sum(ServerProcess server, String name, String label) throws IOException, InterruptedException {
+    public static double sum(ServerProcess server, String name, String label) throws IOException, InterruptedException {
         return read(server, Pattern.quote(name + "{" + label) + "\\S.*");
     }
 

@@ -45,7 +45,7 @@ public final class ServerGroup implements AutoCloseable {
      *
      * @param more lines of the configuration of each
      */
-    ServerGroup(Path directory, int size, String more) throws Exception {
+    public ServerGroup(Path directory, int size, String more) throws Exception {
         this(directory, Collections.nCopies(size, Place.HERE), 0, more, "", FreePort.choose());
     }
 
@@ -54,12 +54,12 @@ public final class ServerGroup implements AutoCloseable {
      *
      * @param spare how many nodes may be started later, to be added
      */
-    ServerGroup(Path directory, int size, int spare, String more) throws Exception {
+    public ServerGroup(Path directory, int size, int spare, String more) throws Exception {
         this(directory, Collections.nCopies(size + spare, Place.HERE), spare, more, "", FreePort.choose());
     }
 
     /** As the one above, with the first node where clients know a server to be. */
-    ServerGroup(Path directory, int size, String more, int portOfFirst) throws Exception {
+    public ServerGroup(Path directory, int size, String more, int portOfFirst) throws Exception {
         this(directory, Collections.nCopies(size, Place.HERE), 0, more, "", portOfFirst);
     }
 
@@ -114,7 +114,7 @@ public final class ServerGroup implements AutoCloseable {
      * Starts a node that is down with its data, but with its log at another address than the group knows: that of somebody else.
      * Whoever starts it stops it before the node is started again.
      */
-    ServerProcess startWithLogAt(int number, int logPort) throws IOException {
+    public ServerProcess startWithLogAt(int number, int logPort) throws IOException {
         String own = member(number);
         List<String> members = IntStream.range(0, places.size()).mapToObj(this::member)
                 .map(member -> member.equals(own)
@@ -129,7 +129,7 @@ public final class ServerGroup implements AutoCloseable {
     }
 
     /** A line of {@code cluster.members}: id, address of the log, address for requests. */
-    String member(int number) {
+    public String member(int number) {
         String address = places.get(number).address();
         return "n%s %s:%s http://%s:%s".formatted(number + 1, address, logPorts.get(number), address,
                 apiPorts.get(number));
@@ -140,7 +140,7 @@ public final class ServerGroup implements AutoCloseable {
      *
      * @return its number
      */
-    int startSpare(List<Integer> members) throws Exception {
+    public int startSpare(List<Integer> members) throws Exception {
         int number = servers.size();
         launch(number, Stream.concat(members.stream(), Stream.of(number)).map(this::member).toList());
         servers.get(number).awaitListening();
@@ -148,7 +148,7 @@ public final class ServerGroup implements AutoCloseable {
     }
 
     /** Ids of the members as a node knows them, in order. */
-    List<String> members(int asked) throws InterruptedException {
+    public List<String> members(int asked) throws InterruptedException {
         List<String> ids = new ArrayList<>();
         seenBy(asked).path("members").forEach(member -> ids.add(member.path("id").asText()));
         Collections.sort(ids);
@@ -217,7 +217,7 @@ public final class ServerGroup implements AutoCloseable {
     }
 
     /** The id of the group as a node knows it; empty if it has none, or does not answer. */
-    String id(int number) throws InterruptedException {
+    public String id(int number) throws InterruptedException {
         return seenBy(number).path("group").asText("").replace("null", "");
     }
 

@@ -72,7 +72,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /** A second server that is told to use the directory of this one. */
-    ServerProcess rival() throws IOException {
+    public ServerProcess rival() throws IOException {
         return new ServerProcess(place, data, 0, data.resolveSibling(data.getFileName() + "-rival.log"), List.of());
     }
 
@@ -102,12 +102,12 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /** The next life runs what was just built, whatever ran before. */
-    void upgrade() {
+    public void upgrade() {
         place = place.withRelease("");
     }
 
     /** How the launcher would start it. */
-    static List<String> command(List<String> arguments) throws IOException {
+    public static List<String> command(List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(startupFlags());
@@ -210,7 +210,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /** Processor time of all its threads so far; 0 if nobody knows. */
-    long cpuMillis() {
+    public long cpuMillis() {
         return process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis();
     }
 
@@ -224,7 +224,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /** All that it has said in this life. */
-    String saidInThisLife() {
+    public String saidInThisLife() {
         return printed(outputBefore);
     }
 

@@ -28,16 +28,16 @@ public final class SmallDisk implements AutoCloseable {
     }
 
     /** Gives it more room. */
-    void grow(int mebibytes) throws Exception {
+    public void grow(int mebibytes) throws Exception {
         remount("size=" + mebibytes + "m");
     }
 
     /** Lets nobody write to it any more; not while a file is open for writing. */
-    void makeReadOnly() throws Exception {
+    public void makeReadOnly() throws Exception {
         remount("ro");
     }
 
-    void makeWritable() throws Exception {
+    public void makeWritable() throws Exception {
         remount("rw");
     }
 

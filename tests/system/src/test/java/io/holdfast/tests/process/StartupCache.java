@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The start-up cache that the launcher has too, for the jars and the flags of the tests: dozens of starts take half the time. */
-final class StartupCache {
+public final class StartupCache {
 
     private static final Path SCRIPT = Path.of(System.getProperty("holdfast.root", "../.."),
             "tools/cli/src/main/dist/bin/make-startup-cache");
@@ -24,7 +24,7 @@ final class StartupCache {
     }
 
     /** What to tell Java; makes the cache if it is not there or older than a jar. Nothing unless the class path is a folder. */
-    static synchronized List<String> options(String classPath, List<String> flags) throws IOException {
+    public static synchronized List<String> options(String classPath, List<String> flags) throws IOException {
         if (!classPath.endsWith("*")) {
             return List.of();
         }

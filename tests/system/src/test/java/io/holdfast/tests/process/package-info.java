@@ -1,4 +1,4 @@
-/** The packaged server as a process of its own: killed, stopped, starved of disk, fed with rubbish, kept waiting. */
+/** Fixtures that start servers, clients and participants as real processes. */
 @NullMarked
 package io.holdfast.tests.process;
 

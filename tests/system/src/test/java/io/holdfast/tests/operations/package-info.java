@@ -1,0 +1,5 @@
+/** Tests of backups, data tools and shutdown with real processes. */
+@NullMarked
+package io.holdfast.tests.operations;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,28 @@
+package io.holdfast.tests.sdk;
+
+import io.holdfast.tests.process.ServerProcess;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Programs of these tests, in processes that a test can kill. */
+final class JavaProcess {
+
+    private JavaProcess() {
+    }
+
+    /** @param output gets what it prints, after what is there */
+    static Process start(Class<?> program, Path output, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"),
+                        program.getName()));
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true)
+                .redirectOutput(Redirect.appendTo(output.toFile())).start();
+        ServerProcess.neverOutlives(process);
+        return process;
+    }
+}
