@@ -25,6 +25,7 @@
     <module>coordinator/log</module>
     <module>coordinator/store</module>
     <module>coordinator/raft</module>
+    <module>coordinator/config</module>
     <module>coordinator/server</module>
     <module>tools/simulator</module>
     <module>tools/local-servers</module>
@@ -119,6 +120,7 @@
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-rpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-raft</artifactId><version>${project.version}</version></dependency>

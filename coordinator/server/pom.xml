@@ -13,6 +13,7 @@
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-engine</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-config</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-log</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-store</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-raft</artifactId></dependency>

@@ -12,7 +12,11 @@
   <properties><tests.forks>2</tests.forks></properties>
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-router</artifactId></dependency>
-    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-server</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-config</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId></dependency>
+    <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId></dependency>

@@ -1,8 +1,8 @@
 package io.holdfast.server;
 
+import io.holdfast.config.AccessToken;
 import io.holdfast.engine.EngineFigures;
 import io.holdfast.server.cluster.ClusterPart;
-import io.holdfast.server.config.AccessToken;
 import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.config.WorkersConfig;
 import io.holdfast.server.http.Leadership;

@@ -1,7 +1,7 @@
 package io.holdfast.server;
 
+import io.holdfast.config.ConfigException;
 import io.holdfast.engine.StorageException;
-import io.holdfast.server.config.ConfigException;
 import io.holdfast.server.config.ConfigLoader;
 import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.config.Setting;

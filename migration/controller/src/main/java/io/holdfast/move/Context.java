@@ -2,6 +2,7 @@ package io.holdfast.move;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.config.ConfigException;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.Records;
 import io.holdfast.move.settings.MoveFile;
@@ -11,7 +12,6 @@ import io.holdfast.router.engine.Engine;
 import io.holdfast.router.engine.Http;
 import io.holdfast.router.journal.Database;
 import io.holdfast.router.journal.RulesTable;
-import io.holdfast.server.config.ConfigException;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;

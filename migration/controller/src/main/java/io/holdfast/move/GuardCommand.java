@@ -1,7 +1,7 @@
 package io.holdfast.move;
 
+import io.holdfast.config.ConfigException;
 import io.holdfast.move.web.ListenOptions;
-import io.holdfast.server.config.ConfigException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

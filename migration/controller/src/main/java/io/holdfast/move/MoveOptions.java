@@ -1,12 +1,12 @@
 package io.holdfast.move;
 
+import io.holdfast.config.ConfigException;
+import io.holdfast.config.YamlText;
 import io.holdfast.move.settings.MoveFile;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.Step;
 import io.holdfast.router.journal.JournalException;
 import io.holdfast.router.json.Json;
-import io.holdfast.server.config.ConfigException;
-import io.holdfast.server.config.YamlText;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.sql.SQLException;

@@ -1,11 +1,11 @@
 package io.holdfast.move;
 
+import io.holdfast.config.ConfigException;
 import io.holdfast.move.route.RouteServer;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.web.ListenOptions;
 import io.holdfast.router.Flow;
 import io.holdfast.router.Router;
-import io.holdfast.server.config.ConfigException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

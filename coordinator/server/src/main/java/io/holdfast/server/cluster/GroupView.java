@@ -1,12 +1,12 @@
 package io.holdfast.server.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.config.AccessToken;
+import io.holdfast.config.tls.Trust;
 import io.holdfast.engine.group.GroupId;
 import io.holdfast.raft.MemberProgress;
-import io.holdfast.server.config.AccessToken;
 import io.holdfast.server.http.Answers;
 import io.holdfast.server.http.Leadership;
-import io.holdfast.server.tls.Trust;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,8 +1,9 @@
 package io.holdfast.server.config;
 
-import io.holdfast.server.tls.Identity;
-import io.holdfast.server.tls.PemFile;
-import io.holdfast.server.tls.Trust;
+import io.holdfast.config.ConfigException;
+import io.holdfast.config.tls.Identity;
+import io.holdfast.config.tls.PemFile;
+import io.holdfast.config.tls.Trust;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

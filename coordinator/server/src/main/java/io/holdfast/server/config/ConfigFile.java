@@ -1,5 +1,7 @@
 package io.holdfast.server.config;
 
+import io.holdfast.config.ConfigException;
+import io.holdfast.config.YamlText;
 import io.holdfast.files.TextFile;
 import java.nio.file.Path;
 import java.util.ArrayList;

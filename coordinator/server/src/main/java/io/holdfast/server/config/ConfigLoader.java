@@ -1,5 +1,7 @@
 package io.holdfast.server.config;
 
+import io.holdfast.config.AccessToken;
+import io.holdfast.config.ConfigException;
 import io.holdfast.core.Limits;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.engine.Retention;

@@ -1,5 +1,7 @@
 package io.holdfast.server.config;
 
+import io.holdfast.config.Unit;
+
 /** The form of the value of a setting. */
 sealed interface Form {
 

@@ -1,7 +1,8 @@
 package io.holdfast.server.config;
 
-import io.holdfast.server.tls.Identity;
-import io.holdfast.server.tls.PemFile;
+import io.holdfast.config.ConfigException;
+import io.holdfast.config.tls.Identity;
+import io.holdfast.config.tls.PemFile;
 import java.io.IOException;
 import java.nio.file.Path;
 

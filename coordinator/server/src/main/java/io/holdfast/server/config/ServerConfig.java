@@ -1,5 +1,8 @@
 package io.holdfast.server.config;
 
+import io.holdfast.config.AccessToken;
+import io.holdfast.config.ConfigException;
+import io.holdfast.config.ListenAddress;
 import io.holdfast.core.Limits;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.server.participant.AllowList;
@@ -60,28 +63,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
             throw ConfigException.of(Setting.WORKERS_LOCAL_MOST, workers.mostLocal(),
                     "0 as long as tls.certificate is configured: workers that the server starts connect without TLS");
         }
-        safeAddress(listen, token, tls, insecure);
-    }
-
-    /**
-     * The address to bind.
-     *
-     * @throws ConfigException if it is not loopback, and token or TLS are missing
-     */
-    public static InetAddress safeAddress(String listen, @Nullable AccessToken token, @Nullable Tls tls,
-            boolean insecure) {
-        InetAddress address = addressOf(listen);
-        if (!address.isLoopbackAddress()) {
-            if (token == null) {
-                throw ConfigException.of(Setting.LISTEN, listen, "a loopback address as long as no token is configured"
-                        + " (token, tokenFile or the environment variable HOLDFAST_TOKEN)");
-            }
-            if (tls == null && !insecure) {
-                throw ConfigException.of(Setting.LISTEN, listen, "a loopback address as long as TLS is not configured"
-                        + " (tls.certificate and tls.key), unless --insecure says that something else encrypts");
-            }
-        }
-        return address;
+        ListenAddress.requireProtected(Setting.LISTEN, listen, token, tls != null || insecure);
     }
 
     /** With a store that may be new, and one port. */
@@ -139,11 +121,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
     }
 
     private static InetAddress addressOf(String listen) {
-        try {
-            return InetAddress.getByName(listen);
-        } catch (UnknownHostException e) {
-            throw ConfigException.of(Setting.LISTEN, listen, "an address of this machine, for example 127.0.0.1");
-        }
+        return ListenAddress.resolve(Setting.LISTEN, listen);
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.holdfast.server.config;
 
+import io.holdfast.config.ConfigException;
+import io.holdfast.config.ConfigKey;
 import io.holdfast.core.Limits;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.engine.Retention;
@@ -9,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Every setting: its key, its allowed values and its meaning. {@code docs/reference/configuration.md} is generated from it. */
-public enum Setting {
+public enum Setting implements ConfigKey {
     DATA("data", new Form.Place("./data"), "Directory of the log and the store. Give it a disk of its own.", "--data"),
     LISTEN("listen", new Form.Text("127.0.0.1"),
             "Address to bind. Other addresses than loopback need a token and, unless `insecure` is set, TLS.",
@@ -120,6 +122,7 @@ public enum Setting {
     }
 
     /** The key as written in the file, with dots between levels. */
+    @Override
     public String key() {
         return key;
     }

@@ -1,5 +1,7 @@
 package io.holdfast.server.config;
 
+import io.holdfast.config.ConfigException;
+
 /**
  * The processes that call participants. Immutable and valid.
  *

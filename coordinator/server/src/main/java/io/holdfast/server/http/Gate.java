@@ -1,18 +1,14 @@
 package io.holdfast.server.http;
 
 import com.linecorp.armeria.common.AggregatedHttpResponse;
-import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import io.holdfast.api.ErrorCode;
-import io.holdfast.server.config.AccessToken;
+import io.holdfast.config.AccessPolicy;
 import io.holdfast.server.config.ServerConfig;
-import java.net.InetAddress;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,27 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Gate implements DecoratingHttpServiceFunction {
 
-    private static final String BEARER = "bearer ";
-    private static final Pattern LOOPBACK_HOST = Pattern
-            .compile("(localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|\\[::1\\])(:\\d{1,5})?",
-                    Pattern.CASE_INSENSITIVE);
-
-    private final @Nullable AccessToken token;
-    private final boolean loopbackNamesOnly;
+    private final AccessPolicy policy;
 
     public Gate(ServerConfig config) {
-        this(config.token(), config.listenAddress());
-    }
-
-    /**
-     * For another server than that of the configuration.
-     *
-     * @param token  that callers have to send; null for none
-     * @param listen where it listens
-     */
-    public Gate(@Nullable AccessToken token, InetAddress listen) {
-        this.token = token;
-        this.loopbackNamesOnly = token == null && listen.isLoopbackAddress();
+        this.policy = new AccessPolicy(config.token(), config.listenAddress());
     }
 
     @Override
@@ -58,30 +37,7 @@ public final class Gate implements DecoratingHttpServiceFunction {
     }
 
     private @Nullable AggregatedHttpResponse refusal(String path, RequestHeaders headers) {
-        String authority = headers.authority();
-        if (loopbackNamesOnly && (authority == null || !LOOPBACK_HOST.matcher(authority).matches())) {
-            return Answers.error(ErrorCode.FORBIDDEN, "this server listens on loopback, but the request names another"
-                    + " host", "Host: localhost, 127.0.0.0/8 or [::1]; any once the server has a token");
-        }
-        if (headers.contains(HttpHeaderNames.ORIGIN) && !isSameOrigin(headers, authority)) {
-            return Answers.error(ErrorCode.FORBIDDEN, "the request comes from a web page of another origin", null);
-        }
-        if (token != null && !path.startsWith("/health/") && !showsToken(headers, token)) {
-            return Answers.error(ErrorCode.UNAUTHENTICATED, "a valid token is required", "Authorization: Bearer TOKEN");
-        }
-        return null;
-    }
-
-    /** Ignores the scheme, because a proxy in front of this server may have ended TLS. */
-    private static boolean isSameOrigin(RequestHeaders headers, @Nullable String authority) {
-        return headers.getAll(HttpHeaderNames.ORIGIN).stream().allMatch(
-                origin -> origin.equalsIgnoreCase("http://" + authority)
-                        || origin.equalsIgnoreCase("https://" + authority));
-    }
-
-    private static boolean showsToken(RequestHeaders headers, AccessToken token) {
-        String given = headers.get(HttpHeaderNames.AUTHORIZATION, "");
-        return given.regionMatches(true, 0, BEARER, 0, BEARER.length())
-                && token.matches(given.substring(BEARER.length()).strip());
+        AccessPolicy.Denial denial = policy.check(path, headers);
+        return denial == null ? null : Answers.error(denial.code(), denial.message(), denial.allowed());
     }
 }

@@ -3,10 +3,10 @@ package io.holdfast.server.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.config.AccessToken;
 import io.holdfast.core.Limits;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.server.HttpServer;
-import io.holdfast.server.config.AccessToken;
 import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.config.WorkersConfig;
 import io.holdfast.server.http.Answers;

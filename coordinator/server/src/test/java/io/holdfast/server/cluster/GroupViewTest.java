@@ -3,9 +3,9 @@ package io.holdfast.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.config.AccessToken;
 import io.holdfast.engine.group.GroupId;
 import io.holdfast.raft.MemberProgress;
-import io.holdfast.server.config.AccessToken;
 import io.holdfast.server.config.ClusterConfig;
 import io.holdfast.server.http.Answers;
 import io.holdfast.server.http.Leadership;

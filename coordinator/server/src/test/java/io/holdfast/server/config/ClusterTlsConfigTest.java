@@ -3,7 +3,8 @@ package io.holdfast.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.server.tls.PemFile;
+import io.holdfast.config.ConfigException;
+import io.holdfast.config.tls.PemFile;
 import io.holdfast.testkit.tls.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;

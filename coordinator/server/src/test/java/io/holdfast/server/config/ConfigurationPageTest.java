@@ -2,6 +2,7 @@ package io.holdfast.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.config.Unit;
 import io.holdfast.server.ServerCommand;
 import java.io.IOException;
 import java.nio.file.Files;

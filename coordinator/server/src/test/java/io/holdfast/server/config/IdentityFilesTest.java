@@ -4,7 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.server.tls.PemFile;
+import io.holdfast.config.ConfigException;
+import io.holdfast.config.tls.PemFile;
 import io.holdfast.testkit.tls.TestAuthority;
 import io.holdfast.testkit.tls.TestAuthority.Identity;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.holdfast.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.server.config.AccessToken;
+import io.holdfast.config.AccessToken;
 import io.holdfast.server.testing.TestServer;
 import io.holdfast.server.testing.TestServer.Answer;
 import java.io.IOException;

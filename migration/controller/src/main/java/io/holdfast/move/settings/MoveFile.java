@@ -1,11 +1,11 @@
 package io.holdfast.move.settings;
 
 import io.holdfast.api.Mode;
+import io.holdfast.config.ConfigException;
+import io.holdfast.config.YamlText;
 import io.holdfast.move.settings.Settings.Fresh;
 import io.holdfast.move.settings.Settings.Gates;
 import io.holdfast.move.settings.Settings.Old;
-import io.holdfast.server.config.ConfigException;
-import io.holdfast.server.config.YamlText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;

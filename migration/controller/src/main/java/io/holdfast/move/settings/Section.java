@@ -1,7 +1,7 @@
 package io.holdfast.move.settings;
 
-import io.holdfast.server.config.ConfigException;
-import io.holdfast.server.config.YamlText;
+import io.holdfast.config.ConfigException;
+import io.holdfast.config.YamlText;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,9 @@
 package io.holdfast.move.web;
 
-import io.holdfast.server.config.AccessToken;
-import io.holdfast.server.config.ConfigException;
-import io.holdfast.server.config.ServerConfig;
+import io.holdfast.config.AccessToken;
+import io.holdfast.config.ConfigException;
+import io.holdfast.config.ListenAddress;
+import io.holdfast.config.tls.ServerCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -39,8 +40,18 @@ public final class ListenOptions {
             throw new ConfigException((certificate == null ? "--tls-cert" : "--tls-key")
                     + " is missing; allowed: both --tls-cert and --tls-key, or none");
         }
-        ServerConfig.Tls tls = certificate == null || key == null ? null : new ServerConfig.Tls(certificate, key);
-        return new Place(ServerConfig.safeAddress(listen, token, tls, isInsecure), token, tls);
+        ServerCertificate tls = certificate == null || key == null ? null : readCertificate(certificate, key);
+        return new Place(ListenAddress.requireProtected(() -> "--listen", listen, token, tls != null || isInsecure),
+                token, tls);
+    }
+
+    private static ServerCertificate readCertificate(Path certificate, Path key) {
+        try {
+            return new ServerCertificate(certificate, key);
+        } catch (IOException e) {
+            throw new ConfigException("cannot use --tls-cert " + certificate + " with --tls-key " + key + ": "
+                    + e.getMessage() + "; allowed: a PEM certificate chain and its private key");
+        }
     }
 
     private @Nullable AccessToken token() {
@@ -55,5 +66,5 @@ public final class ListenOptions {
     }
 
     /** Where to listen, and what callers need. */
-    record Place(InetAddress address, @Nullable AccessToken token, ServerConfig.@Nullable Tls tls) {}
+    record Place(InetAddress address, @Nullable AccessToken token, @Nullable ServerCertificate tls) {}
 }

@@ -7,9 +7,9 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
+import io.holdfast.config.AccessPolicy;
+import io.holdfast.config.tls.ServerCertificate;
 import io.holdfast.move.web.ListenOptions.Place;
-import io.holdfast.server.http.Gate;
-import io.holdfast.server.tls.ServerCertificate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -44,8 +44,8 @@ public final class WebServer implements AutoCloseable {
      *
      * @param port      0 for any free one
      * @param mostBytes of the body of a request
-     * @throws io.holdfast.server.config.ConfigException if the options do not fit together
-     * @throws IOException                               if the port is taken, or the certificate cannot be read
+     * @throws io.holdfast.config.ConfigException if the options do not fit together
+     * @throws IOException                               if the port is taken
      */
     public WebServer(ListenOptions options, int port, int mostBytes, Handler handler) throws IOException {
         Place place = options.place();
@@ -53,15 +53,14 @@ public final class WebServer implements AutoCloseable {
                 .gracefulShutdownTimeout(Duration.ZERO, Duration.ofSeconds(1))
                 .service("glob:/**", (context, request) -> HttpResponse.of(request.aggregate()
                         .thenApplyAsync(whole -> answer(handler, whole), threads)))
-                .decorator(new Gate(place.token(), place.address()));
+                .decorator(new AccessDecorator(new AccessPolicy(place.token(), place.address())));
         boolean isTls = place.tls() != null;
         try {
             InetSocketAddress address = new InetSocketAddress(place.address(), port);
             if (place.tls() == null) {
                 builder.http(address);
             } else {
-                builder.https(address).tlsProvider(new ServerCertificate(place.tls().certificate(), place.tls().key()),
-                        ServerCertificate.CONFIG);
+                builder.https(address).tlsProvider(place.tls(), ServerCertificate.CONFIG);
             }
             server = builder.build();
             server.start().join();

@@ -3,8 +3,8 @@ package io.holdfast.move.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.config.ConfigException;
 import io.holdfast.move.web.WebServer.Reply;
-import io.holdfast.server.config.ConfigException;
 import io.holdfast.testkit.tls.TestAuthority;
 import java.io.IOException;
 import java.net.URI;

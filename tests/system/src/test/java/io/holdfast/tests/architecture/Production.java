@@ -27,10 +27,12 @@ final class Production implements ImportOption {
             Map.entry("log", Set.of("api", "core", "engine", "files")),
             Map.entry("store", Set.of("api", "core", "engine", "files")),
             Map.entry("raft", Set.of("core", "engine", "files")),
-            Map.entry("server", Set.of("api", "core", "wire", "rpc", "engine", "files", "log", "store", "raft")),
+            Map.entry("config", Set.of("api", "files")),
+            Map.entry("server",
+                    Set.of("api", "config", "core", "wire", "rpc", "engine", "files", "log", "store", "raft")),
             Map.entry("fence", Set.of("api")),
             Map.entry("router", Set.of("api")),
-            Map.entry("move", Set.of("api", "router", "files", "server")),
+            Map.entry("move", Set.of("api", "router", "files", "config")),
             Map.entry("processor", Set.of()),
             Map.entry("client", Set.of("api", "fence", "rpc")),
             Map.entry("redis", Set.of("api", "client", "fence", "files")),
@@ -50,7 +52,7 @@ final class Production implements ImportOption {
                     Set.of("api", "check", "move", "core", "wire", "rpc", "engine", "files", "log", "store", "server",
                             "fence",
                             "testkit",
-                            "simulator", "examples", "bench")));
+                            "config", "simulator", "examples", "bench")));
 
     @Override
     public boolean includes(Location location) {

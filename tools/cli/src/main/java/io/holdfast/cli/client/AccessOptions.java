@@ -1,6 +1,6 @@
 package io.holdfast.cli.client;
 
-import io.holdfast.server.tls.Trust;
+import io.holdfast.config.tls.Trust;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;

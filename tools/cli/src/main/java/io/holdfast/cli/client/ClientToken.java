@@ -1,8 +1,8 @@
 package io.holdfast.cli.client;
 
+import io.holdfast.config.AccessToken;
+import io.holdfast.config.ConfigException;
 import io.holdfast.files.TextFile;
-import io.holdfast.server.config.AccessToken;
-import io.holdfast.server.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Function;

@@ -2,7 +2,7 @@ package io.holdfast.cli.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.server.tls.Trust;
+import io.holdfast.config.tls.Trust;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

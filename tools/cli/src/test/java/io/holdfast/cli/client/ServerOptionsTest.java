@@ -3,7 +3,7 @@ package io.holdfast.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.server.config.AccessToken;
+import io.holdfast.config.AccessToken;
 import io.holdfast.server.testing.TestServer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

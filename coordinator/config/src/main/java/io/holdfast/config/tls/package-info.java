@@ -1,5 +1,5 @@
 /** Files with certificates and keys, and the authorities that a node or a client trusts. */
 @NullMarked
-package io.holdfast.server.tls;
+package io.holdfast.config.tls;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,10 +1,10 @@
-package io.holdfast.server.config;
+package io.holdfast.config;
 
 import java.util.List;
 import java.util.Locale;
 
 /** The unit of a whole number, and how people write it. */
-enum Unit {
+public enum Unit {
     COUNT("", "", List.of()),
     MILLIS("milliseconds", "30s", List.of(new Named("ms", 1), new Named("s", 1_000), new Named("min", 60_000),
             new Named("m", 60_000), new Named("h", 3_600_000), new Named("d", 86_400_000))),
@@ -28,12 +28,12 @@ enum Unit {
     }
 
     /** The unit of a number without a suffix; empty for plain counts. */
-    String plain() {
+    public String plain() {
         return plain;
     }
 
     /** Suffixes that may follow a number. */
-    List<String> suffixes() {
+    public List<String> suffixes() {
         return names.stream().map(Named::name).toList();
     }
 
@@ -43,7 +43,7 @@ enum Unit {
      * @throws NumberFormatException if it is none
      * @throws ArithmeticException   if it is out of any range
      */
-    long read(String text) {
+    public long read(String text) {
         String number = text.strip();
         if (number.startsWith("0x")) {
             return Long.parseLong(number.substring(2).replace("_", ""), 16);
@@ -69,7 +69,7 @@ enum Unit {
     }
 
     /** The shortest form in which the number may be written. */
-    String show(long number) {
+    public String show(long number) {
         Named largest = new Named("", 1);
         for (Named unit : names) {
             if (unit.factor > largest.factor && number != 0 && number % unit.factor == 0) {
@@ -84,7 +84,7 @@ enum Unit {
     }
 
     /** Forms that are allowed besides plain numbers; empty for none. */
-    String alsoAllowed() {
+    public String alsoAllowed() {
         return names.isEmpty()
                 ? ""
                 : " (" + plain + "), or one with a unit, for example " + example + "; units: "

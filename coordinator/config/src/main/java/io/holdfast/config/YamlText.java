@@ -1,4 +1,4 @@
-package io.holdfast.server.config;
+package io.holdfast.config;
 
 import io.holdfast.files.TextFile;
 import java.io.IOException;
@@ -81,7 +81,7 @@ public final class YamlText {
     }
 
     /** File and line of a part of the document. */
-    String where(Node node) {
+    public String where(Node node) {
         return name + " line " + (node.getStartMark().getLine() + 1);
     }
 

@@ -1,4 +1,4 @@
-package io.holdfast.server.config;
+package io.holdfast.config;
 
 import io.holdfast.api.ContextSignature;
 import java.nio.charset.StandardCharsets;

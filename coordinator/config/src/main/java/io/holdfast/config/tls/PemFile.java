@@ -1,4 +1,4 @@
-package io.holdfast.server.tls;
+package io.holdfast.config.tls;
 
 import io.holdfast.files.TextFile;
 import java.io.ByteArrayInputStream;

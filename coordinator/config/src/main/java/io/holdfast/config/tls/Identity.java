@@ -1,4 +1,4 @@
-package io.holdfast.server.tls;
+package io.holdfast.config.tls;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

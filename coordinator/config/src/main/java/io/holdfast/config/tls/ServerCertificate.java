@@ -1,4 +1,4 @@
-package io.holdfast.server.tls;
+package io.holdfast.config.tls;
 
 import com.linecorp.armeria.common.TlsKeyPair;
 import com.linecorp.armeria.common.TlsProvider;

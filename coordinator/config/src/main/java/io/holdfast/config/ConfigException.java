@@ -1,4 +1,4 @@
-package io.holdfast.server.config;
+package io.holdfast.config;
 
 import org.jspecify.annotations.Nullable;
 
@@ -8,19 +8,20 @@ public final class ConfigException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private static final int SHOWN_CHARS = 200;
 
-    private final @Nullable Setting setting;
+    private final transient @Nullable ConfigKey setting;
 
     public ConfigException(String message) {
         this(message, null);
     }
 
     /** @param setting the wrong setting; null if there is none, or the message names it already */
-    ConfigException(String message, @Nullable Setting setting) {
+    public ConfigException(String message, @Nullable ConfigKey setting) {
         super(message);
         this.setting = setting;
     }
 
-    static ConfigException of(Setting setting, Object value, String allowed) {
+    /** Creates the error for a value that {@code setting} does not accept. */
+    public static ConfigException of(ConfigKey setting, Object value, String allowed) {
         String text = String.valueOf(value);
         return new ConfigException(
                 setting.key() + "=" + (text.length() > SHOWN_CHARS ? text.substring(0, SHOWN_CHARS) + "..." : text)
@@ -29,13 +30,7 @@ public final class ConfigException extends RuntimeException {
     }
 
     /** The wrong setting; null if it is not known. */
-    @Nullable
-    Setting setting() {
+    public @Nullable ConfigKey setting() {
         return setting;
-    }
-
-    /** The same error, assigned to a setting. */
-    ConfigException about(Setting which) {
-        return new ConfigException(String.valueOf(getMessage()), which);
     }
 }
