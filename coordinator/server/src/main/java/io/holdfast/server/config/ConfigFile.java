@@ -6,6 +6,7 @@ import io.holdfast.files.TextFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,8 @@ final class ConfigFile {
 
     private final YamlText file;
     private final Map<Setting, Given> settings = new EnumMap<>(Setting.class);
+    /** The location of each key as written, so that an alias does not count as a duplicate. */
+    private final Map<String, String> locations = new HashMap<>();
 
     private ConfigFile(YamlText file) {
         this.file = file;
@@ -88,9 +91,18 @@ final class ConfigFile {
         } catch (ConfigException e) {
             throw at(name, String.valueOf(e.getMessage()));
         }
-        Given before = settings.put(setting, new Given(values(name, setting, value), file.where(name)));
-        if (before != null) {
-            throw at(name, key + " is given twice, first at " + before.from() + "; allowed: once");
+        String where = file.where(name);
+        String first = locations.put(key, where);
+        if (first != null) {
+            throw at(name, key + " is given twice, first at " + first + "; allowed: once");
+        }
+        // Validation errors name the primary key, so the location adds the alias that the user wrote.
+        Given given = new Given(values(name, setting, value),
+                key.equals(setting.key()) ? where : where + " (" + key + ")");
+        Given other = settings.put(setting, given);
+        if (other != null && !other.values().equals(given.values())) {
+            throw at(name, key + " conflicts with the value at " + other.from()
+                    + ": both keys name the same setting; keep only " + setting.key());
         }
     }
 

@@ -117,8 +117,8 @@ public final class ConfigLoader {
     }
 
     private WorkersConfig workers() {
-        return new WorkersConfig(flag(Setting.WORKERS_REQUIRED), (int) number(Setting.WORKERS_LOCAL_LEAST),
-                (int) number(Setting.WORKERS_LOCAL_MOST), (int) number(Setting.WORKERS_LOCAL_SLOTS),
+        return new WorkersConfig(flag(Setting.WORKERS_REQUIRED), (int) number(Setting.WORKERS_LOCAL_MIN),
+                (int) number(Setting.WORKERS_LOCAL_MAX), (int) number(Setting.WORKERS_LOCAL_SLOTS),
                 flag(Setting.PAUSED));
     }
 

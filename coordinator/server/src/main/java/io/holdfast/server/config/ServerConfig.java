@@ -60,7 +60,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
             requireFit(cluster, listen, port, tls, insecure);
         }
         if (workers.startsLocal() && tls != null) {
-            throw ConfigException.of(Setting.WORKERS_LOCAL_MOST, workers.mostLocal(),
+            throw ConfigException.of(Setting.WORKERS_LOCAL_MAX, workers.mostLocal(),
                     "0 as long as tls.certificate is configured: workers that the server starts connect without TLS");
         }
         ListenAddress.requireProtected(Setting.LISTEN, listen, token, tls != null || insecure);

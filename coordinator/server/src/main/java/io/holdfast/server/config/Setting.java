@@ -91,17 +91,18 @@ public enum Setting implements ConfigKey {
             "Certificates of an authority that signs for the nodes of this group only."),
     WORKERS_REQUIRED("workers.required", new Form.Flag(),
             "Leaves all calls to workers. Otherwise the server makes the calls itself while no worker is connected."),
-    WORKERS_LOCAL_LEAST("workers.local.least", Form.count(0, 0, WorkersConfig.MOST),
+    WORKERS_LOCAL_MIN("workers.local.min", Form.count(0, 0, WorkersConfig.MOST),
             "Workers that the server always runs, as separate processes."),
     WORKERS_LOCAL_SLOTS("workers.local.slots", Form.count(WorkersConfig.DEFAULT_SLOTS, 1, 4_096),
             "Calls that each of these workers makes at the same time."),
-    WORKERS_LOCAL_MOST("workers.local.most", Form.count(0, 0, WorkersConfig.MOST),
+    WORKERS_LOCAL_MAX("workers.local.max", Form.count(0, 0, WorkersConfig.MOST),
             "Largest number of workers that the server runs. 0 for none.");
 
     private static final int SUGGESTIONS = 3;
 
     /** Keys of earlier releases, which stay valid, with their present names. */
-    static final Map<String, String> EARLIER_KEYS = Map.of("store.cutBytes", "store.snapshotBytes");
+    static final Map<String, String> EARLIER_KEYS = Map.of("store.cutBytes", "store.snapshotBytes",
+            "workers.local.least", "workers.local.min", "workers.local.most", "workers.local.max");
 
     private final String key;
     private final Form form;

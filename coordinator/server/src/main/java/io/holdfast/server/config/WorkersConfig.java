@@ -20,17 +20,17 @@ public record WorkersConfig(boolean required, int leastLocal, int mostLocal, int
     static final int MOST = 64;
 
     public WorkersConfig {
-        Setting.WORKERS_LOCAL_MOST.check(mostLocal);
+        Setting.WORKERS_LOCAL_MAX.check(mostLocal);
         Setting.WORKERS_LOCAL_SLOTS.check(localSlots);
         if (mostLocal > 0 && leastLocal == 0 && !required) {
-            throw ConfigException.of(Setting.WORKERS_LOCAL_LEAST, leastLocal, "at least 1 unless "
+            throw ConfigException.of(Setting.WORKERS_LOCAL_MIN, leastLocal, "at least 1 unless "
                     + Setting.WORKERS_REQUIRED.key()
                     + " is set: without a worker the server makes the calls itself, and no worker"
                     + " would ever be started");
         }
         if (leastLocal < 0 || leastLocal > mostLocal) {
-            throw ConfigException.of(Setting.WORKERS_LOCAL_LEAST, leastLocal,
-                    "0 to " + Setting.WORKERS_LOCAL_MOST.key() + ", which is " + mostLocal);
+            throw ConfigException.of(Setting.WORKERS_LOCAL_MIN, leastLocal,
+                    "0 to " + Setting.WORKERS_LOCAL_MAX.key() + ", which is " + mostLocal);
         }
     }
 

@@ -34,7 +34,29 @@ class ConfigLoaderTest {
     void keysOfEarlierReleasesGoOnWorking() throws Exception {
         assertThat(load("store:\n  cutBytes: 70000\n", Map.of()).snapshots().snapshotBytes()).isEqualTo(70_000);
         assertThatThrownBy(() -> load("store:\n  cutBytes: 70000\n  snapshotBytes: 80000\n", Map.of()))
-                .hasMessageContaining("is given twice");
+                .hasMessageContaining("keep only store.snapshotBytes");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"min: 2, max: 8", "least: 2, most: 8", "least: 2, max: 8",
+            "min: 2, least: 2, most: 8, max: 8"})
+    void workerLimitsAcceptPrimaryKeysAndAliases(String keys) throws IOException {
+        assertThat(load("workers.local: {" + keys + "}", Map.of()).workers())
+                .isEqualTo(new WorkersConfig(false, 2, 8, WorkersConfig.DEFAULT_SLOTS, false));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"min, least", "least, min", "max, most", "most, max"})
+    void aliasWithADifferentValueIsRejected(String first, String second) {
+        assertThatThrownBy(() -> load("workers.local:\n  " + first + ": 2\n  " + second + ": 3\n", Map.of()))
+                .isInstanceOf(ConfigException.class).hasMessageContainingAll("conflicts", "line 2", "line 3",
+                        "workers.local." + first, "workers.local." + second);
+    }
+
+    @Test
+    void invalidValueOfAnAliasNamesTheAlias() {
+        assertThatThrownBy(() -> load("workers.local.most: 65", Map.of()))
+                .hasMessageContainingAll("line 1 (workers.local.most)", "workers.local.max=65");
     }
 
     @Test

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -40,32 +40,42 @@ class ConfigurationPageTest {
     private static final String ABOUT = """
             # Configuration
 
-            Generated from the settings (`Setting` in the server) by `ConfigurationPageTest`, which fails if the two differ. To write it
-            anew: `%s`.
+            <!-- Generated from Setting. To update: %s -->
 
-            `./holdfast server --config FILE` reads a YAML file. Every setting has a default, so the file may be missing. An option of the
-            command line, or a variable of the environment, replaces the value of the file.
+            `./holdfast server --config FILE` reads its settings from a YAML file. Every setting has a default, so the file is optional.
+            Command-line options and environment variables take precedence over the file.
 
             ```yaml
             %s```
 
-            ## How values are written
+            ## Value formats
 
-            - *Numbers* are whole: `20000`, `20_000`.
-            - *Times* are in milliseconds, or have a unit: %s (`30s`).
-            - *Sizes* are in bytes, or have a unit: %s (`32MiB`). MB is 1,000,000 bytes, MiB is 1,048,576.
-            - *Yes and no* are `true` and `false`.
-            - *Paths* are written out: `~` and variables are not replaced. A relative path starts at the working directory of the server.
-            - *Lists* have one value on each line, or stand in brackets: `[10.0.1.0/24, payment.internal]`.
-            - A key may also be written with dots: `limits.maxBranches: 500`.
+            - *Numbers* are integers: `20000` or `20_000`.
+            - *Durations* are in milliseconds unless they have a unit, as in `30s`. The units are %s.
+            - *Sizes* are in bytes unless they have a unit, as in `32MiB`. The units are %s.
+              1 MB is 1,000,000 bytes and 1 MiB is 1,048,576 bytes.
+            - *Booleans* are `true` or `false`.
+            - *Paths* are literal: `~` and variables are not expanded. Relative paths are resolved against the server's working directory.
+            - *Lists* use either YAML style: one item per line, or `[10.0.1.0/24, payment.internal]`.
+            - *Nested keys* can also be written with dots: `limits.maxBranches: 500`.
 
-            Anything unknown, given twice or out of its range is refused: the server names file, line, key and what is allowed, and ends with
-            exit code 2.
+            If a key is unknown or duplicated, or a value is out of range, the server exits with code 2. The error message names the file,
+            the line, the key and the allowed values.
 
             ## Settings
 
-            | key | default | unit | allowed | option or variable | meaning |
+            | Key | Default | Unit | Allowed values | Option or variable | Description |
             |---|---|---|---|---|---|
+            """;
+
+    private static final String ALIASES = """
+
+            ## Aliases
+
+            These older keys are still accepted. Setting a key and its alias to different values is an error.
+
+            | Alias | Key |
+            |---|---|
             """;
 
     @TempDir
@@ -114,11 +124,9 @@ class ConfigurationPageTest {
                     .append(allowed(setting.form())).append(" | ").append(code(setting.instead())).append(" | ")
                     .append(setting.meaning()).append(" |\n");
         }
-        page.append("\nKeys of earlier releases go on working: ")
-                .append(Setting.EARLIER_KEYS.entrySet().stream()
-                        .map(renamed -> code(renamed.getKey()) + " is " + code(renamed.getValue()))
-                        .collect(Collectors.joining(", ")))
-                .append(".\n");
+        page.append(ALIASES);
+        new TreeMap<>(Setting.EARLIER_KEYS)
+                .forEach((alias, key) -> page.append("| " + code(alias) + " | " + code(key) + " |\n"));
         return page.toString();
     }
 

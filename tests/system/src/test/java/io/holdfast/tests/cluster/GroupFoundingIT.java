@@ -239,7 +239,7 @@ class GroupFoundingIT {
 
     private void restore(Path backup, int node) throws Exception {
         Path data = directory.resolve("n" + node);
-        ok("store", "restore", "--group", "--from", backup.toString(), "--data", data.toString());
+        ok("store", "restore", "--cluster", "--from", backup.toString(), "--data", data.toString());
         assertThat(Files.exists(data.resolve("foundation"))).isTrue();
     }
 

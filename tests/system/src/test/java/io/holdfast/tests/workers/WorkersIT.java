@@ -176,7 +176,7 @@ class WorkersIT {
             Eventually.pass(much.get() ? 2_500 : 5);
             return 200;
         });
-                ServerProcess server = server("  required: true\n  local:\n    least: 2\n    most: 8\n    slots: 16\n");
+                ServerProcess server = server("  required: true\n  local:\n    min: 2\n    max: 8\n    slots: 16\n");
                 ApiWire wire = new ApiWire(server.url())) {
             server.awaitListening();
             Eventually.holds("two workers have come", LIMIT, () -> Scrape.value(server, "holdfast_workers") == 2);
