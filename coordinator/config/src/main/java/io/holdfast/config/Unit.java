@@ -1,13 +1,14 @@
 package io.holdfast.config;
 
+import io.holdfast.api.internal.Durations;
 import java.util.List;
 import java.util.Locale;
 
 /** The unit of a whole number, and how people write it. */
 public enum Unit {
     COUNT("", "", List.of()),
-    MILLIS("milliseconds", "30s", List.of(new Named("ms", 1), new Named("s", 1_000), new Named("min", 60_000),
-            new Named("m", 60_000), new Named("h", 3_600_000), new Named("d", 86_400_000))),
+    MILLIS("milliseconds", "30s",
+            Durations.UNITS.stream().map(unit -> new Named(unit.suffix(), unit.millis())).toList()),
     BYTES("bytes", "32MiB", List.of(new Named("B", 1), new Named("kB", 1_000), new Named("KiB", 1L << 10),
             new Named("MB", 1_000_000), new Named("MiB", 1L << 20), new Named("GB", 1_000_000_000),
             new Named("GiB", 1L << 30), new Named("TB", 1_000_000_000_000L), new Named("TiB", 1L << 40)));
@@ -55,6 +56,9 @@ public enum Unit {
         while (end > 0 && Character.isLetter(number.charAt(end - 1))) {
             end--;
         }
+        if (this == MILLIS && end < number.length()) {
+            return Durations.parseMillis(number);
+        }
         return Math.multiplyExact(Long.parseLong(number.substring(0, end).stripTrailing().replace("_", "")),
                 factor(number.substring(end)));
     }
@@ -63,8 +67,8 @@ public enum Unit {
         if (name.isEmpty()) {
             return 1;
         }
-        // Case does not matter for bytes, as bits are never meant. For times it does: M is a month to some people and a minute to others.
-        return names.stream().filter(unit -> this == BYTES ? unit.name.equalsIgnoreCase(name) : unit.name.equals(name))
+        // Case does not matter for bytes, as bits are never meant.
+        return names.stream().filter(unit -> unit.name.equalsIgnoreCase(name))
                 .findFirst().orElseThrow(() -> new NumberFormatException(name)).factor;
     }
 

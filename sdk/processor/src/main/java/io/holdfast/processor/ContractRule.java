@@ -1,11 +1,12 @@
 package io.holdfast.processor;
 
+import io.holdfast.api.internal.Durations;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import javax.lang.model.element.AnnotationMirror;
 import javax.lang.model.element.Element;
@@ -27,7 +28,7 @@ final class ContractRule implements TypeRule {
 
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9.-]{0,63}");
     /** The longest call that the coordinator accepts. */
-    private static final long MAX_TIMEOUT_MILLIS = TimeUnit.HOURS.toMillis(1);
+    private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
     private final Elements elements;
     private final Types types;
@@ -89,8 +90,12 @@ final class ContractRule implements TypeRule {
             }
         }
         String timeout = Annotations.member(branch, "timeout");
-        if (timeout != null && !Time.isWithin(timeout, MAX_TIMEOUT_MILLIS)) {
-            report.at(type, Time.hasUnit(timeout) ? Message.C18_RANGE : Message.C18, timeout);
+        if (timeout != null) {
+            try {
+                Durations.parse("timeout", timeout, MAX_TIMEOUT);
+            } catch (IllegalArgumentException e) {
+                report.at(type, Message.C18, String.valueOf(e.getMessage()));
+            }
         }
     }
 

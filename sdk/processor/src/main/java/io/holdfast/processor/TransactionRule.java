@@ -1,7 +1,8 @@
 package io.holdfast.processor;
 
+import io.holdfast.api.internal.Durations;
+import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import javax.lang.model.element.AnnotationMirror;
 import javax.lang.model.element.ExecutableElement;
 import javax.lang.model.element.Modifier;
@@ -12,7 +13,7 @@ import javax.lang.model.util.ElementFilter;
 final class TransactionRule implements TypeRule {
 
     /** The longest deadline that the coordinator accepts. */
-    private static final long MAX_DEADLINE_MILLIS = TimeUnit.DAYS.toMillis(366);
+    private static final Duration MAX_DEADLINE = Duration.ofDays(366);
 
     private final Report report;
 
@@ -66,8 +67,12 @@ final class TransactionRule implements TypeRule {
 
     private void checkDeadline(ExecutableElement method, AnnotationMirror transaction) {
         String deadline = Annotations.member(transaction, "deadline");
-        if (deadline != null && !deadline.isEmpty() && !Time.isWithin(deadline, MAX_DEADLINE_MILLIS)) {
-            report.at(method, Time.hasUnit(deadline) ? Message.T09_RANGE : Message.T09, deadline);
+        if (deadline != null && !deadline.isEmpty()) {
+            try {
+                Durations.parse("deadline", deadline, MAX_DEADLINE);
+            } catch (IllegalArgumentException e) {
+                report.at(method, Message.T09, String.valueOf(e.getMessage()));
+            }
         }
     }
 }

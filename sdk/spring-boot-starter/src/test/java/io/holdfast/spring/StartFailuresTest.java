@@ -274,7 +274,7 @@ class StartFailuresTest {
         FailureAnalysis analysis = analysis(HasMistakes.class);
         assertThat(analysis.getDescription())
                 .contains("[holdfast T05] pay is also @Transactional: what it writes would stay")
-                .contains("[holdfast T09] deadline \"30\" has no unit. Write 500ms, 3s, 2m, 1h or 1d");
+                .contains("[holdfast T09] deadline \"30\" has no unit. Use an integer and a unit, such as 500ms, 3s, 5min, 1h or 1d");
         assertThat(analysis.getAction()).contains("\nholdfast.checks=T0");
         assertThat(analysis(HasMistakes.class, "holdfast.checks=T05").getDescription()).doesNotContain("T05");
         start(HasMistakes.class, "holdfast.checks=T05,T09").close();

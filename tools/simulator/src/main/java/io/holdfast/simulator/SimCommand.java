@@ -1,5 +1,6 @@
 package io.holdfast.simulator;
 
+import io.holdfast.api.internal.Durations;
 import io.holdfast.simulator.SimOptions.Topology;
 import io.holdfast.simulator.SimOptions.Workers;
 import java.io.IOException;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,7 +36,8 @@ public final class SimCommand implements Callable<Integer> {
     private static final int MAX_THREADS = 256;
     private static final int SHRINK_RUNS = 600;
     private static final long PROGRESS_MILLIS = 5_000;
-    private static final Pattern DURATION = Pattern.compile("([1-9]\\d{0,6})(s|m|h)");
+    /** The run is timed in nanoseconds. */
+    private static final Duration MAX_DURATION = Duration.ofDays(Duration.ofNanos(Long.MAX_VALUE).toDays());
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -241,16 +241,11 @@ public final class SimCommand implements Callable<Integer> {
     }
 
     private Duration parse(String text) {
-        Matcher parts = DURATION.matcher(text);
-        if (!parts.matches()) {
-            throw wrong("--for=" + text + ", allowed: a number and s, m or h, for example 10m");
+        try {
+            return Durations.parse("--for", text, MAX_DURATION);
+        } catch (IllegalArgumentException e) {
+            throw wrong(String.valueOf(e.getMessage()));
         }
-        long number = Long.parseLong(parts.group(1));
-        return switch (parts.group(2)) {
-            case "s" -> Duration.ofSeconds(number);
-            case "m" -> Duration.ofMinutes(number);
-            default -> Duration.ofHours(number);
-        };
     }
 
     private void refuse(String option, @Nullable Object value, String other) {

@@ -3,6 +3,7 @@ package io.holdfast.server.api;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
 import io.holdfast.api.State;
+import io.holdfast.api.internal.Durations;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.Transaction;
@@ -124,7 +125,7 @@ public final class Diagnosis {
             return transaction.heartbeatAtMillis() == 0
                     ? "Its caller has not decided yet."
                     : "Its caller has not decided yet, and sent its last heartbeat "
-                            + Spans.text(nowMillis - transaction.heartbeatAtMillis()) + " ago.";
+                            + Durations.describe(nowMillis - transaction.heartbeatAtMillis()) + " ago.";
         }
         PendingCall worst = worst();
         return worst == null ? "The server is recording an answer." : waitsFor(worst) + others() + ".";
@@ -156,7 +157,7 @@ public final class Diagnosis {
         }
         if (call.lastError().isEmpty()) {
             return call.inFlight()
-                    ? what + " has been in progress for " + Spans.text(call.lastAttemptAgoMillis())
+                    ? what + " has been in progress for " + Durations.describe(call.lastAttemptAgoMillis())
                     : what + " was called and has not been answered yet";
         }
         return what + " is not done after " + counted(call.attempts(), "attempt", "attempts") + "; the last error was: "
@@ -185,7 +186,7 @@ public final class Diagnosis {
                     + ".";
         }
         return name(Objects.requireNonNull(transaction.state().operation())) + " is called " + nextAttempt()
-                + ", then repeated with pauses of at most " + Spans.text(transaction.terms().policy().retryCapMillis())
+                + ", then repeated with pauses of at most " + Durations.describe(transaction.terms().policy().retryCapMillis())
                 + " until it is answered" + (transaction.state() == State.RUNNING
                         ? runningEnds()
                         : "; the decision stands")
@@ -197,7 +198,7 @@ public final class Diagnosis {
                 ? ", the coordinator decides to cancel, but calls no participant until an operator resumes the transaction."
                 : ", the coordinator cancels the transaction and calls Cancel for every branch.";
         return hasDeadline()
-                ? "If its caller does not decide within " + Spans.text(deadlineInMillis()) + then
+                ? "If its caller does not decide within " + Durations.describe(deadlineInMillis()) + then
                 : "The transaction waits for its caller forever.";
     }
 
@@ -207,7 +208,7 @@ public final class Diagnosis {
         if (calls.stream().anyMatch(PendingCall::waitsForRoom)) {
             return "as soon as a worker has a free slot";
         }
-        return underWay || next == 0 ? "now" : "again in " + Spans.text(next);
+        return underWay || next == 0 ? "now" : "again in " + Durations.describe(next);
     }
 
     private String runningEnds() {
@@ -216,7 +217,7 @@ public final class Diagnosis {
     }
 
     private String deadlineStillDecides() {
-        return hasDeadline() ? "; in " + Spans.text(deadlineInMillis()) + " its deadline makes it compensate" : "";
+        return hasDeadline() ? "; in " + Durations.describe(deadlineInMillis()) + " its deadline makes it compensate" : "";
     }
 
     private boolean hasDeadline() {

@@ -33,7 +33,7 @@ final class Production implements ImportOption {
             Map.entry("fence", Set.of("api")),
             Map.entry("router", Set.of("api")),
             Map.entry("move", Set.of("api", "router", "files", "config")),
-            Map.entry("processor", Set.of()),
+            Map.entry("processor", Set.of("api")),
             Map.entry("client", Set.of("api", "fence", "rpc")),
             Map.entry("redis", Set.of("api", "client", "fence", "files")),
             Map.entry("embedded", Set.of("api", "client", "core", "engine", "log", "store")),

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import io.holdfast.api.internal.Durations;
 import io.holdfast.cli.client.Json;
 import io.holdfast.cli.client.TerminalText;
-import io.holdfast.server.api.Spans;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,7 +79,7 @@ final class Words {
     }
 
     static String span(Duration duration) {
-        return Spans.text(duration.toMillis());
+        return Durations.describe(duration.toMillis());
     }
 
     private static @Nullable Instant time(String text) {
