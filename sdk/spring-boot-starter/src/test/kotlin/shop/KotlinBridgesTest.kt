@@ -1,7 +1,7 @@
 package shop
 
 import io.holdfast.api.GlobalTransaction
-import io.holdfast.client.CurrentScope
+import io.holdfast.client.internal.propagation.CurrentScope
 import io.holdfast.spring.HoldfastAutoConfiguration
 import org.assertj.core.api.Assertions.assertThat
 import org.junit.jupiter.api.Test

@@ -1,6 +1,6 @@
 package shop
 
-import io.holdfast.client.CurrentScope
+import io.holdfast.client.internal.propagation.CurrentScope
 import io.holdfast.client.Holdfast
 import io.holdfast.client.TransactionContext
 import io.holdfast.spring.HoldfastAutoConfiguration

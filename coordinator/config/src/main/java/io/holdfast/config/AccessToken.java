@@ -1,6 +1,6 @@
 package io.holdfast.config;
 
-import io.holdfast.api.ContextSignature;
+import io.holdfast.api.internal.ContextSignature;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;

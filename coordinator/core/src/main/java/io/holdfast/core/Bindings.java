@@ -1,7 +1,7 @@
 package io.holdfast.core;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Branch.Progress;
 
 /**

@@ -1,7 +1,7 @@
 package io.holdfast.core;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Operation;
+import io.holdfast.api.internal.BranchAddress;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,10 @@
 package io.holdfast.core;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
+import io.holdfast.api.internal.BranchAddress;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.holdfast.engine;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.State;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Text;
 import io.holdfast.core.Transaction;

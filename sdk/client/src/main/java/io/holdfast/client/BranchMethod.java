@@ -1,6 +1,10 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Operation;
+import io.holdfast.client.internal.caller.Capture;
+import io.holdfast.client.internal.caller.Selection;
+import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.payload.Payloads;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.function.Consumer;

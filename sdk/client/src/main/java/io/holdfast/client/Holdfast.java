@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.fence.Fence;
 import java.util.Map;
 
@@ -13,7 +14,7 @@ public interface Holdfast extends AutoCloseable {
      * @throws IllegalArgumentException if a setting is unknown or wrong; the message names it
      */
     static Holdfast connect(Map<String, String> settings) {
-        return Client.connect(settings);
+        return ClientRuntime.connect(settings);
     }
 
     /** Plans a transaction of holds. */

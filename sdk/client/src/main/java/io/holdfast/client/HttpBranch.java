@@ -1,8 +1,8 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Operation;
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -1,6 +1,12 @@
 package io.holdfast.client;
 
 import io.holdfast.api.NoTransactionException;
+import io.holdfast.client.internal.caller.BodyScope;
+import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.propagation.Coroutines;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
+import io.holdfast.client.internal.propagation.OutsideScope;
+import io.holdfast.client.internal.propagation.Scope;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -60,12 +66,12 @@ public interface TransactionContext {
      * @param status returns the HTTP status of a response
      */
     default <R> R send(Request<R> request, ToIntFunction<? super R> status) throws Exception {
-        Outgoing outgoing = Outgoing.begin(this);
+        OutgoingRequest outgoing = OutgoingRequest.begin(this);
         if (outgoing == null) {
             return request.send(Map.of());
         }
         try {
-            R response = request.send(Map.of(Outgoing.headerName(), outgoing.header()));
+            R response = request.send(Map.of(OutgoingRequest.headerName(), outgoing.header()));
             outgoing.answered(status.applyAsInt(response));
             return response;
         } catch (Throwable e) {

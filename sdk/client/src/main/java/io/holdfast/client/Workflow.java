@@ -2,8 +2,12 @@ package io.holdfast.client;
 
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.RejectedException;
+import io.holdfast.client.internal.caller.Outcomes;
+import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.propagation.Scope;
+import io.holdfast.client.internal.workflow.WorkflowStep;
 import io.holdfast.fence.Fence;
-import io.holdfast.fence.RecordedSteps;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -68,32 +72,6 @@ public final class Workflow {
             work.run();
             return Outcomes.nothing();
         };
-    }
-
-    /** @throws IllegalStateException if this thread runs a workflow, and no step of it */
-    static void requireStep(String what) {
-        if (RecordedSteps.isBetweenSteps()) {
-            throw new IllegalStateException(
-                    what + " between the steps of a workflow, which would repeat it in each run."
-                            + " Write it into a step, and let a Saga start() there");
-        }
-    }
-
-    /** Ends this run if it is between steps, so that an action which catches the exception of a pending outcome cannot act on it. */
-    static void waitBetweenSteps() {
-        RecordedSteps steps = RecordedSteps.current();
-        if (steps != null && RecordedSteps.isBetweenSteps() && !steps.takesBack()) {
-            steps.endWith(new OngoingException(steps.askAgain()));
-        }
-    }
-
-    /** @throws IllegalStateException if this thread runs a workflow, also in a step: its database transaction is open */
-    static void refuse(String what) {
-        if (RecordedSteps.current() != null) {
-            throw new IllegalStateException(
-                    what + " cannot begin in a workflow, where a crash would cancel it. Let a step"
-                            + " start() a Saga, whose action can run it");
-        }
     }
 
     private static <T extends @Nullable Object> T record(String name, Class<T> type, Callable<T> work,

@@ -3,8 +3,8 @@ package io.holdfast.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Operation;
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

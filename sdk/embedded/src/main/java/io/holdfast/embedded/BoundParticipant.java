@@ -1,13 +1,13 @@
 package io.holdfast.embedded;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Operation;
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
-import io.holdfast.client.link.Link;
-import io.holdfast.client.link.NoAnswerException;
-import io.holdfast.client.link.Participant;
-import io.holdfast.client.link.RefusedException;
+import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.NoAnswerException;
+import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.link.RefusedException;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.holdfast.embedded;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Operation;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.client.HttpBranch;
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
-import io.holdfast.client.link.Participant;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Participant;
 import io.holdfast.engine.Participants;
 import io.holdfast.engine.PhaseOneSlots;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.holdfast.embedded;
 
-import io.holdfast.client.link.Link;
-import io.holdfast.client.link.LinkProvider;
+import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.LinkProvider;
 import io.holdfast.embedded.StorageProvider.Storage;
 import io.holdfast.engine.Clock;
 import io.holdfast.engine.Engine;

@@ -1,5 +1,14 @@
 package io.holdfast.fence;
 
+import io.holdfast.fence.internal.BarrierTable;
+import io.holdfast.fence.internal.FenceDatabase;
+import io.holdfast.fence.internal.FenceTable;
+import io.holdfast.fence.internal.IntentFence;
+import io.holdfast.fence.internal.OpenFence;
+import io.holdfast.fence.internal.SqlIntentRows;
+import io.holdfast.fence.internal.TransactionalFence;
+import io.holdfast.fence.internal.workflow.StepFence;
+import io.holdfast.fence.internal.workflow.StepTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

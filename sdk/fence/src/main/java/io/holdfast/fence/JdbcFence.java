@@ -1,5 +1,12 @@
 package io.holdfast.fence;
 
+import io.holdfast.fence.internal.BranchState;
+import io.holdfast.fence.internal.CommitVerification;
+import io.holdfast.fence.internal.FenceTable;
+import io.holdfast.fence.internal.Mark;
+import io.holdfast.fence.internal.OwnTransactions;
+import io.holdfast.fence.internal.SqlErrors;
+import io.holdfast.fence.internal.Transition;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;

@@ -1,5 +1,7 @@
 package io.holdfast.fence;
 
+import io.holdfast.fence.internal.BoundTransaction;
+import io.holdfast.fence.internal.JoinedConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;

@@ -12,24 +12,26 @@ public final class MissingFenceTableException extends IllegalStateException {
     private final String createSql;
     private final boolean isSharded;
 
-    MissingFenceTableException(String table, List<String> statements, @Nullable Throwable cause) {
-        this(table, "is missing. Create it with the statements below, or allow the fence to create it"
-                + " (holdfast.fence.create=always, or FenceSettings.withCreate for a Fence of your own)", statements,
-                cause, false);
-    }
-
-    private MissingFenceTableException(String table, String advice, List<String> statements,
-            @Nullable Throwable cause, boolean isSharded) {
-        super("the table " + table + " " + advice + ":\n\n" + script(statements), cause);
+    /**
+     * Creates an exception whose message includes the DDL of the table.
+     *
+     * @param statements the statements that create the table
+     * @param isSharded  see {@link #isSharded}
+     */
+    public MissingFenceTableException(String table, List<String> statements, boolean isSharded,
+            @Nullable Throwable cause) {
+        super("the table " + table + " " + advice(isSharded) + ":\n\n" + script(statements), cause);
         this.table = table;
         this.isSharded = isSharded;
         createSql = script(statements);
     }
 
-    /** It is never created there: it may exist on a shard already, and a second one would hide its rows. */
-    static MissingFenceTableException behindShardingSphere(String table, List<String> statements, Throwable cause) {
-        return new MissingFenceTableException(table, "is unknown to ShardingSphere. List it in the rule !SINGLE, and"
-                + " create it directly on one shard", statements, cause, true);
+    /** The table is never created behind ShardingSphere: it may exist on a shard already, and a second one would hide its rows. */
+    private static String advice(boolean isSharded) {
+        return isSharded
+                ? "is unknown to ShardingSphere. List it in the rule !SINGLE, and create it directly on one shard"
+                : "is missing. Create it with the statements below, or allow the fence to create it"
+                        + " (holdfast.fence.create=always, or FenceSettings.withCreate for a Fence of your own)";
     }
 
     private static String script(List<String> statements) {

@@ -1,9 +1,7 @@
 package io.holdfast.fence;
 
+import io.holdfast.fence.internal.TransactionSources;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tells {@link Fence#clean} which global transactions are still open. The age of a row does not: a Saga may wait for months, and may then
@@ -40,49 +38,11 @@ public final class OpenTransactions {
         void close();
     }
 
-    private static final Map<Object, Source> SOURCES = new ConcurrentHashMap<>();
-
     private OpenTransactions() {
     }
 
     /** Adds a source. Rows are deleted only if no source reports their transaction as open. */
     public static Registration register(Source source) {
-        // The key has an identity of its own, whatever the source takes for equal.
-        Object key = new Object();
-        SOURCES.put(key, source);
-        return () -> SOURCES.remove(key);
-    }
-
-    static boolean isOlderThan(String gid, Duration age) throws Exception {
-        for (Source source : SOURCES.values()) {
-            if (source.isOlderThan(gid, age)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    static boolean isYoungerThan(String gid, Duration age) throws Exception {
-        for (Source source : SOURCES.values()) {
-            if (source.isYoungerThan(gid, age)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    static boolean hasSource() {
-        return !SOURCES.isEmpty();
-    }
-
-    /** Without a source, any transaction may be open. */
-    static boolean mayBeOpen(String gid) throws Exception {
-        List<Source> sources = List.copyOf(SOURCES.values());
-        for (Source source : sources) {
-            if (source.isOpen(gid)) {
-                return true;
-            }
-        }
-        return sources.isEmpty();
+        return TransactionSources.register(source);
     }
 }

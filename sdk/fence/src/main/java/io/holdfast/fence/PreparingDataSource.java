@@ -1,5 +1,8 @@
 package io.holdfast.fence;
 
+import io.holdfast.fence.internal.OwnTransactions;
+import io.holdfast.fence.internal.xa.PreparingConnection;
+import io.holdfast.fence.internal.xa.XaTry;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.Callable;

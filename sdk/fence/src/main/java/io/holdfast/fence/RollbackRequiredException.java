@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 public final class RollbackRequiredException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
-    RollbackRequiredException(String message, @Nullable Throwable cause) {
+    /** Creates an exception with the failure that ended the transaction, if it is known. */
+    public RollbackRequiredException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 

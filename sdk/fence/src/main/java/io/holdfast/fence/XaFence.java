@@ -2,6 +2,27 @@ package io.holdfast.fence;
 
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
+import io.holdfast.fence.internal.Attempts;
+import io.holdfast.fence.internal.BoundTransaction;
+import io.holdfast.fence.internal.BranchState;
+import io.holdfast.fence.internal.CommitVerification;
+import io.holdfast.fence.internal.FenceDatabase;
+import io.holdfast.fence.internal.FenceTable;
+import io.holdfast.fence.internal.HikariAccess;
+import io.holdfast.fence.internal.OwnTransactions;
+import io.holdfast.fence.internal.ShardedConnections;
+import io.holdfast.fence.internal.Transition;
+import io.holdfast.fence.internal.routing.RouteSwitchCheck;
+import io.holdfast.fence.internal.routing.Routed;
+import io.holdfast.fence.internal.routing.Routes;
+import io.holdfast.fence.internal.xa.DecisionConnections;
+import io.holdfast.fence.internal.xa.PreparedLocks;
+import io.holdfast.fence.internal.xa.RecentTrys;
+import io.holdfast.fence.internal.xa.TryAdmission;
+import io.holdfast.fence.internal.xa.XaDatabase;
+import io.holdfast.fence.internal.xa.XaDecision;
+import io.holdfast.fence.internal.xa.XaTry;
+import io.holdfast.fence.internal.xa.Xid;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -19,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * The row of the branch is written in that transaction, as {@code confirmed}. So it is there if, and only if, the transaction was committed,
  * and a Confirm can tell one that was committed before from one that was never prepared. A Cancel writes a row too, which refuses a later Try.
  */
-final class XaFence implements Fence, Routed {
+final class XaFence implements Fence, Routed, PreparedLocks {
     private static final Duration SOON = Duration.ofMillis(100);
 
     private final FenceDatabase<FenceTable> database;
@@ -83,8 +104,8 @@ final class XaFence implements Fence, Routed {
         return Routes.of(database, Transactions.of(database.source()));
     }
 
-    /** See {@link PreparedLocks#release}. */
-    void releaseLocks(BranchCall call) throws SQLException {
+    @Override
+    public void releaseLocks(BranchCall call) throws SQLException {
         Known now = known;
         if (now != null && !database.isFixed()) {
             new XaDecision(now.xa(), Xid.of(call, now.table()), database.rows(), call)

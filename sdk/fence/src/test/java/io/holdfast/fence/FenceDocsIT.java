@@ -2,6 +2,9 @@ package io.holdfast.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.fence.internal.BranchState;
+import io.holdfast.fence.internal.FenceTable;
+import io.holdfast.fence.internal.Transition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

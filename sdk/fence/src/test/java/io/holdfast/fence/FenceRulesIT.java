@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.api.Operation;
+import io.holdfast.fence.internal.FenceTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

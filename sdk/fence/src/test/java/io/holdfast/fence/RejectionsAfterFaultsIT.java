@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

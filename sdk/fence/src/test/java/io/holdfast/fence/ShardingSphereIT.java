@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
+import io.holdfast.fence.internal.routing.Routes;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -3,6 +3,7 @@ package io.holdfast.fence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Operation;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -14,6 +14,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
+import io.holdfast.fence.internal.xa.MariaDbXa;
+import io.holdfast.fence.internal.xa.PreparedLocks;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.sql.Connection;

@@ -3,14 +3,24 @@ package io.holdfast.redis;
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
-import io.holdfast.client.Client;
-import io.holdfast.client.CurrentScope;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
-import io.holdfast.fence.IntentRows;
 import io.holdfast.fence.Passage;
-import io.holdfast.fence.RecordedSteps;
+import io.holdfast.fence.internal.IntentRows;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
+import io.holdfast.redis.internal.Accounts;
+import io.holdfast.redis.internal.ChangeLog;
+import io.holdfast.redis.internal.DirectAccounts;
+import io.holdfast.redis.internal.Keys;
+import io.holdfast.redis.internal.LoggedAccounts;
+import io.holdfast.redis.internal.LoggedBranches;
+import io.holdfast.redis.internal.Ownership;
+import io.holdfast.redis.internal.Recovery;
+import io.holdfast.redis.internal.RedisBranches;
+import io.holdfast.redis.internal.RedisLink;
 import io.lettuce.core.AbstractRedisClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -135,7 +145,7 @@ public final class RedisFence implements Fence, AutoCloseable {
      */
     public long hold(String account, long amount) {
         Accounts.Move move = move(Accounts.Kind.HOLD, account, amount, false);
-        if (Client.operation() != Operation.TRY && Client.operation() != Operation.ACTION) {
+        if (ClientRuntime.operation() != Operation.TRY && ClientRuntime.operation() != Operation.ACTION) {
             throw new IllegalStateException("hold(\"" + account + "\", " + amount + ") belongs into a Try or an action:"
                     + " after that nothing releases it");
         }
@@ -157,7 +167,7 @@ public final class RedisFence implements Fence, AutoCloseable {
                 default -> throw refused(move, reply);
             };
         });
-        if (Client.operation() == Operation.ACTION) {
+        if (ClientRuntime.operation() == Operation.ACTION) {
             // No later operation of a Saga would, and a repeated action may skip the call.
             Accounts.Move sale = move(Accounts.Kind.CONFIRM, account, amount, true);
             var unused = done(sale, apply(sale));
@@ -175,7 +185,7 @@ public final class RedisFence implements Fence, AutoCloseable {
     /** An action can no longer succeed then, so it repeats the rejection of the run that has released. */
     private static RuntimeException heldAfterRelease(String account) {
         String problem = "this branch was cancelled before, or an earlier run of it has released " + account;
-        return Client.operation() == Operation.ACTION
+        return ClientRuntime.operation() == Operation.ACTION
                 ? new RejectedException("released", problem)
                 : new CancelledException(TransactionContext.current().gid(), problem, null);
     }
@@ -186,7 +196,8 @@ public final class RedisFence implements Fence, AutoCloseable {
      * @throws IllegalStateException if it holds nothing, or another amount
      */
     public void confirm(String account, long amount) {
-        Accounts.Move move = move(Accounts.Kind.CONFIRM, account, amount, Client.operation() == Operation.ACTION);
+        Accounts.Move move = move(Accounts.Kind.CONFIRM, account, amount,
+                ClientRuntime.operation() == Operation.ACTION);
         once(move, reply -> done(move, reply));
     }
 
@@ -199,7 +210,7 @@ public final class RedisFence implements Fence, AutoCloseable {
      *                               in an action after its timeout
      */
     public void release(String account, long amount) {
-        Operation operation = Client.operation();
+        Operation operation = ClientRuntime.operation();
         boolean reverts = (operation == Operation.CANCEL || operation == Operation.COMPENSATE)
                 && !CurrentScope.isInWorkflow();
         // The Cancel of a Try that was refused for its account or amount has to succeed.

@@ -1,10 +1,10 @@
 package io.holdfast.redis;
 
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
-import io.holdfast.client.link.Link;
-import io.holdfast.client.link.Participant;
-import io.holdfast.client.link.Timeline;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.link.Timeline;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

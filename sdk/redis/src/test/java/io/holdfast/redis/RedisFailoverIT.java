@@ -3,7 +3,7 @@ package io.holdfast.redis;
 import static io.holdfast.api.Operation.ACTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.client.link.Answer;
+import io.holdfast.client.internal.link.Answer;
 import io.holdfast.components.FreePort;
 import io.holdfast.redis.Shelf.Wish;
 import io.holdfast.testkit.component.RedisServer;

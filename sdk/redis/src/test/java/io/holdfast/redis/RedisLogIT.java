@@ -9,8 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.Operation;
-import io.holdfast.client.link.Answer;
+import io.holdfast.client.internal.link.Answer;
 import io.holdfast.redis.Shelf.Wish;
+import io.holdfast.redis.internal.ChangeLog;
 import io.holdfast.testkit.component.RedisServer;
 import io.lettuce.core.RedisClient;
 import java.io.IOException;

@@ -8,10 +8,10 @@ import io.holdfast.api.Confirm;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
 import io.holdfast.client.BranchMethod;
-import io.holdfast.client.Client;
-import io.holdfast.client.Surroundings;
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Surroundings;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.fence.Fence;
 import java.time.Duration;
 import java.util.Map;
@@ -55,7 +55,7 @@ final class Shelf implements AutoCloseable {
 
         @Override
         public void sell(Wish wish) {
-            if (Client.operation() == Operation.ACTION) {
+            if (ClientRuntime.operation() == Operation.ACTION) {
                 redis.hold(wish.item, wish.pieces);
             }
             redis.confirm(wish.item, wish.pieces);
@@ -73,7 +73,7 @@ final class Shelf implements AutoCloseable {
     }
 
     private final Network network = new Network();
-    private final Client client = Client.over(network.link(), Map.of(), new Surroundings() {
+    private final ClientRuntime client = ClientRuntime.over(network.link(), Map.of(), new Surroundings() {
     });
 
     Shelf(Fence fence, Stock stock) {

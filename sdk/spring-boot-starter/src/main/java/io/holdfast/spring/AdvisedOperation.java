@@ -1,8 +1,8 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
-import io.holdfast.client.InvalidPayloadException;
-import io.holdfast.client.ParticipantAdvice.Gate;
+import io.holdfast.client.internal.participant.InvalidPayloadException;
+import io.holdfast.client.internal.participant.ParticipantAdvice.Gate;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.spring.AdviceChain.Link;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.ParticipantAdvice;
+import io.holdfast.client.internal.participant.ParticipantAdvice;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;

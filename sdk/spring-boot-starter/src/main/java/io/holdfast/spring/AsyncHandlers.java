@@ -1,8 +1,8 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Incoming;
-import io.holdfast.client.MethodName;
-import io.holdfast.client.ReturnedValues;
+import io.holdfast.client.internal.caller.ReturnedValues;
+import io.holdfast.client.internal.propagation.IncomingRequest;
+import io.holdfast.client.internal.propagation.MethodName;
 import java.lang.reflect.Method;
 import java.util.HashSet;
 import java.util.List;
@@ -32,7 +32,7 @@ final class AsyncHandlers {
         this.blocking = new BlockingHandlers(beans);
     }
 
-    void beforeHandler(HandlerMethod handler, Incoming incoming) {
+    void beforeHandler(HandlerMethod handler, IncomingRequest incoming) {
         Class<?> result = handler.getMethod().getReturnType();
         if (FUTURES.stream().anyMatch(type -> type.isAssignableFrom(result)) || ReturnedValues.isLazy(result)
                 || ReturnedValues.isSuspending(handler.getMethod())) {

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Fingerprint;
+import io.holdfast.client.internal.caller.Fingerprint;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;

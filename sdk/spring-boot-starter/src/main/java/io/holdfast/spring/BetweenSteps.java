@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.fence.RecordedSteps;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.StrayWrite;
+import io.holdfast.client.internal.propagation.StrayWrite;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Optional;

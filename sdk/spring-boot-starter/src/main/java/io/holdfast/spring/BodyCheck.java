@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
 import io.holdfast.api.GlobalTransaction;
-import io.holdfast.client.StrayWrite;
+import io.holdfast.client.internal.propagation.StrayWrite;
 import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Method;
 import java.util.Collections;

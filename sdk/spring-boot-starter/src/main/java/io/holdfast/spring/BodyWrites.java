@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.StrayWrite;
+import io.holdfast.client.internal.propagation.StrayWrite;
 import io.holdfast.processor.IntendedWrites;
 import java.lang.reflect.Method;
 import org.springframework.beans.factory.ListableBeanFactory;

@@ -1,8 +1,8 @@
 package io.holdfast.spring;
 
 import io.holdfast.api.GlobalTransaction;
-import io.holdfast.client.ReturnedValues;
 import io.holdfast.client.Tcc;
+import io.holdfast.client.internal.caller.ReturnedValues;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.regex.Pattern;

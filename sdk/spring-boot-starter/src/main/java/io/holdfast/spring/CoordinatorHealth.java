@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Client;
-import io.holdfast.client.link.NodeStatus;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.NodeStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,7 @@ import java.util.Map;
  */
 record CoordinatorHealth(boolean isUp, Map<String, String> nodes) {
 
-    static CoordinatorHealth of(Client client) {
+    static CoordinatorHealth of(ClientRuntime client) {
         List<NodeStatus> found = client.link().nodes();
         Map<String, String> nodes = new LinkedHashMap<>();
         found.forEach(node -> nodes.put(node.address(), node.takesRequests() ? "UP" : node.problem()));

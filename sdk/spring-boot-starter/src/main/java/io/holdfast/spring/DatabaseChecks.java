@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.DatabaseCheck;
+import io.holdfast.client.internal.participant.DatabaseCheck;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.PreparingDataSource;
 import java.sql.Connection;

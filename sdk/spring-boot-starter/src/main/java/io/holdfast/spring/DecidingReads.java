@@ -1,8 +1,8 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.ParticipantAdvice.Gate;
 import io.holdfast.client.Workflow;
-import io.holdfast.fence.RecordedSteps;
+import io.holdfast.client.internal.participant.ParticipantAdvice.Gate;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
 import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;

@@ -1,8 +1,8 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Client;
-import io.holdfast.client.CurrentScope;
 import io.holdfast.client.Holdfast;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -28,7 +28,7 @@ final class DeferredListenerCheck {
 
     void onEvent() {
         if (!CalledTransactions.areSeparate()
-                || !(beans.getBeanProvider(Holdfast.class).getIfUnique() instanceof Client client)) {
+                || !(beans.getBeanProvider(Holdfast.class).getIfUnique() instanceof ClientRuntime client)) {
             return;
         }
         List<String> published = client.threadState();

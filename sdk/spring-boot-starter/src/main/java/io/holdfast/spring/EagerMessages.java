@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.ClassReferences;
 import io.holdfast.client.Messages;
+import io.holdfast.client.internal.ClassReferences;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.slf4j.Logger;

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;

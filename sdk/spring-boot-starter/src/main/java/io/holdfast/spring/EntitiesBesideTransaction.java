@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
-import io.holdfast.fence.RecordedSteps;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.PostLoadEvent;

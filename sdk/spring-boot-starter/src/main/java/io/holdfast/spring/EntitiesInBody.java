@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.BodyChecks;
-import io.holdfast.client.CurrentScope;
+import io.holdfast.client.internal.caller.BodyChecks;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;

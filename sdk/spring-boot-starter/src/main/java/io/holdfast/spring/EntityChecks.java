@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.StrayWrite;
-import io.holdfast.fence.RecordedSteps;
+import io.holdfast.client.internal.propagation.StrayWrite;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.fence.AbortedTransactions;
+import io.holdfast.fence.internal.AbortedTransactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.slf4j.Logger;

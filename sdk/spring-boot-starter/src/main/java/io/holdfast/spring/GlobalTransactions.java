@@ -3,12 +3,12 @@ package io.holdfast.spring;
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.api.UnknownOutcomeException;
-import io.holdfast.client.Client;
-import io.holdfast.client.Fingerprint;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.ReturnedValues;
 import io.holdfast.client.Tcc;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.caller.Fingerprint;
+import io.holdfast.client.internal.caller.ReturnedValues;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Map;
@@ -107,7 +107,7 @@ final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPostProce
                     Arrays.asList(invocation.getMethod().getName(), Arrays.asList(invocation.getArguments())));
             String deadline = deadline(invocation);
             if (!deadline.isEmpty()) {
-                plan.deadline(Client.span("deadline", deadline));
+                plan.deadline(ClientRuntime.span("deadline", deadline));
             }
             AtomicReference<@Nullable Object> value = new AtomicReference<>();
             // An action that is repeated finds the transaction that it has begun, but not the value of its body.

@@ -1,11 +1,11 @@
 package io.holdfast.spring;
 
 import io.holdfast.api.OngoingException;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
-import io.holdfast.client.Surroundings;
 import io.holdfast.client.TenantSource;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Surroundings;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -59,9 +59,9 @@ public class HoldfastAutoConfiguration {
     }
 
     /** The client behind the bean of type {@link Holdfast}, which may be one of the application. */
-    static Client client(ObjectProvider<Holdfast> holdfast) {
+    static ClientRuntime client(ObjectProvider<Holdfast> holdfast) {
         Holdfast found = holdfast.getObject();
-        if (found instanceof Client client) {
+        if (found instanceof ClientRuntime client) {
             return client;
         }
         throw new IllegalStateException("the bean of type Holdfast is a " + found.getClass().getName()
@@ -70,13 +70,13 @@ public class HoldfastAutoConfiguration {
 
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean(Holdfast.class)
-    Client holdfast(HoldfastSettings settings, ConfigurableListableBeanFactory beans,
+    ClientRuntime holdfast(HoldfastSettings settings, ConfigurableListableBeanFactory beans,
             ObjectProvider<TenantSource> tenants) {
         Map<String, String> known = settings.forClient();
         if (Library.hasClass("org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider")) {
             ConnectionPools.slots(beans).ifPresent(slots -> known.putIfAbsent("holdfast.slots", String.valueOf(slots)));
         }
-        return Client.connect(known, surroundings(tenants, beans));
+        return ClientRuntime.connect(known, surroundings(tenants, beans));
     }
 
     @Bean

@@ -1,8 +1,8 @@
 package io.holdfast.spring;
 
 import io.holdfast.api.Mode;
-import io.holdfast.client.Client;
-import io.holdfast.client.Watcher;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Watcher;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -19,11 +19,11 @@ final class HoldfastEndpoint implements Watcher {
     /** An application may wait for thousands; the oldest ones tell what is wrong. */
     private static final int MOST_TRANSACTIONS = 100;
 
-    private final Client client;
+    private final ClientRuntime client;
     private final ParticipantFences fences;
     private final Map<String, OpenTransaction> open = new ConcurrentHashMap<>();
 
-    HoldfastEndpoint(Client client, ParticipantFences fences) {
+    HoldfastEndpoint(ClientRuntime client, ParticipantFences fences) {
         this.client = client;
         this.fences = fences;
         client.watch(this);

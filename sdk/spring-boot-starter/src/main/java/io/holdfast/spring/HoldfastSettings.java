@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Client;
+import io.holdfast.client.internal.ClientRuntime;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -65,7 +65,7 @@ final class HoldfastSettings {
     }
 
     private static void warnOfLongRetention(String keep) {
-        if (!keep.isEmpty() && Client.span(FENCE_KEEP, keep).compareTo(COORDINATOR_RETENTION) >= 0) {
+        if (!keep.isEmpty() && ClientRuntime.span(FENCE_KEEP, keep).compareTo(COORDINATOR_RETENTION) >= 0) {
             LOG.warn("{}={} is not shorter than the default retention of the coordinator, {} days. Raise"
                     + " retention.confirmedMillis and retention.cancelledMillis above it, or a gid that is repeated"
                     + " after its retention skips its calls", FENCE_KEEP, keep, COORDINATOR_RETENTION.toDays());
@@ -73,7 +73,7 @@ final class HoldfastSettings {
     }
 
     static boolean isKnown(String name) {
-        return isOnlyHere(name) || Client.isSetting(name);
+        return isOnlyHere(name) || ClientRuntime.isSetting(name);
     }
 
     private static boolean isOnlyHere(String name) {
@@ -116,7 +116,7 @@ final class HoldfastSettings {
                 .forEach(key -> LOG.warn("{} has no effect: the branches of this application are {}", key, branches));
     }
 
-    /** Those that {@link Client#connect} takes, and unknown ones, which it refuses. */
+    /** Those that {@link ClientRuntime#connect} takes, and unknown ones, which it refuses. */
     Map<String, String> forClient() {
         Map<String, String> settings = new TreeMap<>(all);
         settings.keySet().removeIf(HoldfastSettings::isOnlyHere);

@@ -2,10 +2,10 @@ package io.holdfast.spring;
 
 import io.holdfast.api.Operation;
 import io.holdfast.client.BranchMethod;
-import io.holdfast.client.Client;
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
-import io.holdfast.client.link.Participant;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Participant;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.FenceResult;
 import jakarta.servlet.Filter;
@@ -27,12 +27,12 @@ final class HttpParticipants implements Filter {
     private static final int MAX_BODY_BYTES = 1 << 20;
     private static final int TOO_EARLY = 425;
 
-    private final Client client;
+    private final ClientRuntime client;
     private final String path;
     private final HttpAccess access;
 
     /** @param path where it serves; every request below it ends here */
-    HttpParticipants(Client client, String path, HttpAccess access) {
+    HttpParticipants(ClientRuntime client, String path, HttpAccess access) {
         this.client = client;
         this.path = path;
         this.access = access;

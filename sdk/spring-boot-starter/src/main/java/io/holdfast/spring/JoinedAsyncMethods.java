@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import java.util.concurrent.Callable;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;

@@ -7,17 +7,17 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.holdfast.api.UnavailableException;
-import io.holdfast.client.Client;
-import io.holdfast.client.CurrentScope;
-import io.holdfast.client.Incoming;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.IncomingRequest;
 import java.util.function.Supplier;
 
 /** As {@link JoinedRequests}, for gRPC. */
 final class JoinedCalls implements ServerInterceptor {
 
-    private final Supplier<Client> client;
+    private final Supplier<ClientRuntime> client;
 
-    JoinedCalls(Supplier<Client> client) {
+    JoinedCalls(Supplier<ClientRuntime> client) {
         this.client = client;
     }
 
@@ -28,9 +28,9 @@ final class JoinedCalls implements ServerInterceptor {
         if (header == null) {
             return next.startCall(call, headers);
         }
-        Incoming incoming;
+        IncomingRequest incoming;
         try {
-            incoming = Incoming.of(client.get(), header, call.getMethodDescriptor().getFullMethodName());
+            incoming = IncomingRequest.of(client.get(), header, call.getMethodDescriptor().getFullMethodName());
         } catch (IllegalArgumentException | UnavailableException e) {
             Status status = e instanceof UnavailableException ? Status.UNAVAILABLE : Status.INVALID_ARGUMENT;
             call.close(status.withDescription(e.getMessage()), new Metadata());
@@ -50,9 +50,9 @@ final class JoinedCalls implements ServerInterceptor {
 
     /** The status tells the caller that the call is complete, so it is sent after the reservations are recorded. */
     private static final class JoinedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
-        private final Incoming incoming;
+        private final IncomingRequest incoming;
 
-        JoinedCall(ServerCall<Q, A> call, Incoming incoming) {
+        JoinedCall(ServerCall<Q, A> call, IncomingRequest incoming) {
             super(call);
             this.incoming = incoming;
         }
@@ -66,9 +66,9 @@ final class JoinedCalls implements ServerInterceptor {
     /** Runs each part of a call in its transaction: gRPC may take another thread for each. */
     private static final class JoinedListener<Q> extends ServerCall.Listener<Q> {
         private final ServerCall.Listener<Q> next;
-        private final Incoming incoming;
+        private final IncomingRequest incoming;
 
-        JoinedListener(ServerCall.Listener<Q> next, Incoming incoming) {
+        JoinedListener(ServerCall.Listener<Q> next, IncomingRequest incoming) {
             this.next = next;
             this.incoming = incoming;
         }

@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Attempt;
-import io.holdfast.client.GuardedCall;
+import io.holdfast.client.internal.caller.Attempt;
+import io.holdfast.client.internal.caller.GuardedCall;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.function.Function;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
-import io.holdfast.client.ReturnedValues;
+import io.holdfast.client.internal.caller.ReturnedValues;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.function.Supplier;

@@ -1,9 +1,9 @@
 package io.holdfast.spring;
 
 import io.holdfast.api.UnavailableException;
-import io.holdfast.client.Client;
-import io.holdfast.client.Incoming;
-import io.holdfast.client.Outgoing;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.IncomingRequest;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,15 +24,15 @@ final class JoinedExchanges implements WebFilter {
 
     private static final String ATTRIBUTE = JoinedExchanges.class.getName();
 
-    private final Supplier<Client> client;
+    private final Supplier<ClientRuntime> client;
 
-    JoinedExchanges(Supplier<Client> client) {
+    JoinedExchanges(Supplier<ClientRuntime> client) {
         this.client = client;
     }
 
     @Override
     public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
-        String header = exchange.getRequest().getHeaders().getFirst(Outgoing.headerName());
+        String header = exchange.getRequest().getHeaders().getFirst(OutgoingRequest.headerName());
         if (header == null) {
             return chain.filter(exchange);
         }
@@ -40,20 +40,20 @@ final class JoinedExchanges implements WebFilter {
         String target = request.getMethod() + " " + request.getPath() + "?" + request.getURI().getRawQuery();
         ServerHttpResponse response = exchange.getResponse();
         // Verifying the signature may call the coordinator.
-        return Mono.fromCallable(() -> Incoming.of(client.get(), header, target))
+        return Mono.fromCallable(() -> IncomingRequest.of(client.get(), header, target))
                 .subscribeOn(Schedulers.boundedElastic())
                 .onErrorResume(IllegalArgumentException.class, e -> refuse(response, HttpStatus.BAD_REQUEST, e))
                 .onErrorResume(UnavailableException.class, e -> refuse(response, HttpStatus.SERVICE_UNAVAILABLE, e))
                 .flatMap(incoming -> join(incoming, exchange, chain));
     }
 
-    private static Mono<Incoming> refuse(ServerHttpResponse response, HttpStatus status, RuntimeException why) {
+    private static Mono<IncomingRequest> refuse(ServerHttpResponse response, HttpStatus status, RuntimeException why) {
         response.setStatusCode(status);
         LOG.warn("A request cannot join its transaction: {}", why.getMessage());
         return Mono.empty();
     }
 
-    private static Mono<Void> join(Incoming incoming, ServerWebExchange exchange, WebFilterChain chain) {
+    private static Mono<Void> join(IncomingRequest incoming, ServerWebExchange exchange, WebFilterChain chain) {
         ServerHttpResponse response = exchange.getResponse();
         exchange.getAttributes().put(ATTRIBUTE, incoming);
         response.beforeCommit(() -> blocking(isSuccess(response) ? incoming::respond : incoming::fail));
@@ -67,12 +67,14 @@ final class JoinedExchanges implements WebFilter {
 
     /** Keeps the reservations of the exchange from being confirmed, whatever its response is. */
     static Mono<Void> fail(ServerWebExchange exchange) {
-        return exchange.getAttribute(ATTRIBUTE) instanceof Incoming incoming ? blocking(incoming::fail) : Mono.empty();
+        return exchange.getAttribute(ATTRIBUTE) instanceof IncomingRequest incoming
+                ? blocking(incoming::fail)
+                : Mono.empty();
     }
 
     private static boolean isSuccess(ServerHttpResponse response) {
         HttpStatusCode status = response.getStatusCode();
-        return status == null || Outgoing.isSuccess(status.value());
+        return status == null || OutgoingRequest.isSuccess(status.value());
     }
 
     private static Mono<Void> blocking(Runnable work) {

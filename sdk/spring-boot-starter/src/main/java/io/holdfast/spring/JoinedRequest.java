@@ -1,8 +1,8 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Incoming;
-import io.holdfast.client.Outgoing;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.propagation.IncomingRequest;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
@@ -25,11 +25,12 @@ final class JoinedRequest extends HttpServletRequestWrapper {
             ".DispatcherServlet.EXCEPTION");
 
     private final JoinedResponse response;
-    private final Incoming incoming;
+    private final IncomingRequest incoming;
     private final AsyncHandlers handlers;
     private final AtomicInteger asyncStarts = new AtomicInteger();
 
-    JoinedRequest(HttpServletRequest request, JoinedResponse response, Incoming incoming, AsyncHandlers handlers) {
+    JoinedRequest(HttpServletRequest request, JoinedResponse response, IncomingRequest incoming,
+            AsyncHandlers handlers) {
         super(request);
         this.handlers = handlers;
         this.response = response;
@@ -40,7 +41,7 @@ final class JoinedRequest extends HttpServletRequestWrapper {
         return response;
     }
 
-    Incoming incoming() {
+    IncomingRequest incoming() {
         return incoming;
     }
 
@@ -83,7 +84,8 @@ final class JoinedRequest extends HttpServletRequestWrapper {
     private AsyncContext joining(AsyncContext context) {
         ProxyFactory proxy = new ProxyFactory(AsyncContext.class, (MethodInterceptor) call -> {
             switch (call.getMethod().getName()) {
-                case "complete" -> incoming.complete(Outgoing.isSuccess(response.getStatus()), context::complete);
+                case "complete" ->
+                    incoming.complete(OutgoingRequest.isSuccess(response.getStatus()), context::complete);
                 case "start" -> context.start(TransactionContext.propagating((Runnable) call.getArguments()[0]));
                 default -> {
                     return call.proceed();

@@ -1,9 +1,9 @@
 package io.holdfast.spring;
 
 import io.holdfast.api.UnavailableException;
-import io.holdfast.client.Client;
-import io.holdfast.client.Incoming;
-import io.holdfast.client.Outgoing;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.IncomingRequest;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -22,10 +22,10 @@ final class JoinedRequests implements Filter {
     private static final String ATTRIBUTE = JoinedRequests.class.getName();
     private static final Set<String> COMMANDS = Set.of("POST", "PUT", "PATCH", "DELETE");
 
-    private final Supplier<Client> client;
+    private final Supplier<ClientRuntime> client;
     private final AsyncHandlers handlers;
 
-    JoinedRequests(Supplier<Client> client, AsyncHandlers handlers) {
+    JoinedRequests(Supplier<ClientRuntime> client, AsyncHandlers handlers) {
         this.handlers = handlers;
         this.client = client;
     }
@@ -38,14 +38,14 @@ final class JoinedRequests implements Filter {
             return;
         }
         HttpServletRequest http = (HttpServletRequest) request;
-        String header = http.getHeader(Outgoing.headerName());
+        String header = http.getHeader(OutgoingRequest.headerName());
         if (header == null || request.getDispatcherType() != DispatcherType.REQUEST) {
             chain.doFilter(request, response);
             return;
         }
-        Incoming incoming;
+        IncomingRequest incoming;
         try {
-            incoming = Incoming.of(client.get(), header,
+            incoming = IncomingRequest.of(client.get(), header,
                     http.getMethod() + " " + http.getRequestURI() + "?" + http.getQueryString());
         } catch (IllegalArgumentException e) {
             ((HttpServletResponse) response).sendError(HttpServletResponse.SC_BAD_REQUEST, e.getMessage());
@@ -63,7 +63,7 @@ final class JoinedRequests implements Filter {
         dispatch(joined, () -> chain.doFilter(joined, joined.response()));
     }
 
-    private static void dispatch(JoinedRequest request, Incoming.Handler<Exception> chain)
+    private static void dispatch(JoinedRequest request, IncomingRequest.Handler<Exception> chain)
             throws IOException, ServletException {
         int asyncStarts = request.asyncStarts();
         try {

@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Incoming;
-import io.holdfast.client.Outgoing;
+import io.holdfast.client.internal.propagation.IncomingRequest;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
 import jakarta.servlet.http.HttpServletResponse;
@@ -20,14 +20,14 @@ final class JoinedResponse extends HttpServletResponseWrapper {
 
     private static final int MAX_BYTES_PER_CHAR = 4;
 
-    private final Incoming incoming;
+    private final IncomingRequest incoming;
     private volatile boolean isStreamed;
     private long contentLength = Long.MAX_VALUE;
     /** At least the number of bytes that were written. */
     private long written;
     private @Nullable PrintWriter writer;
 
-    JoinedResponse(HttpServletResponse response, Incoming incoming) {
+    JoinedResponse(HttpServletResponse response, IncomingRequest incoming) {
         super(response);
         this.incoming = incoming;
     }
@@ -39,7 +39,7 @@ final class JoinedResponse extends HttpServletResponseWrapper {
 
     /** The handler has returned. */
     void end() {
-        if (Outgoing.isSuccess(getStatus())) {
+        if (OutgoingRequest.isSuccess(getStatus())) {
             incoming.end();
         } else {
             incoming.fail();
@@ -66,7 +66,7 @@ final class JoinedResponse extends HttpServletResponseWrapper {
     }
 
     private void beforeSending() {
-        if (!Outgoing.isSuccess(getStatus())) {
+        if (!OutgoingRequest.isSuccess(getStatus())) {
             incoming.fail();
         } else if (incoming.isPending()) {
             incoming.respond();

@@ -1,10 +1,10 @@
 package io.holdfast.spring;
 
 import io.holdfast.api.GlobalTransaction;
-import io.holdfast.client.Attempt;
-import io.holdfast.client.GuardedCall;
-import io.holdfast.client.RetriedCall;
-import io.holdfast.client.ReturnedValues;
+import io.holdfast.client.internal.caller.Attempt;
+import io.holdfast.client.internal.caller.GuardedCall;
+import io.holdfast.client.internal.caller.RetriedCall;
+import io.holdfast.client.internal.caller.ReturnedValues;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

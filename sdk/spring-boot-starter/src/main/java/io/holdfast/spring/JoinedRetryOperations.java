@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.GuardedCall;
-import io.holdfast.client.RetriedCall;
+import io.holdfast.client.internal.caller.GuardedCall;
+import io.holdfast.client.internal.caller.RetriedCall;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import org.aopalliance.intercept.MethodInterceptor;

@@ -1,9 +1,9 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Attempt;
-import io.holdfast.client.CurrentScope;
-import io.holdfast.client.GuardedCall;
-import io.holdfast.client.RetriedCall;
+import io.holdfast.client.internal.caller.Attempt;
+import io.holdfast.client.internal.caller.GuardedCall;
+import io.holdfast.client.internal.caller.RetriedCall;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.retry.RetryCallback;

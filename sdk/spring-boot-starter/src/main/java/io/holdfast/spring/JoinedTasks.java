@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import java.lang.reflect.Modifier;
 import java.util.Set;
 import java.util.concurrent.Executor;

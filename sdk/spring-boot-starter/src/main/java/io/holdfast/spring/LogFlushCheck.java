@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.fence.ShardedConnections;
+import io.holdfast.fence.internal.ShardedConnections;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

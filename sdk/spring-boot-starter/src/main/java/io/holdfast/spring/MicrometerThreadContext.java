@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.ThreadContext;
+import io.holdfast.client.internal.propagation.ThreadContext;
 import io.micrometer.context.ContextSnapshotFactory;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;

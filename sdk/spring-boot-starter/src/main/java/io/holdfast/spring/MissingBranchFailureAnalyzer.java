@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Client;
+import io.holdfast.client.internal.ClientRuntime;
 import java.beans.Introspector;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +19,10 @@ final class MissingBranchFailureAnalyzer extends AbstractInjectionFailureAnalyze
     protected @Nullable FailureAnalysis analyze(Throwable failure, NoSuchBeanDefinitionException cause,
             @Nullable String place) {
         Class<?> type = cause.getBeanType();
-        if (type == null || !Client.isContract(type)) {
+        if (type == null || !ClientRuntime.isContract(type)) {
             return null;
         }
-        String needs = (place == null ? "A bean" : place) + " needs branch " + Client.nameOf(type) + " ("
+        String needs = (place == null ? "A bean" : place) + " needs branch " + ClientRuntime.nameOf(type) + " ("
                 + type.getName() + "), and ";
         if (cause instanceof NoUniqueBeanDefinitionException several) {
             return new FailureAnalysis(needs + "several beans do it: "

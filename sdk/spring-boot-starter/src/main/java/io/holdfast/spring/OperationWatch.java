@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
 import io.holdfast.api.OngoingException;
-import io.holdfast.client.ParticipantAdvice.Gate;
+import io.holdfast.client.internal.participant.ParticipantAdvice.Gate;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.fence.Fence;
 import java.sql.SQLException;
 import java.util.ArrayList;

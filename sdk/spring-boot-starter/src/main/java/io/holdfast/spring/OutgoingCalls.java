@@ -9,20 +9,21 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.holdfast.client.Outgoing;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import java.util.Set;
 
 /** Lets the services that a body calls with gRPC join its transaction. */
 final class OutgoingCalls implements ClientInterceptor {
 
-    static final Metadata.Key<String> HEADER = Metadata.Key.of(Outgoing.headerName(), Metadata.ASCII_STRING_MARSHALLER);
+    static final Metadata.Key<String> HEADER = Metadata.Key.of(OutgoingRequest.headerName(),
+            Metadata.ASCII_STRING_MARSHALLER);
     /** With these a client also says that it has heard nothing, or not all. */
     private static final Set<Status.Code> NO_ANSWERS = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED,
             Status.Code.CANCELLED, Status.Code.INTERNAL);
 
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-        Outgoing outgoing = Outgoing.begin();
+        OutgoingRequest outgoing = OutgoingRequest.begin();
         ClientCall<Q, A> call = next.newCall(method, options);
         return outgoing == null ? call : new SimpleForwardingClientCall<>(call) {
             @Override

@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
-import io.holdfast.client.Outgoing;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -24,15 +24,15 @@ final class OutgoingExchanges implements ExchangeFilterFunction {
     /** The last subscription to one request. Operators such as retry subscribe again even if the request itself has succeeded. */
     private static final class Sent {
         private String target = "";
-        private @Nullable Outgoing last;
+        private @Nullable OutgoingRequest last;
 
-        synchronized @Nullable Outgoing replace(ClientRequest request, Outgoing next) {
+        synchronized @Nullable OutgoingRequest replace(ClientRequest request, OutgoingRequest next) {
             // A filter may derive a request to another address, for example for a token.
             String nextTarget = request.method() + " " + request.url().getRawPath();
             if (last != null && !target.equals(nextTarget)) {
                 return null;
             }
-            Outgoing earlier = last;
+            OutgoingRequest earlier = last;
             target = nextTarget;
             last = next;
             return earlier;
@@ -73,18 +73,20 @@ final class OutgoingExchanges implements ExchangeFilterFunction {
 
     @Override
     public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
-        Outgoing.requireNoPlan(request.method().name());
-        Outgoing outgoing = Outgoing.begin(CurrentScope.resume(request.attributes().get(SCOPE)));
+        OutgoingRequest.requireNoPlan(request.method().name());
+        OutgoingRequest outgoing = OutgoingRequest.begin(CurrentScope.resume(request.attributes().get(SCOPE)));
         if (outgoing == null) {
             return next.exchange(request);
         }
-        Outgoing earlier = request.attributes().get(SENT) instanceof Sent sent ? sent.replace(request, outgoing) : null;
+        OutgoingRequest earlier = request.attributes().get(SENT) instanceof Sent sent
+                ? sent.replace(request, outgoing)
+                : null;
         if (earlier != null) {
             outgoing.supersede(earlier);
         }
         AtomicBoolean isAnswered = new AtomicBoolean();
         return next.exchange(ClientRequest.from(request)
-                .headers(headers -> headers.set(Outgoing.headerName(), outgoing.header())).build())
+                .headers(headers -> headers.set(OutgoingRequest.headerName(), outgoing.header())).build())
                 .doOnNext(response -> {
                     isAnswered.set(true);
                     outgoing.answered(response.statusCode().value());

@@ -4,7 +4,7 @@ import feign.Capability;
 import feign.Client;
 import feign.Request;
 import feign.Response;
-import io.holdfast.client.Outgoing;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -22,18 +22,18 @@ public final class OutgoingFeignRequests implements Capability {
     @Override
     public Client enrich(Client client) {
         return (request, options) -> {
-            Outgoing.requireNoPlan(request.httpMethod().name());
-            Outgoing outgoing = Outgoing.begin();
+            OutgoingRequest.requireNoPlan(request.httpMethod().name());
+            OutgoingRequest outgoing = OutgoingRequest.begin();
             return outgoing == null
                     ? client.execute(request, options)
                     : send(client, request, options, outgoing);
         };
     }
 
-    private static Response send(Client client, Request request, Request.Options options, Outgoing outgoing)
+    private static Response send(Client client, Request request, Request.Options options, OutgoingRequest outgoing)
             throws IOException {
         Map<String, Collection<String>> headers = new LinkedHashMap<>(request.headers());
-        headers.put(Outgoing.headerName(), List.of(outgoing.header()));
+        headers.put(OutgoingRequest.headerName(), List.of(outgoing.header()));
         try {
             Response response = client.execute(Request.create(request.httpMethod(), request.url(), headers,
                     request.body(), request.charset(), request.requestTemplate()), options);

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Outgoing;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.net.URI;
@@ -85,7 +85,7 @@ final class OutgoingRequestFactory extends InterceptingClientHttpRequestFactory 
 
     @Override
     protected ClientHttpRequest createRequest(URI uri, HttpMethod method, ClientHttpRequestFactory factory) {
-        if (!interceptors.stream().allMatch(OutgoingRequests.class::isInstance) || Outgoing.isPossible()) {
+        if (!interceptors.stream().allMatch(OutgoingRequests.class::isInstance) || OutgoingRequest.isPossible()) {
             return super.createRequest(uri, method, factory);
         }
         try {

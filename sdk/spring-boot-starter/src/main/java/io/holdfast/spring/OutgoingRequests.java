@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Outgoing;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import java.io.IOException;
 import java.util.List;
 import org.springframework.http.HttpRequest;
@@ -24,12 +24,12 @@ final class OutgoingRequests implements ClientHttpRequestInterceptor {
     @Override
     public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
             throws IOException {
-        Outgoing.requireNoPlan(request.getMethod().name());
-        Outgoing outgoing = Outgoing.begin();
+        OutgoingRequest.requireNoPlan(request.getMethod().name());
+        OutgoingRequest outgoing = OutgoingRequest.begin();
         if (outgoing == null) {
             return execution.execute(request, body);
         }
-        request.getHeaders().set(Outgoing.headerName(), outgoing.header());
+        request.getHeaders().set(OutgoingRequest.headerName(), outgoing.header());
         try {
             ClientHttpResponse response = execution.execute(request, body);
             outgoing.answered(response.getStatusCode().value());

@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
+import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.fence.Fence;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -58,7 +58,7 @@ final class ParticipantBeans
     static Set<Class<?>> contractsOf(Class<?> type) {
         Set<Class<?>> contracts = new LinkedHashSet<>();
         for (Class<?> implemented : ClassUtils.getAllInterfacesForClass(type)) {
-            if (Client.isContract(implemented)) {
+            if (ClientRuntime.isContract(implemented)) {
                 contracts.add(implemented);
             } else {
                 for (Class<?> extended : implemented.getInterfaces()) {
@@ -126,14 +126,14 @@ final class ParticipantBeans
 
     private static @Nullable Class<?> contractOf(Object bean, String name) {
         // A stand-in calls another service. With @RefreshScope the scoped proxy is the participant.
-        if (bean instanceof ReplacedParticipant || Client.isStandIn(AdviceChain.singletonTarget(bean))
+        if (bean instanceof ReplacedParticipant || ClientRuntime.isStandIn(AdviceChain.singletonTarget(bean))
                 || ScopedProxyUtils.isScopedTarget(name)) {
             return null;
         }
         Set<Class<?>> contracts = contractsOf(bean.getClass());
         if (contracts.size() > 1) {
             throw new WrongSetupException("The bean " + name + " implements several branches: "
-                    + String.join(", ", contracts.stream().map(Client::nameOf).toList()) + ".",
+                    + String.join(", ", contracts.stream().map(ClientRuntime::nameOf).toList()) + ".",
                     "Write one participant class for each branch.");
         }
         return contracts.isEmpty() ? null : contracts.iterator().next();
@@ -141,16 +141,16 @@ final class ParticipantBeans
 
     private <B> Object register(Class<B> contract, Object bean, String name) {
         ConfigurableListableBeanFactory factory = Objects.requireNonNull(beans);
-        String branch = Client.nameOf(contract);
+        String branch = ClientRuntime.nameOf(contract);
         String other = names.putIfAbsent(branch, name);
         if (other != null) {
             throw new WrongSetupException("Branch " + branch + " has two participants, the beans " + other + " and "
                     + name + ".", ONE_FOR_EACH);
         }
-        Fence fence = fences.getObject().of(branch, Client.isXa(contract));
+        Fence fence = fences.getObject().of(branch, ClientRuntime.isXa(contract));
         ParticipantDefinition definition = new ParticipantDefinition(contract, FenceStyle.of(fence), fence.kind(),
                 fences.getObject().isConfigured(branch), factory);
-        Client holdfast = HoldfastAutoConfiguration.client(client);
+        ClientRuntime holdfast = HoldfastAutoConfiguration.client(client);
         Object proxy = ParticipantProxy.of(definition, bean, holdfast.branch(contract));
         AdvisedParticipant advice = new AdvisedParticipant(definition, bean, proxy);
         if (isStarted) {

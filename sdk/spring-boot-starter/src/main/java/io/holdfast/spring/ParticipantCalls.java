@@ -1,8 +1,8 @@
 package io.holdfast.spring;
 
 import io.holdfast.api.Branch;
-import io.holdfast.client.Client;
-import io.holdfast.client.link.NodeStatus;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.NodeStatus;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ final class ParticipantCalls implements SmartLifecycle, ApplicationListener<Avai
             && ClassUtils.isPresent("org.springframework.jdbc.core.JdbcTemplate",
                     ParticipantCalls.class.getClassLoader());
 
-    private final Client client;
+    private final ClientRuntime client;
     private final ParticipantFences fences;
     private final HoldfastSettings settings;
     private final ListableBeanFactory beans;
@@ -34,7 +34,8 @@ final class ParticipantCalls implements SmartLifecycle, ApplicationListener<Avai
     private volatile boolean isRunning;
     private @Nullable FenceCleaner cleaner;
 
-    ParticipantCalls(Client client, ParticipantFences fences, HoldfastSettings settings, ListableBeanFactory beans) {
+    ParticipantCalls(ClientRuntime client, ParticipantFences fences, HoldfastSettings settings,
+            ListableBeanFactory beans) {
         this.client = client;
         this.fences = fences;
         this.settings = settings;

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Client;
+import io.holdfast.client.internal.ClientRuntime;
 import java.beans.Introspector;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanNotOfRequiredTypeException;
@@ -21,7 +21,7 @@ final class ParticipantClassFailureAnalyzer extends AbstractInjectionFailureAnal
             if (ReplacedParticipant.class.isAssignableFrom(cause.getActualType())) {
                 String name = contract.getSimpleName();
                 return new FailureAnalysis((place == null ? "A bean" : place) + " needs " + wanted.getName()
-                        + ", which does branch " + Client.nameOf(contract)
+                        + ", which does branch " + ClientRuntime.nameOf(contract)
                         + ". Callers get a stand-in for it, which calls the branch in their transaction.",
                         "Inject the interface instead of " + wanted.getSimpleName() + ":\n\n    " + name + " "
                                 + Introspector.decapitalize(name),

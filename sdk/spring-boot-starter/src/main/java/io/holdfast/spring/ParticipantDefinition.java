@@ -2,7 +2,7 @@ package io.holdfast.spring;
 
 import io.holdfast.api.Action;
 import io.holdfast.api.Try;
-import io.holdfast.client.Client;
+import io.holdfast.client.internal.ClientRuntime;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Comparator;
@@ -21,7 +21,7 @@ record ParticipantDefinition(Class<?> contract, FenceStyle style, String fenceKi
         ConfigurableListableBeanFactory beans) {
 
     String branch() {
-        return Client.nameOf(contract);
+        return ClientRuntime.nameOf(contract);
     }
 
     /** The methods of the contract that the participant implements. */

@@ -1,15 +1,15 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Client;
-import io.holdfast.client.DatabaseCheck;
 import io.holdfast.client.Messages;
 import io.holdfast.client.TenantSource;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.participant.DatabaseCheck;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.FenceSettings;
 import io.holdfast.fence.MissingFenceTableException;
-import io.holdfast.fence.Routes;
-import io.holdfast.fence.RoutingDataSource;
 import io.holdfast.fence.Transactions;
+import io.holdfast.fence.internal.routing.Routes;
+import io.holdfast.fence.internal.routing.RoutingDataSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -77,7 +77,7 @@ final class ParticipantFences {
     }
 
     /** Messages that belong to the transactions of the database that the fence is on. */
-    Messages messages(Client client) {
+    Messages messages(ClientRuntime client) {
         Fence shared = chosen(MESSAGES, false);
         List<DataSource> databases = new ArrayList<>();
         Fence fence = shared.within(database -> {
@@ -288,7 +288,8 @@ final class ParticipantFences {
         return FenceSettings.defaults()
                 .withTable(settings.get("holdfast.fence.table", FenceSettings.defaults().table()))
                 .withCreate(create(settings.get("holdfast.fence.create", "embedded")))
-                .withKeep(Client.span(HoldfastSettings.FENCE_KEEP, settings.get(HoldfastSettings.FENCE_KEEP, "30d")));
+                .withKeep(ClientRuntime.span(HoldfastSettings.FENCE_KEEP,
+                        settings.get(HoldfastSettings.FENCE_KEEP, "30d")));
     }
 
     private static FenceSettings.Create create(String text) {

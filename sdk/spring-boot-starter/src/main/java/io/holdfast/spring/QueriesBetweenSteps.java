@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.fence.RecordedSteps;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
 import java.util.List;
 import org.apache.ibatis.cache.CacheKey;
 import org.apache.ibatis.executor.Executor;

@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Client;
 import io.holdfast.client.Workflow;
+import io.holdfast.client.internal.ClientRuntime;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -352,13 +352,13 @@ final class ReachableCode {
         return region.calls().stream().anyMatch(ReachableCode::isBranchCall)
                 || region.bodies().stream().flatMap(body -> body.calls().stream())
                         .flatMap(call -> Stream.<Class<?>>ofNullable(code.load(call.owner())))
-                        .anyMatch(Client::isContract);
+                        .anyMatch(ClientRuntime::isContract);
     }
 
     /** A participant may be injected by its class. */
     private static boolean isBranchCall(Call call) {
         return (call.receiver() == null || call.receiver() instanceof Advised)
-                && Stream.of(ClassUtils.getAllInterfacesForClass(call.type())).filter(Client::isContract)
+                && Stream.of(ClassUtils.getAllInterfacesForClass(call.type())).filter(ClientRuntime::isContract)
                         .flatMap(contract -> Stream.of(contract.getMethods()))
                         .anyMatch(operation -> Modifier.isAbstract(operation.getModifiers())
                                 && ClassCode.signature(operation).equals(call.signature()));
@@ -404,7 +404,7 @@ final class ReachableCode {
         captured.forEach(value -> calls.add(callOn(path, value, caller.signature())));
         for (ClassCode.Member target : StoredLambdas.targetsOf(lambda.getClass(), code)) {
             Class<?> owner = code.load(target.owner());
-            if (owner != null && !Client.isContract(owner)) {
+            if (owner != null && !ClientRuntime.isContract(owner)) {
                 List<Call> onValues = captured.stream().filter(owner::isInstance)
                         .map(value -> callOn(path, value, target.signature())).toList();
                 calls.addAll(onValues.isEmpty() ? callsOnBeans(path, owner, target) : onValues);
@@ -431,7 +431,7 @@ final class ReachableCode {
                 .toList();
         bodies.stream().flatMap(body -> body.calls().stream()).distinct().forEach(member -> {
             Class<?> owner = code.load(member.owner());
-            if (owner != null && owner != Object.class && !Client.isContract(owner)) {
+            if (owner != null && owner != Object.class && !ClientRuntime.isContract(owner)) {
                 List<Call> onValues = values.stream().filter(value -> !member.isStatic() && owner.isInstance(value))
                         .map(value -> callOn(path, value, member.signature())).toList();
                 calls.addAll(onValues);

@@ -1,8 +1,8 @@
 package io.holdfast.spring;
 
 import io.holdfast.api.Mode;
-import io.holdfast.client.Client;
-import io.holdfast.client.Watcher;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Watcher;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,10 +19,10 @@ final class ReadinessGate implements Watcher {
     /** A runner may never return. */
     private static final Duration MAX_DELAY = Duration.ofMinutes(1);
 
-    private final Client client;
+    private final ClientRuntime client;
     private volatile boolean isWaiting;
 
-    ReadinessGate(Client client) {
+    ReadinessGate(ClientRuntime client) {
         this.client = client;
     }
 

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Client;
+import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.redis.RedisFence;
 import io.lettuce.core.AbstractRedisClient;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ public class RedisFenceAutoConfiguration {
         String log = settings.get("holdfast.redis.log");
         String keep = settings.get(HoldfastSettings.FENCE_KEEP);
         return new RedisFence(own == null ? clientOfSpring(beans) : own, log.isEmpty() ? null : Path.of(log),
-                keep.isEmpty() ? RedisFence.KEEP : Client.span(HoldfastSettings.FENCE_KEEP, keep));
+                keep.isEmpty() ? RedisFence.KEEP : ClientRuntime.span(HoldfastSettings.FENCE_KEEP, keep));
     }
 
     private static AbstractRedisClient clientOfSpring(ConfigurableListableBeanFactory beans) {

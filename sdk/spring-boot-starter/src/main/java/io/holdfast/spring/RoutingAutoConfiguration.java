@@ -1,8 +1,8 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CallerState;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.TenantSource;
+import io.holdfast.client.internal.propagation.CallerState;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;

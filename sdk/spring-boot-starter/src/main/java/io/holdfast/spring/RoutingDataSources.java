@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.fence.RoutingDataSource;
+import io.holdfast.fence.internal.routing.RoutingDataSource;
 import java.lang.reflect.Modifier;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;

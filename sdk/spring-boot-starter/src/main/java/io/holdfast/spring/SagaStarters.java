@@ -2,7 +2,7 @@ package io.holdfast.spring;
 
 import io.holdfast.api.OngoingException;
 import io.holdfast.client.Holdfast;
-import io.holdfast.client.ParticipantAdvice;
+import io.holdfast.client.internal.participant.ParticipantAdvice;
 import java.lang.reflect.Method;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import io.micrometer.context.ThreadLocalAccessor;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.fence.RecordedSteps;
-import io.holdfast.fence.ShardedConnections;
+import io.holdfast.fence.internal.ShardedConnections;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
 import java.lang.reflect.Proxy;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

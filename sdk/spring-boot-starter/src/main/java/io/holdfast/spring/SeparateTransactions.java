@@ -1,10 +1,10 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Client;
-import io.holdfast.client.CurrentScope;
 import io.holdfast.client.TransactionContext;
-import io.holdfast.fence.AbortedTransactions;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.fence.BranchCall;
+import io.holdfast.fence.internal.AbortedTransactions;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.Set;
@@ -73,7 +73,7 @@ final class SeparateTransactions {
         if (holder != null) {
             TransactionContext branch = TransactionContext.current();
             AbortedTransactions.refuse(holder.getConnection(),
-                    new BranchCall(branch.gid(), branch.branch(), Objects.requireNonNull(Client.operation())));
+                    new BranchCall(branch.gid(), branch.branch(), Objects.requireNonNull(ClientRuntime.operation())));
         } else if (!VerifiedTransactions.isRunning()) {
             requireCommitBeforeListeners(manager);
             SpringCommits.requireMarkers();
@@ -105,7 +105,7 @@ final class SeparateTransactions {
 
     /** Null outside an operation, and within the transaction of a fence. */
     private static @Nullable ConnectionHolder unverified(TransactionManager manager) {
-        if (!CurrentScope.isActive() || Client.operation() == null || VerifiedTransactions.isRunning()) {
+        if (!CurrentScope.isActive() || ClientRuntime.operation() == null || VerifiedTransactions.isRunning()) {
             return null;
         }
         return holderOn(TransactionGuard.databaseOf(manager));

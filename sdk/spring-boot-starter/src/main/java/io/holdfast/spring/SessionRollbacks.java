@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import org.apache.ibatis.executor.Executor;
 import org.apache.ibatis.plugin.Interceptor;
 import org.apache.ibatis.plugin.Intercepts;

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Client;
+import io.holdfast.client.internal.ClientRuntime;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -30,7 +30,7 @@ final class SilentRollbacks {
     static void rolledBack(String transaction) {
         Set<String> rolledBack = OF_OPERATION.current();
         // An independent block has no operation.
-        if (rolledBack != null && Client.operation() != null) {
+        if (rolledBack != null && ClientRuntime.operation() != null) {
             rolledBack.add(transaction);
         }
     }

@@ -1,8 +1,8 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Commits;
-import io.holdfast.fence.AbortedTransactions;
-import io.holdfast.fence.MessageMarkers;
+import io.holdfast.client.internal.message.Commits;
+import io.holdfast.fence.internal.AbortedTransactions;
+import io.holdfast.fence.internal.MessageMarkers;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;

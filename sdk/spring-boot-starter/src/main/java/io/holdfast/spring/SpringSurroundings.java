@@ -1,8 +1,8 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Client;
-import io.holdfast.client.Surroundings;
 import io.holdfast.client.TenantSource;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Surroundings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -192,7 +192,7 @@ final class SpringSurroundings implements Surroundings {
             String name = TransactionSynchronizationManager.getCurrentTransactionName();
             throw new IllegalStateException(what + " while a database transaction is open"
                     + (name == null ? "" : " (" + name + ")") + ": that one could still roll back after the decision."
-                    + (Client.operation() == null
+                    + (ClientRuntime.operation() == null
                             ? " Remove @Transactional there, or give that method propagation = NOT_SUPPORTED"
                             : " Send a message, or give the branch the fence intent. In a workflow, start() a Saga and"
                                     + " ask for its outcome"));

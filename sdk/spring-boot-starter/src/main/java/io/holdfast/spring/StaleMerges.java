@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.fence.RecordedSteps;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.event.spi.EventType;

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.StrayWrite;
+import io.holdfast.client.internal.propagation.StrayWrite;
 
 /** The checks of a statement that a data access library may run outside the transaction of a fence. */
 final class StatementChecks {

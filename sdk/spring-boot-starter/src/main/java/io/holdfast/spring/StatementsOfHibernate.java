@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.fence.RecordedSteps;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
 import java.util.Map;
 import org.hibernate.cfg.AvailableSettings;
 import org.hibernate.resource.jdbc.spi.StatementInspector;

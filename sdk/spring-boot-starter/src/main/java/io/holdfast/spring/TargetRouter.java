@@ -1,8 +1,8 @@
 package io.holdfast.spring;
 
-import io.holdfast.fence.CleanThread;
-import io.holdfast.fence.Routes;
-import io.holdfast.fence.RoutingDataSource;
+import io.holdfast.fence.internal.CleanThread;
+import io.holdfast.fence.internal.routing.Routes;
+import io.holdfast.fence.internal.routing.RoutingDataSource;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import java.util.function.Supplier;
 import kotlin.coroutines.AbstractCoroutineContextElement;
 import kotlin.coroutines.CoroutineContext;

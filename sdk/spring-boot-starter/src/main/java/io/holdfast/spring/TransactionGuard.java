@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.StrayWrite;
-import io.holdfast.fence.RecordedSteps;
+import io.holdfast.client.internal.propagation.StrayWrite;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanWrapper;

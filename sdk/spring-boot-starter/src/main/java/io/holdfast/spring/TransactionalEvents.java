@@ -1,11 +1,11 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Client;
-import io.holdfast.client.CurrentScope;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.OutcomeCallback;
-import io.holdfast.client.StrayWrite;
-import io.holdfast.fence.RecordedSteps;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.caller.OutcomeCallback;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.StrayWrite;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEvent;
@@ -52,7 +52,7 @@ final class TransactionalEvents {
         if (RecordedSteps.isBetweenSteps()) {
             throw RecordedSteps.refusal(problem + " between the steps of a workflow. Publish the event in a step");
         }
-        if (!hasTransaction && Client.operation() != null) {
+        if (!hasTransaction && ClientRuntime.operation() != null) {
             IllegalStateException refusal = new IllegalStateException(problem + ", because this operation has no"
                     + " database transaction. Publish the event in a @Transactional method, or set fallbackExecution"
                     + " on the listener");

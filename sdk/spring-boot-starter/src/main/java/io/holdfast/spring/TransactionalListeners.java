@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.ReturnedValues;
+import io.holdfast.client.internal.caller.ReturnedValues;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import org.aopalliance.intercept.MethodInterceptor;

@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.CurrentScope;
-import io.holdfast.client.StrayWrite;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.StrayWrite;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Fingerprint;
 import io.holdfast.client.Workflow;
+import io.holdfast.client.internal.caller.Fingerprint;
 import io.holdfast.spring.ReachableCode.Call;
 import java.lang.reflect.Field;
 import java.util.List;

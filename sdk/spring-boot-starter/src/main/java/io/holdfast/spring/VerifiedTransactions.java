@@ -1,8 +1,8 @@
 package io.holdfast.spring;
 
-import io.holdfast.fence.GuardedConnection;
 import io.holdfast.fence.PreparingDataSource;
 import io.holdfast.fence.Transactions;
+import io.holdfast.fence.internal.GuardedConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

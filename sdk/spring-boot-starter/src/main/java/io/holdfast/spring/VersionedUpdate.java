@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Fingerprint;
+import io.holdfast.client.internal.caller.Fingerprint;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;

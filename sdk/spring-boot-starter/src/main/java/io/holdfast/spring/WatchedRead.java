@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.fence.RunChecks;
+import io.holdfast.fence.internal.workflow.RunChecks;
 import java.lang.reflect.Field;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Outgoing;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import org.springframework.http.HttpHeaders;
@@ -11,9 +11,9 @@ import org.springframework.http.client.ClientHttpResponse;
 final class WatchedResponse implements ClientHttpResponse {
 
     private final ClientHttpResponse response;
-    private final Outgoing outgoing;
+    private final OutgoingRequest outgoing;
 
-    WatchedResponse(ClientHttpResponse response, Outgoing outgoing) {
+    WatchedResponse(ClientHttpResponse response, OutgoingRequest outgoing) {
         this.response = response;
         this.outgoing = outgoing;
     }

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.Outgoing;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,9 +8,9 @@ import java.io.InputStream;
 /** The body of an answer. If it breaks off, its caller may send the request again, as if there was no answer. */
 final class WatchedStream extends FilterInputStream {
 
-    private final Outgoing outgoing;
+    private final OutgoingRequest outgoing;
 
-    WatchedStream(InputStream body, Outgoing outgoing) {
+    WatchedStream(InputStream body, OutgoingRequest outgoing) {
         super(body);
         this.outgoing = outgoing;
     }

@@ -8,11 +8,11 @@ import io.holdfast.api.Confirm;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
 import io.holdfast.client.BranchMethod;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
 import jakarta.validation.constraints.Positive;
 import java.time.Duration;
 import java.util.Objects;
@@ -148,8 +148,9 @@ final class Banks {
     }
 
     static Answer deliver(ApplicationContext context, Operation operation, int amount) {
-        return Objects.requireNonNull(context.getBean(Client.class).participant("payment")).call(new BranchRequest(
-                "order", "payment.1", operation, "branch:payment", BranchMethod.payload(amount),
-                Duration.ofSeconds(20)));
+        return Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("payment"))
+                .call(new BranchRequest(
+                        "order", "payment.1", operation, "branch:payment", BranchMethod.payload(amount),
+                        Duration.ofSeconds(20)));
     }
 }

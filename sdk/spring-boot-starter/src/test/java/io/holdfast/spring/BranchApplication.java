@@ -10,11 +10,11 @@ import io.holdfast.api.Confirm;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
 import io.holdfast.client.BranchMethod;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
-import io.holdfast.client.link.BranchRequest;
-import io.holdfast.client.link.Link;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Link;
 import io.holdfast.fence.Fence;
 import io.holdfast.spring.MessagesTest.Mail;
 import io.holdfast.spring.MessagesTest.Post;
@@ -68,7 +68,7 @@ abstract class BranchApplication {
 
     final DataSource database = Databases.fresh();
     final Fence local = Fence.local(database);
-    final Client client = (Client) Holdfast.connect(Map.of("holdfast.server", "embedded"));
+    final ClientRuntime client = (ClientRuntime) Holdfast.connect(Map.of("holdfast.server", "embedded"));
     final Post post = new Post();
     final Mail mail = client.offer(Mail.class, post, local);
     final Messages messages = client.messages(local);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.RejectedException;
 import io.holdfast.client.Workflow;
-import io.holdfast.client.link.Answer;
+import io.holdfast.client.internal.link.Answer;
 import java.sql.Connection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

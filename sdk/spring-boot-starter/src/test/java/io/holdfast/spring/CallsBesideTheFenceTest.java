@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.api.Operation;
-import io.holdfast.client.CallerState;
-import io.holdfast.client.Client;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.CallerState;
 import jakarta.persistence.EntityManager;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -136,7 +136,8 @@ class CallsBesideTheFenceTest extends JpaApplication {
         ThreadLocal<String> tenant = ThreadLocal.withInitial(() -> "default");
         application(Voucher.class).withUserConfiguration(EntitiesBetweenCallsTest.Advice.class)
                 .withBean(Credits.class, () -> new Credits(new JdbcTemplate(pool))).run(context -> {
-                    context.getBean(Client.class).verify(new CallerState("the tenant", tenant::get, branch -> false));
+                    context.getBean(ClientRuntime.class)
+                            .verify(new CallerState("the tenant", tenant::get, branch -> false));
                     code = () -> {
                         tenant.set(isScoped ? "acme" : "default");
                         context.publishEvent(new Credit(5));

@@ -12,11 +12,11 @@ import io.holdfast.api.Confirm;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
 import io.holdfast.client.BranchMethod;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -153,7 +153,7 @@ class ChangedPayloadsTest {
     void soIsAnActionThatGeneratesTheEntryOfAMap() {
         DataSource database = Banks.database();
         Banks.on(database).withBean(Rows.class, () -> new RowsOfMapper(numbersOn(database))).run(context -> {
-            Answer answer = Objects.requireNonNull(context.getBean(Client.class).participant("rows"))
+            Answer answer = Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("rows"))
                     .call(new BranchRequest("order", "rows.1", Operation.ACTION, "branch:rows",
                             BranchMethod.payload(Map.of("cents", 30L)), Duration.ofSeconds(20)));
             assertThat(answer).asString().contains("[holdfast P14]");

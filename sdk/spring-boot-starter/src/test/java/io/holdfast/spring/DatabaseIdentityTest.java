@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Operation;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
-import io.holdfast.client.link.Participant;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Participant;
 import io.holdfast.fence.Fence;
-import io.holdfast.fence.Routes;
+import io.holdfast.fence.internal.routing.Routes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -89,7 +89,7 @@ class DatabaseIdentityTest extends TwoTenants {
     }
 
     private static Answer call(ApplicationContext context, Operation operation, String address) {
-        return Objects.requireNonNull(context.getBean(Client.class).participant("stock"))
+        return Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("stock"))
                 .call(new BranchRequest("acme:1",
                         "stock.1", operation, address, "\"tea\"".getBytes(StandardCharsets.UTF_8),
                         Duration.ofSeconds(30)));
@@ -121,7 +121,7 @@ class DatabaseIdentityTest extends TwoTenants {
                 "\"tea\"".getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(30));
         for (DataSource release : List.of(usual, router(true))) {
             application(release).withBean(RestoringTenants.class).run(context -> assertThat(
-                    Objects.requireNonNull(context.getBean(Client.class).participant("payment")).call(action))
+                    Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("payment")).call(action))
                     .isInstanceOf(Answer.Done.class));
         }
         assertThat(entries(usual)).containsExactly("pay");
@@ -259,7 +259,8 @@ class DatabaseIdentityTest extends TwoTenants {
             String route = Objects.requireNonNull(Routes.of(Fence.local(newer.getBean(DataSource.class)))).current();
             KEY.remove();
             application(routerWithoutAcme()).withBean(RestoringTenants.class).run(older -> {
-                Participant payments = Objects.requireNonNull(older.getBean(Client.class).participant("payment"));
+                Participant payments = Objects
+                        .requireNonNull(older.getBean(ClientRuntime.class).participant("payment"));
                 for (String address : List.of("branch:payment~" + route, "branch:payment/" + route)) {
                     assertThat(payments.call(new BranchRequest("acme:1", "payment.1", Operation.ACTION, address,
                             "\"tea\"".getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(30))).toString())

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.baomidou.dynamic.datasource.DynamicRoutingDataSource;
 import com.baomidou.dynamic.datasource.toolkit.DynamicDataSourceContextHolder;
 import com.baomidou.dynamic.datasource.tx.LocalTxUtil;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
+import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.test.TestCoordinator;
 import java.util.List;
 import java.util.Map;
@@ -115,7 +115,7 @@ class DynamicDataSourceTest {
             on("other", () -> holdfast.tcc().gid("order").and(context.getBean(Stock.class)::reserve, "stay").hold());
             assertThat(balances()).containsExactly(100, 70);
             holdfast.cancel("order");
-            ((TestCoordinator) context.getBean(Client.class).link()).settle();
+            ((TestCoordinator) context.getBean(ClientRuntime.class).link()).settle();
             assertThat(balances()).containsExactly(100, 100);
         });
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
-import io.holdfast.client.link.Answer;
+import io.holdfast.client.internal.link.Answer;
 import javax.sql.DataSource;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.api.Operation;
 import io.holdfast.client.Holdfast;
-import io.holdfast.client.link.Answer;
+import io.holdfast.client.internal.link.Answer;
 import io.holdfast.spring.MessagePhasesTest.Sender;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
-import io.holdfast.client.Incoming;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.Outgoing;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.IncomingRequest;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import java.util.Objects;
@@ -66,8 +66,8 @@ class EntityArgumentsTest {
     void aJoinedCommandIsCheckedWithoutAReservation(boolean isCommand, String outcome) {
         web.persist(new Purse());
         web.run(holdfast -> assertThat(WebRequest.order(holdfast, () -> {
-            String header = TransactionContext.current().headers().get(Outgoing.headerName());
-            Incoming request = Incoming.of((Client) holdfast, Objects.requireNonNull(header));
+            String header = TransactionContext.current().headers().get(OutgoingRequest.headerName());
+            IncomingRequest request = IncomingRequest.of((ClientRuntime) holdfast, Objects.requireNonNull(header));
             if (isCommand) {
                 request.markAsCommand();
             }

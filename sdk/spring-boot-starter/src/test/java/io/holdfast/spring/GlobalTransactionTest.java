@@ -9,12 +9,12 @@ import io.holdfast.api.GlobalTransaction;
 import io.holdfast.api.RejectedException;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.api.UnknownOutcomeException;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
-import io.holdfast.client.Surroundings;
 import io.holdfast.client.TransactionContext;
-import io.holdfast.client.link.Link;
-import io.holdfast.client.link.NoAnswerException;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Surroundings;
+import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.NoAnswerException;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -77,23 +77,24 @@ class GlobalTransactionTest {
         /** A client that hears no answer to the requests that a test names. */
         @Bean
         Holdfast holdfast() {
-            Link link = ((Client) Holdfast.connect(Map.of("holdfast.server", "embedded"))).link();
-            return Client.over((Link) Proxy.newProxyInstance(Link.class.getClassLoader(), new Class<?>[]{Link.class},
-                    (self, method, arguments) -> {
-                        if (method.getName().equals(silent)) {
-                            throw new NoAnswerException(true, "the network is gone", null);
-                        }
-                        try {
-                            Object result = method.invoke(link, arguments);
-                            if (losesConfirmation && method.getName().equals("decide")) {
-                                losesConfirmation = false;
-                                throw new NoAnswerException(true, "the response is lost", null);
-                            }
-                            return result;
-                        } catch (InvocationTargetException e) {
-                            throw e.getCause();
-                        }
-                    }), Map.of(), Surroundings.NONE);
+            Link link = ((ClientRuntime) Holdfast.connect(Map.of("holdfast.server", "embedded"))).link();
+            return ClientRuntime
+                    .over((Link) Proxy.newProxyInstance(Link.class.getClassLoader(), new Class<?>[]{Link.class},
+                            (self, method, arguments) -> {
+                                if (method.getName().equals(silent)) {
+                                    throw new NoAnswerException(true, "the network is gone", null);
+                                }
+                                try {
+                                    Object result = method.invoke(link, arguments);
+                                    if (losesConfirmation && method.getName().equals("decide")) {
+                                        losesConfirmation = false;
+                                        throw new NoAnswerException(true, "the response is lost", null);
+                                    }
+                                    return result;
+                                } catch (InvocationTargetException e) {
+                                    throw e.getCause();
+                                }
+                            }), Map.of(), Surroundings.NONE);
         }
     }
 

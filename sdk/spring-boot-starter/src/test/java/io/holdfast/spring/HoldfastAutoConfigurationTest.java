@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.RejectedException;
 import io.holdfast.api.State;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.link.Link;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.Link;
 import io.holdfast.fence.Fence;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -369,7 +369,7 @@ class HoldfastAutoConfigurationTest {
             assertThat(context.getBean("soldWhileItStarts")).isEqualTo(0);
 
             String gid = ((Outcome<?>) context.getBean("early")).gid();
-            Link link = ((Client) context.getBean(Holdfast.class)).link();
+            Link link = ((ClientRuntime) context.getBean(Holdfast.class)).link();
             assertThat(link.await(gid, Link.Until.FINISHED, Duration.ofSeconds(20)).state()).isEqualTo(State.CONFIRMED);
             assertThat(context.getBean(AtomicInteger.class)).hasValue(1);
         });

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.GlobalTransaction;
-import io.holdfast.client.Client;
-import io.holdfast.client.CurrentScope;
 import io.holdfast.client.Holdfast;
-import io.holdfast.client.Incoming;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.IncomingRequest;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServlet;
@@ -362,7 +362,7 @@ class JoinedRequestsTest {
         Ticket ticket = open.getBean(Ticket.class);
         WebClient.Builder http = WebClient.builder().exchangeFunction(request -> Mono.fromCallable(() -> {
             String header = Objects.requireNonNull(request.headers().getFirst("holdfast-context"));
-            Incoming incoming = Incoming.of((Client) holdfast, header);
+            IncomingRequest incoming = IncomingRequest.of((ClientRuntime) holdfast, header);
             Object before = CurrentScope.replace(incoming.scope());
             try {
                 ticket.hold("a");

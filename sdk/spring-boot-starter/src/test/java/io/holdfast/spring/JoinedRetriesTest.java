@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.api.CancelledException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.Outgoing;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -127,7 +127,7 @@ class JoinedRetriesTest {
             }, failure -> "fallback"))).isInstanceOf(Outcome.Cancelled.class);
             assertThat(TICKETS.next(2)).containsExactly("hold b", "free b");
 
-            holdfast.tcc().run(() -> breakers.create("timeout").run(() -> String.valueOf(Outgoing.begin()),
+            holdfast.tcc().run(() -> breakers.create("timeout").run(() -> String.valueOf(OutgoingRequest.begin()),
                     failure -> "fallback")).get();
             assertThatThrownBy(breakers.late().get(0)::get).isInstanceOf(CancelledException.class);
         });

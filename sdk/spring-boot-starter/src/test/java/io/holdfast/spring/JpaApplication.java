@@ -6,11 +6,11 @@ import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
 import io.holdfast.api.Operation;
 import io.holdfast.client.BranchMethod;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.spring.MessagePhasesTest.Sender;
 import io.holdfast.spring.MessagesTest.Post;
 import jakarta.persistence.ElementCollection;
@@ -129,7 +129,8 @@ abstract class JpaApplication {
     }
 
     static Answer deliver(ApplicationContext context, Operation operation) {
-        return Objects.requireNonNull(context.getBean(Client.class).participant("job")).call(new BranchRequest("order",
-                "job.1", operation, "branch:job", BranchMethod.payload(1), Duration.ofSeconds(20)));
+        return Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("job"))
+                .call(new BranchRequest("order",
+                        "job.1", operation, "branch:job", BranchMethod.payload(1), Duration.ofSeconds(20)));
     }
 }

@@ -8,13 +8,13 @@ import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.api.Operation;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Message;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Saga;
-import io.holdfast.client.link.BranchRequest;
-import io.holdfast.client.link.Participant;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Participant;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -100,7 +100,8 @@ class KotlinClassFilesTest {
         Shop shop = new Shop();
         Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=test")
                 .withBean(DataSource.class, Databases::fresh).withBean(Shop.class, () -> shop).run(context -> {
-                    Participant plans = Objects.requireNonNull(context.getBean(Client.class).participant("plans"));
+                    Participant plans = Objects
+                            .requireNonNull(context.getBean(ClientRuntime.class).participant("plans"));
                     for (String json : List.of("{\"user\":\"ann\"}", "{\"user\":\"bob\",\"months\":0}")) {
                         plans.call(new BranchRequest("g" + json.length(), "plans.1", Operation.ACTION, "branch:plans",
                                 json.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(30)));
@@ -139,7 +140,7 @@ class KotlinClassFilesTest {
         Applications.with(HoldfastAutoConfiguration.class)
                 .withPropertyValues("holdfast.server=test", "holdfast.checks=off")
                 .withBean(DataSource.class, Databases::fresh).withBean(Checkout.class, () -> checkout).run(context -> {
-                    context.getBean(Client.class).saga()
+                    context.getBean(ClientRuntime.class).saga()
                             .then(context.getBean(Purchases.class)::buy, new Purchase(Points.INSTANCE)).run().get();
                     assertThat(checkout.paid).singleElement().isSameAs(Points.INSTANCE);
                 });

@@ -15,10 +15,10 @@ import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.api.State;
 import io.holdfast.api.Try;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.link.Link;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.Link;
 import io.holdfast.fence.Fence;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -294,7 +294,7 @@ class MessagesFromBranchesTest extends BranchApplication {
     void anUndoThatGetsNoAnswerFromTheCoordinatorRunsAgain() throws IOException {
         ServerSocket closed = new ServerSocket(0);
         closed.close();
-        try (Client cutOff = (Client) Holdfast
+        try (ClientRuntime cutOff = (ClientRuntime) Holdfast
                 .connect(Map.of("holdfast.server", "http://127.0.0.1:" + closed.getLocalPort()))) {
             offerTrip(Fence.steps(database), () -> step("pay", runs::incrementAndGet, () -> {
                 if (cutOff.ask("payment") instanceof Outcome.Confirmed) {
@@ -311,7 +311,7 @@ class MessagesFromBranchesTest extends BranchApplication {
     void soDoesAStep(boolean rejects) throws IOException {
         ServerSocket closed = new ServerSocket(0);
         closed.close();
-        try (Client cutOff = (Client) Holdfast
+        try (ClientRuntime cutOff = (ClientRuntime) Holdfast
                 .connect(Map.of("holdfast.server", "http://127.0.0.1:" + closed.getLocalPort()))) {
             offerTrip(Fence.steps(database),
                     () -> step("settle", Boolean.class, () -> {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.link.Answer;
+import io.holdfast.client.internal.link.Answer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 

@@ -9,11 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.client.BranchMethod;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.fence.Fence;
 import io.holdfast.spring.Banks.Bank;
 import io.holdfast.spring.Banks.Till;
@@ -110,7 +110,7 @@ class ParticipantAdviceTest {
             new TransactionTemplate(context.getBean(PlatformTransactionManager.class)).executeWithoutResult(
                     status -> context.getBean(Messages.class).then(payment::pay, -30).gid("refund").send());
 
-            assertThat(Objects.requireNonNull(context.getBean(Client.class).participant("payment"))
+            assertThat(Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("payment"))
                     .call(new BranchRequest("refund", "payment.1", Operation.ACTION, "branch:payment",
                             BranchMethod.payload(-30), Duration.ofSeconds(20))))
                     .asString().contains("a committed message is invalid");

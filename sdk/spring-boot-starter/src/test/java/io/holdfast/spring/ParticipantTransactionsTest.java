@@ -10,10 +10,10 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.client.BranchMethod;
-import io.holdfast.client.Client;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Workflow;
-import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.spring.Banks.Bank;
 import io.holdfast.spring.Banks.Till;
 import java.lang.annotation.Retention;
@@ -334,7 +334,7 @@ class ParticipantTransactionsTest {
         application.run(context -> {
             BranchRequest action = new BranchRequest("order", "payment.1", Operation.ACTION, "branch:payment",
                     BranchMethod.payload(30), Duration.ofSeconds(20));
-            assertThat(Objects.requireNonNull(context.getBean(Client.class).participant("payment")).call(action))
+            assertThat(Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("payment")).call(action))
                     .asString().contains("second writing transaction", "P03");
             assertThat(account(context)).isEqualTo(UNTOUCHED);
         });

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.OngoingException;
 import io.holdfast.client.Holdfast;
-import io.holdfast.client.link.Answer;
+import io.holdfast.client.internal.link.Answer;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.client.Client;
+import io.holdfast.client.internal.ClientRuntime;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -35,6 +35,7 @@ class ReadinessTest {
 
     private static boolean takesCalls(ApplicationContext context) {
         return Boolean.TRUE
-                .equals(new DirectFieldAccessor(context.getBean(Client.class)).getPropertyValue("isTakingCalls"));
+                .equals(new DirectFieldAccessor(context.getBean(ClientRuntime.class))
+                        .getPropertyValue("isTakingCalls"));
     }
 }

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.Operation;
 import io.holdfast.client.BranchMethod;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Workflow;
-import io.holdfast.client.link.BranchRequest;
-import io.holdfast.client.link.Participant;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Participant;
 import io.holdfast.fence.Fence;
 import io.holdfast.redis.RedisFence;
 import io.holdfast.testkit.component.RedisServer;
@@ -118,7 +118,8 @@ class RedisFenceAutoConfigurationIT {
         application.withUserConfiguration(RedisTill.class).withBean(DataSource.class, Databases::fresh)
                 .withBean(LettuceConnectionFactory.class, () -> new LettuceConnectionFactory("127.0.0.1", port()))
                 .withPropertyValues("holdfast.branches.payment.fence=steps").run(context -> {
-                    Participant payment = Objects.requireNonNull(context.getBean(Client.class).participant("payment"));
+                    Participant payment = Objects
+                            .requireNonNull(context.getBean(ClientRuntime.class).participant("payment"));
                     Function<Operation, String> call = operation -> payment.call(new BranchRequest("order", "payment.1",
                             operation, "branch:payment", BranchMethod.payload(1), Duration.ofSeconds(20))).toString();
                     assertThat(call.apply(Operation.ACTION)).contains("is called in a workflow");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
-import io.holdfast.client.link.Answer;
+import io.holdfast.client.internal.link.Answer;
 import io.holdfast.spring.MessagesTest.Mail;
 import io.holdfast.spring.MessagesTest.Post;
 import java.util.ArrayList;

@@ -3,11 +3,10 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.client.BranchMethod;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
@@ -15,8 +14,9 @@ import io.holdfast.client.Saga;
 import io.holdfast.client.Tcc;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.Workflow;
-import io.holdfast.client.link.BranchRequest;
-import io.holdfast.client.link.Participant;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Participant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,7 +165,7 @@ class RoutingTest extends TwoTenants {
     @Test
     void aParticipantWithoutAFenceHasAnAddressOfItsOwn() {
         application(usual).withPropertyValues("holdfast.branches.payment.fence=none").run(context -> assertThat(
-                Objects.requireNonNull(context.getBean(Client.class).participant("payment")).fence())
+                Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("payment")).fence())
                 .isEqualTo(BranchAddress.NO_FENCE));
     }
 
@@ -209,7 +209,7 @@ class RoutingTest extends TwoTenants {
     void anActionFromAnotherServiceNeverRunsOnTheDefaultDatabaseOfAnUnknownTenant() {
         application(router(true)).withBean(TenantSource.class, () -> KEY::get).run(context -> {
             Participant payments = Objects
-                    .requireNonNull(context.getBean(Client.class).participant("payment"));
+                    .requireNonNull(context.getBean(ClientRuntime.class).participant("payment"));
             assertThat(payments.call(action("other:1")).toString()).contains("Failed", "TenantSource.callAs");
             assertThat(payments.call(action("acme:1")).toString()).contains("Done");
             assertThat(entries(acme)).containsExactly("pay");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
-import io.holdfast.client.link.Answer;
+import io.holdfast.client.internal.link.Answer;
 import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.RejectedException;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
-import io.holdfast.client.Incoming;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.Outgoing;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.IncomingRequest;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.spring.MessagesTest.Mail;
 import io.holdfast.spring.MessagesTest.Post;
 import java.time.Duration;
@@ -145,8 +145,8 @@ class TransactionalEventsTest {
     @Test
     void aMethodThatHasJoinedAnotherServiceCannotHaveListeners() {
         application().run(context -> assertThat(context.getBean(Holdfast.class).tcc().run(() -> {
-            String header = Objects.requireNonNull(Outgoing.begin()).header();
-            Incoming.of(context.getBean(Client.class), header)
+            String header = Objects.requireNonNull(OutgoingRequest.begin()).header();
+            IncomingRequest.of(context.getBean(ClientRuntime.class), header)
                     .handle(() -> assertThatThrownBy(order(context, "a", "tea")::get)
                             .hasMessageContaining("would never run"));
         })).isInstanceOf(Outcome.Cancelled.class));
@@ -155,8 +155,8 @@ class TransactionalEventsTest {
     @Test
     void neitherCanAPlainHandler() {
         application().run(context -> assertThat(context.getBean(Holdfast.class).tcc().run(() -> {
-            String header = Objects.requireNonNull(Outgoing.begin()).header();
-            Incoming.of(context.getBean(Client.class), header)
+            String header = Objects.requireNonNull(OutgoingRequest.begin()).header();
+            IncomingRequest.of(context.getBean(ClientRuntime.class), header)
                     .handle(() -> assertThatThrownBy(() -> context.publishEvent(new Ordered("a")))
                             .hasMessageContaining("would never run"));
         })).isInstanceOf(Outcome.Cancelled.class));

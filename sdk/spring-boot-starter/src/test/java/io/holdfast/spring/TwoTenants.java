@@ -6,9 +6,9 @@ import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
 import io.holdfast.api.RejectedException;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.TenantSource;
+import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.test.TestCoordinator;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -196,7 +196,7 @@ abstract class TwoTenants {
     /** The coordinator calls on a thread that has no key. */
     static void settle(ApplicationContext context) {
         KEY.remove();
-        ((TestCoordinator) context.getBean(Client.class).link()).settle();
+        ((TestCoordinator) context.getBean(ClientRuntime.class).link()).settle();
     }
 
     static void cancelAndConfirm(ApplicationContext context, @Nullable String key) {

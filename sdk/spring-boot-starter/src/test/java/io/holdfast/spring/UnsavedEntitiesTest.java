@@ -9,11 +9,11 @@ import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
 import io.holdfast.api.Operation;
 import io.holdfast.client.BranchMethod;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.TransactionContext;
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.time.Duration;
@@ -262,7 +262,7 @@ class UnsavedEntitiesTest extends JpaApplication {
                         () -> new Redeemer(entities(context))))
                 .run(context -> {
                     transaction(context).executeWithoutResult(status -> entities(context).persist(new Voucher()));
-                    assertThat(Objects.requireNonNull(context.getBean(Client.class).participant("redemption"))
+                    assertThat(Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("redemption"))
                             .call(new BranchRequest("order", "redemption.1", Operation.ACTION, "branch:redemption",
                                     BranchMethod.payload(change), Duration.ofSeconds(20))))
                             .asString().contains(response);

@@ -4,10 +4,10 @@ import static io.holdfast.client.Workflow.step;
 
 import io.holdfast.api.OngoingException;
 import io.holdfast.client.TransactionContext;
-import io.holdfast.client.link.NewBranch;
-import io.holdfast.client.link.NewTransaction;
+import io.holdfast.client.internal.link.NewBranch;
+import io.holdfast.client.internal.link.NewTransaction;
 import io.holdfast.fence.Fence;
-import io.holdfast.fence.MessageMarkers;
+import io.holdfast.fence.internal.MessageMarkers;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -14,13 +14,13 @@ import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.client.BranchMethod;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -205,8 +205,8 @@ abstract class WorkflowApplication {
                     }
                 }
                 case "an undo" -> {
-                    step("act", () -> UNDOS.add(String.valueOf(Client.operation())),
-                            () -> UNDOS.add(String.valueOf(Client.operation())));
+                    step("act", () -> UNDOS.add(String.valueOf(ClientRuntime.operation())),
+                            () -> UNDOS.add(String.valueOf(ClientRuntime.operation())));
                     throw new RejectedException("undo it");
                 }
                 case "a variable" -> {
@@ -544,7 +544,7 @@ abstract class WorkflowApplication {
     }
 
     static Answer call(Tested test, String way, Operation operation) {
-        return Objects.requireNonNull(((Client) test.holdfast()).participant("detours")).call(new BranchRequest(
+        return Objects.requireNonNull(((ClientRuntime) test.holdfast()).participant("detours")).call(new BranchRequest(
                 "by " + way, "detours.1", operation, "branch:detours", BranchMethod.payload(way),
                 Duration.ofSeconds(20)));
     }

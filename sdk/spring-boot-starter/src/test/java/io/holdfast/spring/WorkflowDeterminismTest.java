@@ -9,9 +9,9 @@ import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.client.BranchMethod;
-import io.holdfast.client.Client;
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.spring.Banks.Till;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -329,7 +329,7 @@ class WorkflowDeterminismTest {
         AtomicReference<Answer> last = new AtomicReference<>();
         Banks.with(workflow).withPropertyValues("holdfast.branches.payment.fence=steps").run(context -> {
             for (Operation operation : List.of(Operation.ACTION, second)) {
-                last.set(Objects.requireNonNull(context.getBean(Client.class).participant("payment"))
+                last.set(Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("payment"))
                         .call(new BranchRequest("order", "payment.1", operation, "branch:payment",
                                 BranchMethod.payload(amount), Duration.ofSeconds(20))));
             }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.link.Answer;
+import io.holdfast.client.internal.link.Answer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.holdfast.test;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.client.TransactionContext;
-import io.holdfast.client.link.BranchRequest;
-import io.holdfast.client.link.Deliveries;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Deliveries;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

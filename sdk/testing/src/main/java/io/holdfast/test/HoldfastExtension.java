@@ -1,7 +1,7 @@
 package io.holdfast.test;
 
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
+import io.holdfast.client.internal.ClientRuntime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -70,12 +70,13 @@ final class HoldfastExtension implements ParameterResolver, BeforeEachCallback, 
                 + " let it connect with holdfast.server=" + TestLinkProvider.SERVER);
     }
 
-    private static Client client(ExtensionContext context) {
+    private static ClientRuntime client(ExtensionContext context) {
         if (isSpring(context)) {
             return SpringApplications.client(context);
         }
-        return Objects.requireNonNull(context.getStore(NAMESPACE).getOrComputeIfAbsent(Client.class,
-                type -> (Client) Holdfast.connect(Map.of("holdfast.server", TestLinkProvider.SERVER)), Client.class));
+        return Objects.requireNonNull(context.getStore(NAMESPACE).getOrComputeIfAbsent(ClientRuntime.class,
+                type -> (ClientRuntime) Holdfast.connect(Map.of("holdfast.server", TestLinkProvider.SERVER)),
+                ClientRuntime.class));
     }
 
     /** Nested classes have what the classes around them have. */

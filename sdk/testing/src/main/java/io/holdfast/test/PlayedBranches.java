@@ -1,8 +1,8 @@
 package io.holdfast.test;
 
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
-import io.holdfast.client.link.Participant;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Participant;
 import io.holdfast.embedded.BranchCalls;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,6 +1,6 @@
 package io.holdfast.test;
 
-import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.Passage;
 import java.util.concurrent.Callable;

@@ -1,7 +1,7 @@
 package io.holdfast.test;
 
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
+import io.holdfast.client.internal.ClientRuntime;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
@@ -11,9 +11,9 @@ final class SpringApplications {
     private SpringApplications() {
     }
 
-    static Client client(ExtensionContext context) {
+    static ClientRuntime client(ExtensionContext context) {
         Holdfast holdfast = SpringExtension.getApplicationContext(context).getBean(Holdfast.class);
-        if (holdfast instanceof Client client) {
+        if (holdfast instanceof ClientRuntime client) {
             return client;
         }
         throw new IllegalStateException("the bean of type Holdfast is a " + holdfast.getClass().getName()

@@ -1,7 +1,7 @@
 package io.holdfast.test;
 
-import io.holdfast.client.link.Link;
-import io.holdfast.client.link.LinkProvider;
+import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.LinkProvider;
 import java.util.Map;
 
 /** {@code holdfast.server=test}: {@link HoldfastTest} sets it. */

@@ -12,15 +12,15 @@ import io.holdfast.api.OngoingException;
 import io.holdfast.api.State;
 import io.holdfast.api.Try;
 import io.holdfast.api.UnknownOutcomeException;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.Surroundings;
 import io.holdfast.client.TransactionContext;
-import io.holdfast.client.link.Choice;
-import io.holdfast.client.link.Link;
-import io.holdfast.client.link.NewTransaction;
-import io.holdfast.client.link.NoAnswerException;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Surroundings;
+import io.holdfast.client.internal.link.Choice;
+import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.NewTransaction;
+import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.Passage;
@@ -97,9 +97,9 @@ class CallerTest {
     }
 
     /** A client that looks at each request of one kind before it is sent. */
-    static Client watching(Holdfast holdfast, String request, Consumer<Object[]> watcher) {
-        Link link = ((Client) holdfast).link();
-        return Client.over((Link) Proxy.newProxyInstance(Link.class.getClassLoader(), new Class<?>[]{Link.class},
+    static ClientRuntime watching(Holdfast holdfast, String request, Consumer<Object[]> watcher) {
+        Link link = ((ClientRuntime) holdfast).link();
+        return ClientRuntime.over((Link) Proxy.newProxyInstance(Link.class.getClassLoader(), new Class<?>[]{Link.class},
                 (self, method, arguments) -> {
                     if (method.getName().equals(request)) {
                         watcher.accept(arguments);
@@ -139,7 +139,7 @@ class CallerTest {
     void aRepetitionThatCannotBeComparedHasAnUnknownOutcome(Holdfast holdfast) {
         String gid = holdfast.tcc().and(stock::reserve, "tea").hold();
         checkOut(holdfast, gid, "sugar").get();
-        Client cutOff = watching(holdfast, "begin", arguments -> {
+        ClientRuntime cutOff = watching(holdfast, "begin", arguments -> {
             throw new NoAnswerException(false, "connection refused", null);
         });
 
@@ -266,7 +266,7 @@ class CallerTest {
 
     @Test
     void aHoldThatWasBrokenOffIsNotConfirmed(Holdfast holdfast, TestCoordinator coordinator) {
-        Client broken = watching(holdfast, "decide", request -> {
+        ClientRuntime broken = watching(holdfast, "decide", request -> {
             throw new NoAnswerException(true, "the network is gone", null);
         });
         beforeReserve = () -> {
@@ -285,7 +285,7 @@ class CallerTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aHoldThatMayBeCompleteIsNotReportedAsCancelled(boolean isConfirmedMeanwhile, Holdfast holdfast) {
-        Link real = ((Client) holdfast).link();
+        Link real = ((ClientRuntime) holdfast).link();
         Link lossy = (Link) Proxy.newProxyInstance(Link.class.getClassLoader(), new Class<?>[]{Link.class},
                 (self, method, arguments) -> {
                     if (method.getName().equals("decide") && !isConfirmedMeanwhile) {
@@ -305,7 +305,7 @@ class CallerTest {
                     }
                     return result;
                 });
-        Client broken = Client.over(lossy, Map.of(), new Surroundings() {
+        ClientRuntime broken = ClientRuntime.over(lossy, Map.of(), new Surroundings() {
         });
 
         assertThatThrownBy(() -> broken.tcc().gid("seat").and(stock::reserve, "tea").hold())
@@ -316,7 +316,7 @@ class CallerTest {
     @Test
     void aBranchThatAnotherRequestHasNotTriedIsNotConfirmed(Holdfast holdfast, TestCoordinator coordinator) {
         String gid = holdfast.tcc().and(stock::reserve, "tea").hold();
-        Client broken = watching(holdfast, "decide", request -> {
+        ClientRuntime broken = watching(holdfast, "decide", request -> {
             throw new NoAnswerException(true, "the network is gone", null);
         });
         beforeReserve = () -> {
@@ -342,8 +342,8 @@ class CallerTest {
 
     @Test
     void aBeginWhoseAnswerWasLostIsSentAgainAndGoesOn(Holdfast holdfast) {
-        Link link = ((Client) holdfast).link();
-        Client client = watching(holdfast, "begin", request -> link.begin((NewTransaction) request[0]));
+        Link link = ((ClientRuntime) holdfast).link();
+        ClientRuntime client = watching(holdfast, "begin", request -> link.begin((NewTransaction) request[0]));
 
         assertThat(client.tcc().and(stock::reserve, "tea").run()).isInstanceOf(Outcome.Confirmed.class);
         assertThat(client.tcc().run(() -> stock.reserve("tea"))).isInstanceOf(Outcome.Confirmed.class);
@@ -352,7 +352,7 @@ class CallerTest {
     @Test
     void aCancelReachesTheCoordinatorWhateverTheBodyDid(Holdfast holdfast) {
         List<String> reasons = new ArrayList<>();
-        Client client = watching(holdfast, "decide", request -> {
+        ClientRuntime client = watching(holdfast, "decide", request -> {
             assertThat(Thread.currentThread().isInterrupted()).isFalse();
             reasons.add(((Choice) request[1]).reason());
         });
@@ -370,7 +370,7 @@ class CallerTest {
     @Test
     void aTryThatIsNotDoneIsAwaitedUntilTheDeadlineOnly(Holdfast holdfast) {
         List<Duration> pauses = new ArrayList<>();
-        Client client = watching(holdfast, "pause", request -> pauses.add((Duration) request[0]));
+        ClientRuntime client = watching(holdfast, "pause", request -> pauses.add((Duration) request[0]));
         beforeReserve = () -> {
             throw new OngoingException(Duration.ofHours(5));
         };
@@ -397,7 +397,7 @@ class CallerTest {
     @Test
     void aConfirmStartsASagaInsideItsDatabaseTransaction(Holdfast holdfast, TestCoordinator coordinator) {
         ThreadLocal<Boolean> isOpen = ThreadLocal.withInitial(() -> false);
-        Client client = Client.over(((Client) holdfast).link(), Map.of(), new Surroundings() {
+        ClientRuntime client = ClientRuntime.over(((ClientRuntime) holdfast).link(), Map.of(), new Surroundings() {
             @Override
             public void requireNoDatabaseTransaction(String what) {
                 assertThat(isOpen.get()).as(what).isFalse();

@@ -3,7 +3,7 @@ package io.holdfast.test;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.Operation;
-import io.holdfast.client.link.BranchRequest;
+import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.test.Faults.Fault;
 import io.holdfast.test.Faults.Kind;
 import java.time.Duration;

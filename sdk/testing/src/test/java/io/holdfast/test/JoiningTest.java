@@ -12,14 +12,14 @@ import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.RejectedException;
 import io.holdfast.api.State;
 import io.holdfast.api.Try;
-import io.holdfast.client.Client;
-import io.holdfast.client.CurrentScope;
 import io.holdfast.client.Holdfast;
-import io.holdfast.client.Incoming;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.Outgoing;
-import io.holdfast.client.Surroundings;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Surroundings;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.IncomingRequest;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +64,7 @@ class JoiningTest {
 
     /** What the other service does with a request. */
     private void receive(Holdfast holdfast, String header, Runnable work) {
-        Incoming request = Incoming.of((Client) holdfast, header);
+        IncomingRequest request = IncomingRequest.of((ClientRuntime) holdfast, header);
         Object before = CurrentScope.replace(request.scope());
         try {
             work.run();
@@ -74,14 +74,14 @@ class JoiningTest {
         }
     }
 
-    private static Outgoing outgoing() {
-        return Objects.requireNonNull(Outgoing.begin());
+    private static OutgoingRequest outgoing() {
+        return Objects.requireNonNull(OutgoingRequest.begin());
     }
 
     @Test
     void theBranchesOfBothServicesEndTogether(Holdfast holdfast, TestCoordinator coordinator) {
         holdfast.tcc().run(() -> {
-            Outgoing request = outgoing();
+            OutgoingRequest request = outgoing();
             receive(holdfast, request.header(), () -> {
                 stock.reserve("tea");
                 money.charge(450);
@@ -97,8 +97,8 @@ class JoiningTest {
     @Test
     void theOutcomeNamesARequestThatHasFailedAfterAReservation(Holdfast holdfast) {
         Outcome<Void> outcome = holdfast.tcc().run(() -> {
-            Outgoing request = outgoing();
-            Incoming.of((Client) holdfast, request.header()).handle(() -> stock.reserve("tea"));
+            OutgoingRequest request = outgoing();
+            IncomingRequest.of((ClientRuntime) holdfast, request.header()).handle(() -> stock.reserve("tea"));
             request.answered(500);
         });
 
@@ -111,7 +111,7 @@ class JoiningTest {
         holdfast.tcc().run(() -> {
             stock.reserve("tea");
             tasks.add(TransactionContext.propagating(() -> {
-                assertThat(Outgoing.begin()).isNull();
+                assertThat(OutgoingRequest.begin()).isNull();
                 assertThat(holdfast.tcc().and(stock::reserve, "milk").run()).isInstanceOf(Outcome.Confirmed.class);
             }));
         }).get();
@@ -164,7 +164,7 @@ class JoiningTest {
         holdfast.tcc().run(() -> {
             stock.reserve("tea");
             tasks.add(TransactionContext.propagating(() -> {
-                Outgoing request = outgoing();
+                OutgoingRequest request = outgoing();
                 assertThatThrownBy(() -> receive(holdfast, request.header(), () -> stock.reserve("milk")))
                         .isInstanceOf(HoldfastException.class);
             }));
@@ -181,7 +181,7 @@ class JoiningTest {
         CountDownLatch hasEnded = new CountDownLatch(1);
         List<Thread> tasks = new ArrayList<>();
         Outcome<Void> outcome = holdfast.tcc().run(() -> {
-            Outgoing request = outgoing();
+            OutgoingRequest request = outgoing();
             receive(holdfast, request.header(), () -> {
                 tasks.add(new Thread(TransactionContext.propagating(() -> {
                     stock.reserve("tea");
@@ -206,13 +206,13 @@ class JoiningTest {
 
     /** A request that the other service answers with an error. */
     private void receiveAndFail(Holdfast holdfast, String header, Runnable work) {
-        Incoming request = Incoming.of((Client) holdfast, header);
+        IncomingRequest request = IncomingRequest.of((ClientRuntime) holdfast, header);
         request.handle(work::run);
         request.fail();
     }
 
     private void reserveElsewhere(Holdfast holdfast) {
-        Outgoing request = outgoing();
+        OutgoingRequest request = outgoing();
         receive(holdfast, request.header(), () -> stock.reserve("tea"));
         request.answered(200);
     }
@@ -225,7 +225,7 @@ class JoiningTest {
     @Test
     void anErrorAfterARecordedReservationIsNotConfirmed(Holdfast holdfast, TestCoordinator coordinator) {
         assertCancelled(holdfast.tcc().run(() -> {
-            Outgoing first = outgoing();
+            OutgoingRequest first = outgoing();
             receive(holdfast, first.header(), () -> stock.reserve("tea"));
             first.answered(409);
             reserveElsewhere(holdfast);
@@ -250,7 +250,7 @@ class JoiningTest {
     @Test
     void errorsWithoutAReservationCancelNothing(Holdfast holdfast, TestCoordinator coordinator) {
         holdfast.tcc().run(() -> {
-            Outgoing lookup = outgoing();
+            OutgoingRequest lookup = outgoing();
             receiveAndFail(holdfast, lookup.header(), () -> outgoing().answered(404));
             lookup.answered(404);
             reserveElsewhere(holdfast);
@@ -263,7 +263,7 @@ class JoiningTest {
     @Test
     void aRetryWithTheSameHeaderReservesOnce(Holdfast holdfast, TestCoordinator coordinator) {
         holdfast.tcc().run(() -> {
-            Outgoing request = outgoing();
+            OutgoingRequest request = outgoing();
             receiveAndFail(holdfast, request.header(), () -> stock.reserve("tea"));
             receive(holdfast, request.header(), () -> stock.reserve("tea"));
             receive(holdfast, request.header(), () -> stock.reserve("tea"));
@@ -276,7 +276,7 @@ class JoiningTest {
     @Test
     void aRetryWithTheSameHeaderAndOtherReservationsCancels(Holdfast holdfast, TestCoordinator coordinator) {
         assertCancelled(holdfast.tcc().run(() -> {
-            Outgoing request = outgoing();
+            OutgoingRequest request = outgoing();
             receive(holdfast, request.header(), () -> stock.reserve("tea"));
             receive(holdfast, request.header(), () -> money.charge(450));
             request.answered(200);
@@ -321,7 +321,7 @@ class JoiningTest {
     void aNoInTheOtherServiceCancelsEverything(Holdfast holdfast, TestCoordinator coordinator) {
         coordinator.on(stock::reserve).rejects("sold-out");
         Outcome<Void> outcome = holdfast.tcc().run(() -> {
-            Outgoing request = outgoing();
+            OutgoingRequest request = outgoing();
             try {
                 receive(holdfast, request.header(), () -> stock.reserve("tea"));
             } catch (RuntimeException e) {
@@ -340,7 +340,7 @@ class JoiningTest {
     @Test
     void aMethodThatThrowsInTheOtherServiceCancelsEverything(Holdfast holdfast, TestCoordinator coordinator) {
         Outcome<Void> outcome = holdfast.tcc().run(() -> {
-            Outgoing request = outgoing();
+            OutgoingRequest request = outgoing();
             receive(holdfast, request.header(), () -> holdfast.tcc().run(() -> {
                 stock.reserve("tea");
                 throw new RejectedException("blocked", "ann may not buy");
@@ -358,7 +358,7 @@ class JoiningTest {
     void aRequestThatIsBegunWhileTheBodyReturnsCancelsEverything(Holdfast holdfast) throws InterruptedException {
         CountDownLatch isBegun = new CountDownLatch(1);
         CountDownLatch hasEnded = new CountDownLatch(1);
-        Client client = CallerTest.watching(holdfast, "begin", request -> {
+        ClientRuntime client = CallerTest.watching(holdfast, "begin", request -> {
             isBegun.countDown();
             await(hasEnded);
         });
@@ -387,10 +387,10 @@ class JoiningTest {
     @Test
     void aRepeatedRequestTakesNothingTwice(Holdfast holdfast, TestCoordinator coordinator) {
         Outcome<Void> outcome = holdfast.tcc().run(() -> {
-            Outgoing first = outgoing();
+            OutgoingRequest first = outgoing();
             receive(holdfast, first.header(), () -> stock.reserve("tea"));
             first.answered(504);
-            Outgoing second = outgoing();
+            OutgoingRequest second = outgoing();
             receive(holdfast, second.header(), () -> stock.reserve("tea"));
             second.answered(200);
         });
@@ -402,11 +402,11 @@ class JoiningTest {
     @Test
     void anAnswerThatBreaksOffIsNone(Holdfast holdfast, TestCoordinator coordinator) {
         Outcome<Void> outcome = holdfast.tcc().run(() -> {
-            Outgoing first = outgoing();
+            OutgoingRequest first = outgoing();
             receive(holdfast, first.header(), () -> stock.reserve("tea"));
             first.answered(200);
             first.lost();
-            Outgoing second = outgoing();
+            OutgoingRequest second = outgoing();
             receive(holdfast, second.header(), () -> stock.reserve("tea"));
             second.answered(200);
         });
@@ -418,7 +418,7 @@ class JoiningTest {
     @Test
     void aGidMayHaveAnyCharacters(Holdfast holdfast, TestCoordinator coordinator) {
         holdfast.tcc().gid("größe/17; 50%").run(() -> {
-            Outgoing request = outgoing();
+            OutgoingRequest request = outgoing();
             assertThat(request.header()).isASCII();
             receive(holdfast, request.header(), () -> stock.reserve("tea"));
             request.answered();
@@ -431,7 +431,7 @@ class JoiningTest {
     void aRequestThatNeverArrivedIsRepeated(Holdfast holdfast, TestCoordinator coordinator) {
         holdfast.tcc().run(() -> {
             outgoing().lost();
-            Outgoing second = outgoing();
+            OutgoingRequest second = outgoing();
             receive(holdfast, second.header(), () -> stock.reserve("tea"));
             second.answered();
         }).get();
@@ -442,9 +442,9 @@ class JoiningTest {
     @Test
     void aServiceBetweenGivesUpARequestForTheCaller(Holdfast holdfast, TestCoordinator coordinator) {
         Outcome<Void> outcome = holdfast.tcc().run(() -> {
-            Outgoing request = outgoing();
+            OutgoingRequest request = outgoing();
             receive(holdfast, request.header(), () -> {
-                Outgoing next = outgoing();
+                OutgoingRequest next = outgoing();
                 receive(holdfast, next.header(), () -> stock.reserve("tea"));
                 next.lost();
             });
@@ -478,7 +478,8 @@ class JoiningTest {
 
     @Test
     void onlyHeadersWithTheTokenAreTaken(Holdfast holdfast) {
-        Client signing = Client.over(((Client) holdfast).link(), Map.of("holdfast.token", "secret"),
+        ClientRuntime signing = ClientRuntime.over(((ClientRuntime) holdfast).link(),
+                Map.of("holdfast.token", "secret"),
                 Surroundings.NONE);
         String signed = signing.tcc().call(() -> outgoing().header()).get();
         assertThatThrownBy(() -> receive(signing, signed.substring(0, signed.lastIndexOf(';')), () -> {

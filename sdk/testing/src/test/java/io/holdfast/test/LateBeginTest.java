@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.holdfast.api.UnknownOutcomeException;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Saga;
-import io.holdfast.client.link.NewTransaction;
-import io.holdfast.client.link.NoAnswerException;
-import io.holdfast.client.link.RefusedException;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.NewTransaction;
+import io.holdfast.client.internal.link.NoAnswerException;
+import io.holdfast.client.internal.link.RefusedException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +25,7 @@ class LateBeginTest {
     @ValueSource(booleans = {false, true})
     void aSagaThatIsReportedAsCancelledCannotBegin(boolean isNamed, Holdfast holdfast) {
         List<NewTransaction> delayed = new ArrayList<>();
-        Client client = CallerTest.watching(holdfast, "begin", request -> {
+        ClientRuntime client = CallerTest.watching(holdfast, "begin", request -> {
             if (delayed.isEmpty()) {
                 delayed.add((NewTransaction) request[0]);
                 throw new NoAnswerException(true, "the network is partitioned", null);

@@ -3,8 +3,8 @@ package io.holdfast.test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.State;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
+import io.holdfast.client.internal.ClientRuntime;
 import java.util.Map;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ class NestedSpringTest {
 
     @Test
     void aTestHasTheCoordinatorOfItsApplication(@Autowired Holdfast holdfast, TestCoordinator coordinator) {
-        assertThat(((Client) holdfast).link()).isSameAs(coordinator);
+        assertThat(((ClientRuntime) holdfast).link()).isSameAs(coordinator);
     }
 
     @Nested
@@ -39,7 +39,7 @@ class NestedSpringTest {
             Stock stock = holdfast.branch(Stock.class);
             holdfast.tcc().and(stock::reserve, "tea").run().get();
 
-            assertThat(((Client) holdfast).link()).isSameAs(coordinator);
+            assertThat(((ClientRuntime) holdfast).link()).isSameAs(coordinator);
             assertThat(coordinator.last()).isEqualTo(State.CONFIRMED);
         }
     }

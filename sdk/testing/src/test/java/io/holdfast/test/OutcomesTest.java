@@ -11,14 +11,14 @@ import io.holdfast.api.RejectedException;
 import io.holdfast.api.State;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.api.UnknownOutcomeException;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Saga;
 import io.holdfast.client.TransactionContext;
-import io.holdfast.client.link.NoAnswerException;
-import io.holdfast.client.link.RefusedException;
-import io.holdfast.client.link.TransactionStatus;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.NoAnswerException;
+import io.holdfast.client.internal.link.RefusedException;
+import io.holdfast.client.internal.link.TransactionStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -76,13 +76,13 @@ class OutcomesTest {
     }
 
     /** A client whose requests of one kind are answered so. */
-    private static Client answering(Holdfast holdfast, String request, RuntimeException answer) {
+    private static ClientRuntime answering(Holdfast holdfast, String request, RuntimeException answer) {
         return CallerTest.watching(holdfast, request, arguments -> {
             throw answer;
         });
     }
 
-    private Client client(Tcc what, Holdfast holdfast, TestCoordinator coordinator) {
+    private ClientRuntime client(Tcc what, Holdfast holdfast, TestCoordinator coordinator) {
         switch (what) {
             case A_TRY_SAYS_NO -> warehouse.free = 0;
             case A_BRANCH_FAILS -> coordinator.on(stock::reserve).fails(1);
@@ -98,7 +98,7 @@ class OutcomesTest {
             default -> {
             }
         }
-        return (Client) holdfast;
+        return (ClientRuntime) holdfast;
     }
 
     private Callable<String> body(Tcc what, Holdfast holdfast, TestCoordinator coordinator) {
@@ -174,7 +174,7 @@ class OutcomesTest {
     @EnumSource(names = {"CONFIRMED", "A_TRY_SAYS_NO", "A_BRANCH_FAILS", "NO_NODE_ANSWERS_THE_BEGIN",
             "A_RULE_REFUSES_THE_BEGIN"})
     void aHold(Tcc what, Holdfast holdfast, TestCoordinator coordinator) {
-        Client client = client(what, holdfast, coordinator);
+        ClientRuntime client = client(what, holdfast, coordinator);
 
         if (what.thrown == null) {
             assertThat(holdfast.held(client.tcc().and(stock::reserve, "tea").hold()).run().get()).isNull();
@@ -197,7 +197,7 @@ class OutcomesTest {
         })).isInstanceOf(Outcome.Pending.class);
     }
 
-    private static Client settled(Holdfast holdfast, @Nullable Decision decision) {
+    private static ClientRuntime settled(Holdfast holdfast, @Nullable Decision decision) {
         return answering(holdfast, "decide", new RefusedException(ErrorCode.INVALID, "it is settled",
                 new TransactionStatus("order", State.SETTLED_BY_HAND, "ticket 17", decision, false)));
     }
@@ -235,9 +235,10 @@ class OutcomesTest {
 
     @Test
     void aSagaWhoseBeginHasNoAnswer(Holdfast holdfast) {
-        Client silent = answering(holdfast, "begin", new NoAnswerException(true, "the network is gone", null));
-        Client absent = answering(holdfast, "begin", new NoAnswerException(false, "nobody listens", null));
-        Client limited = answering(holdfast, "begin", new RefusedException(ErrorCode.OVERLOADED, "too many", null));
+        ClientRuntime silent = answering(holdfast, "begin", new NoAnswerException(true, "the network is gone", null));
+        ClientRuntime absent = answering(holdfast, "begin", new NoAnswerException(false, "nobody listens", null));
+        ClientRuntime limited = answering(holdfast, "begin",
+                new RefusedException(ErrorCode.OVERLOADED, "too many", null));
 
         requireEach(silent.saga().then(flight::book, 1), silent.saga().then(flight::book, 1), Outcome.Pending.class,
                 UnknownOutcomeException.class);
@@ -253,7 +254,7 @@ class OutcomesTest {
     @Test
     void aRepeatedTccThatCannotLearnWhoHasBegunItIsNotCancelled(Holdfast holdfast) {
         holdfast.tcc().gid("order").and(stock::reserve, "tea").run().get();
-        Client cut = answering(holdfast, "label", new NoAnswerException(true, "the network is gone", null));
+        ClientRuntime cut = answering(holdfast, "label", new NoAnswerException(true, "the network is gone", null));
 
         assertThat(cut.tcc().gid("order").and(stock::reserve, "tea").run()).isInstanceOf(Outcome.Pending.class);
     }

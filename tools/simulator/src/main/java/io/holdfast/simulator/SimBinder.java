@@ -1,6 +1,6 @@
 package io.holdfast.simulator;
 
-import io.holdfast.api.BranchAddress;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
 import java.util.random.RandomGenerator;

@@ -1,7 +1,7 @@
 package io.holdfast.simulator;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Mode;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;

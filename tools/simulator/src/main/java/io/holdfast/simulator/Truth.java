@@ -1,9 +1,9 @@
 package io.holdfast.simulator;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Decision;
 import io.holdfast.api.State;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Core;
 import io.holdfast.core.Entry;

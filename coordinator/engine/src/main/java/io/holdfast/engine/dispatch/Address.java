@@ -1,6 +1,6 @@
 package io.holdfast.engine.dispatch;
 
-import io.holdfast.api.BranchAddress;
+import io.holdfast.api.internal.BranchAddress;
 import java.util.Locale;
 
 /** The parts of a URL by which calls are distributed. */

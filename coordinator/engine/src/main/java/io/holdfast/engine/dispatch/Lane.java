@@ -1,7 +1,7 @@
 package io.holdfast.engine.dispatch;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Mode;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Transaction;
 
 /** Calls of one transaction of which at most one is in flight. */

@@ -1,7 +1,7 @@
 package io.holdfast.server.api;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Mode;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.SagaOrder;

@@ -1,8 +1,8 @@
 package io.holdfast.server.api;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.Command.OperatorAction;

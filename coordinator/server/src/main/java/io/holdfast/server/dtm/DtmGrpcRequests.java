@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import io.holdfast.api.BranchAddress;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.rpc.dtm.DtmProto;
 import io.holdfast.rpc.dtm.DtmProto.DtmTransOptions;
 import io.holdfast.server.http.Answers;

@@ -1,7 +1,7 @@
 package io.holdfast.server.participant;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.BranchSpec;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,6 +1,6 @@
 package io.holdfast.server.worker;
 
-import io.holdfast.api.BranchAddress;
+import io.holdfast.api.internal.BranchAddress;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.holdfast.server.worker;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Operation;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
 import io.holdfast.engine.Coordinator;

@@ -1,7 +1,7 @@
 package io.holdfast.server.worker;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Operation;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.PhaseOneSlots;

@@ -1,6 +1,6 @@
 package io.holdfast.server.worker;
 
-import io.holdfast.api.BranchAddress;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants;
 import io.holdfast.rpc.v1.WorkerResult;

@@ -3,7 +3,7 @@ package io.holdfast.server.worker;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.holdfast.api.BranchAddress;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;

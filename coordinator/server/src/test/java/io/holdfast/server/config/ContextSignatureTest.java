@@ -2,7 +2,7 @@ package io.holdfast.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.api.ContextSignature;
+import io.holdfast.api.internal.ContextSignature;
 import io.holdfast.config.AccessToken;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.holdfast.server.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.api.BranchAddress;
+import io.holdfast.api.internal.BranchAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

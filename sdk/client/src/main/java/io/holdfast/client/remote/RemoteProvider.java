@@ -1,7 +1,9 @@
 package io.holdfast.client.remote;
 
-import io.holdfast.client.link.Link;
-import io.holdfast.client.link.LinkProvider;
+import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.LinkProvider;
+import io.holdfast.client.internal.remote.RemoteLink;
+import io.holdfast.client.internal.remote.RemoteSettings;
 import java.util.Map;
 
 /** {@code holdfast.server=http://...}: the nodes of a coordinator. */

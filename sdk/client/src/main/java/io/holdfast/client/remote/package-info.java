@@ -1,4 +1,4 @@
-/** The link to a server or a group of servers, over gRPC. */
+/** Service provider for connections to a server. Applications use {@link io.holdfast.client.Holdfast#connect}. */
 @NullMarked
 package io.holdfast.client.remote;
 

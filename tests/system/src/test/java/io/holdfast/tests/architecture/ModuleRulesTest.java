@@ -1,11 +1,14 @@
 package io.holdfast.tests.architecture;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -45,7 +48,16 @@ class ModuleRulesTest {
     static final ArchRule packagesFormNoCycles = slices().matching(Production.ROOT + ".(**)").should().beFreeOfCycles()
             // The dispatcher uses the ports of the engine, which stand beside the engine that creates it.
             .ignoreDependency(resideInAPackage(Production.ROOT + ".engine.dispatch"),
-                    resideInAPackage(Production.ROOT + ".engine"));
+                    resideInAPackage(Production.ROOT + ".engine"))
+            .ignoreDependency(clientRuntime(), clientRuntime())
+            .ignoreDependency(resideInAPackage(Production.packagesOf("fence")),
+                    resideInAPackage(Production.packagesOf("fence")));
+
+    /** An API package creates its implementations, and a participant can be a caller. The link and the payloads depend on neither. */
+    private static DescribedPredicate<JavaClass> clientRuntime() {
+        return resideInAPackage(Production.packagesOf("client"))
+                .and(resideOutsideOfPackages("..link", "..remote", "..payload"));
+    }
 
     /** A user's service has both on its class path and must inherit nothing from them. */
     @ArchTest

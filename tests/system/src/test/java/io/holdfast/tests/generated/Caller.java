@@ -3,15 +3,15 @@ package io.holdfast.tests.generated;
 import io.holdfast.api.Operation;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Calls;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
-import io.holdfast.client.Incoming;
 import io.holdfast.client.Message;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.Outgoing;
 import io.holdfast.client.Saga;
 import io.holdfast.client.Tcc;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.IncomingRequest;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.tests.process.Eventually;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -109,10 +109,10 @@ final class Caller {
 
     /** What the starter's HTTP interceptor and servlet filter do, without the HTTP in between. */
     private void request(Call call, Order order, boolean losesResponse) {
-        Outgoing outgoing = Objects.requireNonNull(Outgoing.begin());
+        OutgoingRequest outgoing = Objects.requireNonNull(OutgoingRequest.begin());
         Application callee = deployment.application(call.service());
         int status = OtherThread.call(() -> {
-            Incoming incoming = Incoming.of((Client) callee.holdfast(), outgoing.header());
+            IncomingRequest incoming = IncomingRequest.of((ClientRuntime) callee.holdfast(), outgoing.header());
             try {
                 incoming.handle(() -> forward(callee, call).accept(order));
             } catch (RuntimeException e) {

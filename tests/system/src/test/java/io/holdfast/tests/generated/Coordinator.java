@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.api.Decision;
 import io.holdfast.api.NoTransactionException;
-import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
-import io.holdfast.client.link.Link;
-import io.holdfast.client.link.NoAnswerException;
-import io.holdfast.client.link.RefusedException;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.NoAnswerException;
+import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.components.FreePort;
 import io.holdfast.tests.process.Eventually;
 import io.holdfast.tests.process.ServerProcess;
@@ -112,7 +112,7 @@ final class Coordinator implements AutoCloseable {
     /** Gives up silently: it only keeps callers from running ahead of the participants. */
     void awaitFinished(String gid) {
         try {
-            ((Client) observer).link().await(gid, Link.Until.FINISHED, CALLER_WAIT);
+            ((ClientRuntime) observer).link().await(gid, Link.Until.FINISHED, CALLER_WAIT);
         } catch (RefusedException | NoAnswerException expected) {
             // It never began, or the server is restarting.
         }

@@ -1,12 +1,12 @@
 package io.holdfast.tests.generated;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.holdfast.client.link.Answer;
-import io.holdfast.client.link.BranchRequest;
-import io.holdfast.client.link.Link;
-import io.holdfast.client.link.LinkProvider;
-import io.holdfast.client.link.NoAnswerException;
-import io.holdfast.client.link.Participant;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.LinkProvider;
+import io.holdfast.client.internal.link.NoAnswerException;
+import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.remote.RemoteProvider;
 import io.holdfast.tests.process.Eventually;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.holdfast.server.api.grpc;
 
-import io.holdfast.api.BranchAddress;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Payload;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants.Call;

@@ -1,0 +1,26 @@
+package io.holdfast.client.internal;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+
+/** Finds references to a type in the constant pool of a class file. */
+public final class ClassReferences {
+
+    private ClassReferences() {
+    }
+
+    /** False if the class file cannot be read, as in a native image. */
+    public static boolean include(Class<?> owner, Class<?> referenced) {
+        try (InputStream file = owner.getResourceAsStream("/" + internalName(owner) + ".class")) {
+            return file != null
+                    && new String(file.readAllBytes(), StandardCharsets.ISO_8859_1).contains(internalName(referenced));
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    private static String internalName(Class<?> type) {
+        return type.getName().replace('.', '/');
+    }
+}

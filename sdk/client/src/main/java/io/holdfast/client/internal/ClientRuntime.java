@@ -1,0 +1,558 @@
+package io.holdfast.client.internal;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Ids;
+import io.holdfast.api.Mode;
+import io.holdfast.api.NoTransactionException;
+import io.holdfast.api.Operation;
+import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.Messages;
+import io.holdfast.client.Outcome;
+import io.holdfast.client.Saga;
+import io.holdfast.client.Tcc;
+import io.holdfast.client.TenantSource;
+import io.holdfast.client.internal.caller.Outcomes;
+import io.holdfast.client.internal.caller.SagaPlan;
+import io.holdfast.client.internal.caller.StandIn;
+import io.holdfast.client.internal.caller.TccPlan;
+import io.holdfast.client.internal.caller.UnansweredSagas;
+import io.holdfast.client.internal.link.Choice;
+import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.LinkProvider;
+import io.holdfast.client.internal.link.NoAnswerException;
+import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.link.RefusedException;
+import io.holdfast.client.internal.link.TransactionStatus;
+import io.holdfast.client.internal.message.CommitCheck;
+import io.holdfast.client.internal.message.Commits;
+import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.participant.CoordinatorTransactions;
+import io.holdfast.client.internal.participant.DatabaseCheck;
+import io.holdfast.client.internal.participant.FenceAccess;
+import io.holdfast.client.internal.participant.Offer;
+import io.holdfast.client.internal.participant.ParticipantAdvice;
+import io.holdfast.client.internal.propagation.CallerState;
+import io.holdfast.client.internal.propagation.Scope;
+import io.holdfast.client.internal.propagation.Tenants;
+import io.holdfast.client.internal.workflow.WorkflowRules;
+import io.holdfast.fence.Fence;
+import io.holdfast.fence.OpenTransactions;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** {@link Holdfast} over a link. For Holdfast's own modules; applications use {@link Holdfast#connect}. */
+public final class ClientRuntime implements Holdfast {
+
+    public static final Duration ANSWER_LIMIT = Link.ANSWER_LIMIT;
+    private static final AtomicInteger THREADS = new AtomicInteger();
+
+    private final Link link;
+    private final UnansweredSagas unansweredSagas = new UnansweredSagas();
+    private final ClientSettings settings;
+    private final Surroundings surroundings;
+    private final OpenTransactions.Registration forCleanUp;
+    private final ConcurrentMap<String, Offer> offers = new ConcurrentHashMap<>();
+    private final Watchers watchers = new Watchers();
+    private final AtomicReference<@Nullable CommitCheck> commitCheck = new AtomicReference<>();
+    private final Tenants tenants = new Tenants();
+    private final List<CallerState> callerStates = new CopyOnWriteArrayList<>();
+    private final List<DatabaseCheck> databaseChecks = new CopyOnWriteArrayList<>();
+    private volatile boolean isTakingCalls;
+    /** For branches that are called side by side. */
+    private final ExecutorService callers = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(null, task, "holdfast-caller-" + THREADS.incrementAndGet(), 0, false);
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private ClientRuntime(Link link, ClientSettings settings, Surroundings surroundings) {
+        this.link = link;
+        this.settings = settings;
+        this.surroundings = surroundings;
+        this.forCleanUp = OpenTransactions.register(new CoordinatorTransactions(link));
+    }
+
+    public static ClientRuntime connect(Map<String, String> settings) {
+        return connect(settings, Surroundings.NONE);
+    }
+
+    /** As {@link Holdfast#connect}, in a framework. */
+    public static ClientRuntime connect(Map<String, String> settings, Surroundings surroundings) {
+        ClientSettings known = ClientSettings.of(settings);
+        List<String> kinds = new ArrayList<>();
+        for (LinkProvider provider : ServiceLoader.load(LinkProvider.class, ClientRuntime.class.getClassLoader())) {
+            if (provider.serves(known.server())) {
+                Map<String, String> complete = new HashMap<>(settings);
+                complete.put("holdfast.server", known.server());
+                return new ClientRuntime(provider.open(complete), known, surroundings);
+            }
+            kinds.add(provider.allowed());
+        }
+        throw new IllegalArgumentException("holdfast.server=" + known.server() + " is not allowed; allowed: "
+                + String.join(", ", new TreeSet<>(kinds)));
+    }
+
+    /** Over a link that exists already. */
+    public static ClientRuntime over(Link link, Map<String, String> settings, Surroundings surroundings) {
+        return new ClientRuntime(link, ClientSettings.of(settings), surroundings);
+    }
+
+    /** Whether an interface is the contract of a branch. */
+    public static boolean isContract(Class<?> type) {
+        return Contract.isContract(type);
+    }
+
+    /** The name of the branch. */
+    public static String nameOf(Class<?> contract) {
+        return Contract.of(contract).name();
+    }
+
+    /** Whether a branch needs {@link Fence#xa}. */
+    public static boolean isXa(Class<?> contract) {
+        return Contract.of(contract).isXa();
+    }
+
+    /** Whether a name is one of the settings. */
+    public static boolean isSetting(String name) {
+        return ClientSettings.isKnown(name);
+    }
+
+    /** Whether an object calls a branch instead of doing it. */
+    public static boolean isStandIn(Object branch) {
+        return Proxy.isProxyClass(branch.getClass()) && Proxy.getInvocationHandler(branch) instanceof StandIn;
+    }
+
+    /** A time as it is written in marks and settings, for example {@code 3s}. */
+    public static Duration span(String name, String text) {
+        return Spans.parse(name, text);
+    }
+
+    /** What the branch on this thread does; null where none runs. */
+    public static @Nullable Operation operation() {
+        return Scope.current() instanceof BranchScope branch ? branch.operation() : null;
+    }
+
+    /** Tells about everything from now on. */
+    public void watch(Watcher watcher) {
+        watchers.add(watcher);
+    }
+
+    public Watchers watchers() {
+        return watchers;
+    }
+
+    /** The link to the coordinator. */
+    public Link link() {
+        return link;
+    }
+
+    public ClientSettings settings() {
+        return settings;
+    }
+
+    public Surroundings surroundings() {
+        return surroundings;
+    }
+
+    /** A gid with the tenant of this thread in front, if there is one. */
+    public String ofTenant(String gid) {
+        String tenant = surroundings.tenant();
+        if (tenant == null || tenant.isEmpty()) {
+            tenants.requireNoPrefix(gid);
+            return gid;
+        }
+        if (gid.startsWith(tenant + ":")) {
+            return gid;
+        }
+        String complete = tenant + ":" + gid;
+        String problem = Ids.gidProblem(complete);
+        if (tenant.indexOf(':') >= 0 || !problem.isEmpty()) {
+            throw new IllegalArgumentException("tenant \"" + tenant + "\" cannot begin a gid: "
+                    + (problem.isEmpty() ? "it has a colon" : problem));
+        }
+        return complete;
+    }
+
+    /** The gid of an existing transaction, which the caller may name as it did in {@code gid(...)}: without its tenant. */
+    private String existing(String gid) {
+        String tenant = surroundings.tenant();
+        if (tenant == null || tenant.isEmpty() || gid.startsWith(tenant + ":")
+                || !Ids.gidProblem(tenant + ":" + gid).isEmpty()) {
+            return gid;
+        }
+        String complete = tenant + ":" + gid;
+        try {
+            link.find(complete);
+        } catch (RefusedException e) {
+            return e.code() == ErrorCode.NOT_FOUND ? gid : complete;
+        } catch (NoAnswerException e) {
+            // The request that follows reports it.
+        }
+        return complete;
+    }
+
+    public Tenants tenants() {
+        return tenants;
+    }
+
+    /** Where the operations of a branch are called. */
+    public String address(Contract contract) {
+        Offer offer = offer(contract);
+        String url = offer == null ? settings.urls().get(contract.name()) : null;
+        if (url != null) {
+            return url;
+        }
+        requireRestorableState(contract);
+        return (offer == null
+                ? new BranchAddress(contract.name(), "")
+                : offer.access().addressFromCaller(contract.isSaga())).toString();
+    }
+
+    /** @throws IllegalStateException if a participant of this process would write other rows for the coordinator than for this thread */
+    public void requireRestorableState(Contract contract) {
+        if (offer(contract) != null) {
+            callerStates.forEach(state -> state.requireRestorable(contract.name(), tenants));
+        }
+    }
+
+    /** The participant of this process; null if another service does the branch. */
+    public @Nullable Offer offer(Contract contract) {
+        return offers.get(contract.name());
+    }
+
+    /** The participant of this process for the branch with this name; null if there is none. */
+    public @Nullable Participant participant(String branch) {
+        return offers.get(branch);
+    }
+
+    /** Whether this process does a branch, and its Try usually takes less time than a change of threads. */
+    public boolean isQuick(Contract contract) {
+        Offer offer = offer(contract);
+        return offer != null && offer.isQuick();
+    }
+
+    /** Whether the Try of a branch depends on values that its caller has bound to the thread, and that no other thread can get. */
+    public boolean needsCallerThread(Contract contract) {
+        Offer offer = offer(contract);
+        return offer != null && (offer.access().isRouted() || !callerStates.isEmpty() || surroundings.tenant() != null);
+    }
+
+    public void pause(Duration duration) throws InterruptedException {
+        surroundings.beforeWaiting();
+        link.pause(duration);
+    }
+
+    @Override
+    public Tcc tcc() {
+        return new TccPlan(this, null);
+    }
+
+    @Override
+    public Saga saga() {
+        return new SagaPlan(this);
+    }
+
+    @Override
+    public Tcc held(String gid) {
+        return new TccPlan(this, existing(gid));
+    }
+
+    @Override
+    public Outcome<Void> ask(String id) {
+        Outcome<Void> outcome = learned(query(existing(id)));
+        if (outcome instanceof Outcome.Pending) {
+            WorkflowRules.waitBetweenSteps();
+        }
+        return outcome;
+    }
+
+    private Outcome<Void> query(String gid) {
+        boolean isAnswered = true;
+        try {
+            return Outcomes.of(link.find(gid));
+        } catch (RefusedException e) {
+            return untold(gid, e, false);
+        } catch (NoAnswerException e) {
+            isAnswered = false;
+            return unanswered(gid);
+        } finally {
+            if (Scope.current() instanceof BranchScope branch) {
+                branch.sagas().queried(gid, isAnswered);
+            }
+        }
+    }
+
+    @Override
+    public Outcome<Void> cancel(String id) {
+        return learned(requestCancel(existing(id)));
+    }
+
+    private Outcome<Void> requestCancel(String gid) {
+        try {
+            return Outcomes.of(link.decide(gid, Choice.cancel("cancelled by its caller", ANSWER_LIMIT)));
+        } catch (RefusedException e) {
+            TransactionStatus now = e.transaction();
+            return now == null ? untold(gid, e, true) : Outcomes.of(now);
+        } catch (NoAnswerException e) {
+            return unanswered(gid);
+        }
+    }
+
+    private static Outcome<Void> unanswered(String gid) {
+        return new Outcomes.Pending<>(gid,
+                Thread.currentThread().isInterrupted()
+                        ? "the thread was interrupted"
+                        : "the coordinator does not answer");
+    }
+
+    private Outcome<Void> learned(Outcome<Void> outcome) {
+        if (Scope.current() instanceof BranchScope branch) {
+            branch.sagas().asked(outcome);
+        }
+        if (!(outcome instanceof Outcome.Pending)) {
+            awaitBranches(outcome);
+            surroundings.afterBranches();
+        }
+        return outcome;
+    }
+
+    /** A refusal says nothing about the transaction, unless there is none. */
+    private Outcome<Void> untold(String gid, RefusedException refused, boolean cancels) {
+        if (refused.code() == ErrorCode.NOT_FOUND) {
+            Outcome<Void> outcome = unansweredSagas.resolve(link, gid, cancels);
+            if (outcome == null) {
+                throw notFound(gid, refused);
+            }
+            return outcome;
+        }
+        return new Outcomes.Pending<>(gid, "the coordinator has refused to answer: " + refused.getMessage());
+    }
+
+    public UnansweredSagas unansweredSagas() {
+        return unansweredSagas;
+    }
+
+    public static NoTransactionException notFound(String gid, RefusedException refused) {
+        return new NoTransactionException(gid, "there is no transaction " + gid
+                + ": it never began, or its retention is over", refused);
+    }
+
+    /** Runs a transaction whose caller waits for the outcome. */
+    public <T extends @Nullable Object> Outcome<T> awaited(String gid, Mode mode, Supplier<Outcome<T>> transaction) {
+        Outcome<T> outcome = watchers.during(gid, mode, () -> surroundings.around(transaction));
+        if (outcome instanceof Outcome.Confirmed) {
+            surroundings.afterBranches();
+        } else if (outcome instanceof Outcome.Cancelled) {
+            awaitBranches(outcome);
+            surroundings.afterCancel();
+        }
+        return outcome;
+    }
+
+    /** Before phase 2 has ended, a reload would cache the very values that it changes, and a failure handler would write them back. */
+    private void awaitBranches(Outcome<?> outcome) {
+        boolean isNeeded = outcome instanceof Outcome.Confirmed<?> confirmed
+                ? !confirmed.done() && surroundings.cachesRows()
+                : surroundings.cachesRows() || surroundings.writesWholeRows();
+        if (outcome.gid().isEmpty() || !isNeeded) {
+            return;
+        }
+        try {
+            surroundings.beforeWaiting();
+            link.await(outcome.gid(), Link.Until.FINISHED, settings.waiting());
+        } catch (RefusedException | NoAnswerException e) {
+            // The outcome is known. A transaction without branches has not even begun.
+        }
+    }
+
+    /** Waits for the decision of a transaction. */
+    public Outcome<Void> outcome(String gid, Duration wait) {
+        try {
+            surroundings.beforeWaiting();
+            return Outcomes.of(link.await(gid, Link.Until.DECIDED, wait));
+        } catch (RefusedException e) {
+            return untold(gid, e, false);
+        } catch (NoAnswerException e) {
+            return unanswered(gid);
+        }
+    }
+
+    @Override
+    public <B> B branch(Class<B> contract) {
+        return StandIn.of(contract);
+    }
+
+    @Override
+    public <B> B offer(Class<B> contract, B participant, Fence fence) {
+        return offer(contract, participant, fence, ParticipantAdvice.NONE);
+    }
+
+    /** As {@link #offer(Class, Object, Fence)}, with the advice of a framework. */
+    public <B> B offer(Class<B> contract, B participant, Fence fence, ParticipantAdvice advice) {
+        Offer offer = new Offer(Contract.of(contract), participant, advice, fence,
+                access(nameOf(contract), fence),
+                watchers.of(nameOf(contract), link.deliveries()), link);
+        Offer before = offers.putIfAbsent(offer.branch(), offer);
+        if (before != null) {
+            throw new IllegalArgumentException("branch " + offer.branch() + " has two participants: "
+                    + before.participantName() + " and " + offer.participantName() + ". Remove one of them");
+        }
+        register(offer);
+        return StandIn.of(contract);
+    }
+
+    @Override
+    public Messages messages(Fence fence) {
+        return messages(fence, Commits.NONE);
+    }
+
+    /** As {@link #messages(Fence)}, with the transactions of a framework. */
+    public Messages messages(Fence fence, Commits framework) {
+        CommitCheck check = new CommitCheck(this, fence, framework);
+        if (!commitCheck.compareAndSet(null, check)) {
+            throw new IllegalStateException("messages(fence) was called before. Keep what it has returned");
+        }
+        register(check);
+        return check;
+    }
+
+    FenceAccess access(String branch, Fence fence) {
+        return new FenceAccess(branch, fence, link, tenants, this::verifyDatabase, "");
+    }
+
+    /** For a branch that every service offers, so that its address always has to name one. */
+    public FenceAccess accessOfThisService(String branch, Fence fence) {
+        return new FenceAccess(branch, fence, link, tenants, this::verifyDatabase,
+                UUID.nameUUIDFromBytes(settings().name().getBytes(StandardCharsets.UTF_8)).toString());
+    }
+
+    /** Refuses calls to the participants of this process while this state could not be restored for them. */
+    public void verify(CallerState state) {
+        callerStates.add(state);
+    }
+
+    /** Describes all such state of this thread. */
+    public List<String> threadState() {
+        return callerStates.stream().map(CallerState::ofThread).toList();
+    }
+
+    /** Refuses the use of a fence on a database that fails this check. */
+    public void verify(DatabaseCheck check) {
+        databaseChecks.add(check);
+    }
+
+    private void verifyDatabase(Fence fence, String route, @Nullable Connection transaction) {
+        databaseChecks.forEach(check -> check.verify(fence, route, transaction));
+    }
+
+    /** Lets calls from the coordinator run for the tenant of their transaction. */
+    public void useTenants(TenantSource source) {
+        tenants.use(source);
+    }
+
+    /** A lazy bean may bring its participant after the application has started. */
+    private void register(Participant participant) {
+        link.offer(participant);
+        if (isTakingCalls || surroundings.equals(Surroundings.NONE)) {
+            link.takeCalls();
+        }
+    }
+
+    /** Does some work for each item, side by side, the first on this thread. Returns what was thrown. */
+    public <I> List<Throwable> sideBySide(List<I> items, Work<I> work) {
+        List<Future<?>> others = new ArrayList<>();
+        for (I item : items.subList(Math.min(1, items.size()), items.size())) {
+            others.add(callers.submit(() -> {
+                work.on(item);
+                return null;
+            }));
+        }
+        List<Throwable> thrown = new ArrayList<>();
+        if (!items.isEmpty()) {
+            try {
+                work.on(items.get(0));
+            } catch (Throwable e) {
+                thrown.add(e);
+            }
+        }
+        for (Future<?> other : others) {
+            try {
+                other.get();
+            } catch (ExecutionException e) {
+                thrown.add(e.getCause() == null ? e : e.getCause());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                thrown.add(e);
+            }
+        }
+        return thrown;
+    }
+
+    /** May throw. */
+    public interface Work<I> {
+        @Nullable
+        Object on(I item) throws Exception;
+    }
+
+    /** Takes calls for everything that was offered. A framework calls it when the application is complete. */
+    public void takeCalls() {
+        isTakingCalls = true;
+        link.takeCalls();
+    }
+
+    /** Takes no more calls, and waits for those that run. Transactions can still begin. */
+    public void leave() {
+        awaitCommitChecks();
+        isTakingCalls = false;
+        link.leave();
+    }
+
+    /** An embedded coordinator stops with this process, so it could not deliver the messages anyway. */
+    private void awaitCommitChecks() {
+        CommitCheck check = commitCheck.get();
+        if (check != null && link.isRemote()) {
+            check.awaitChecks();
+        }
+    }
+
+    @Override
+    public void close() {
+        awaitCommitChecks();
+        forCleanUp.close();
+        link.close();
+        callers.shutdown();
+    }
+
+    /** False only if the coordinator responds that it has no such transaction. */
+    public boolean mayKnow(String gid) {
+        try {
+            link().find(gid);
+            return true;
+        } catch (RefusedException e) {
+            return e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.INVALID;
+        } catch (NoAnswerException e) {
+            return true;
+        }
+    }
+}

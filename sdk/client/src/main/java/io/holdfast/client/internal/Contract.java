@@ -1,0 +1,146 @@
+package io.holdfast.client.internal;
+
+import io.holdfast.api.Action;
+import io.holdfast.api.Branch;
+import io.holdfast.api.Cancel;
+import io.holdfast.api.Compensate;
+import io.holdfast.api.Confirm;
+import io.holdfast.api.Operation;
+import io.holdfast.api.Try;
+import io.holdfast.client.internal.payload.Payloads;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A branch as its interface declares it.
+ *
+ * @param timeout    the limit of one call
+ * @param operations the method of each operation
+ */
+public record Contract(Class<?> type, String name, Duration timeout, Map<Operation, Method> operations) {
+
+    private static final Map<Class<? extends Annotation>, Operation> MARKS = Map.of(Try.class, Operation.TRY,
+            Confirm.class, Operation.CONFIRM, Cancel.class, Operation.CANCEL, Action.class, Operation.ACTION,
+            Compensate.class, Operation.COMPENSATE);
+    /** The interfaces that are looked at once. Contracts are few and live as long as the application. */
+    private static final ClassValue<Contract> KNOWN = new ClassValue<>() {
+        @Override
+        protected Contract computeValue(Class<?> type) {
+            return read(type);
+        }
+    };
+
+    /** @throws IllegalArgumentException if the interface is no contract; the message says what to write */
+    public static Contract of(Class<?> type) {
+        return KNOWN.get(type);
+    }
+
+    /** Whether an interface is a contract. */
+    static boolean isContract(Class<?> type) {
+        return type.isInterface() && type.isAnnotationPresent(Branch.class);
+    }
+
+    private static Contract read(Class<?> type) {
+        Branch mark = type.getAnnotation(Branch.class);
+        if (mark == null) {
+            throw new IllegalArgumentException(type.getSimpleName() + " has no @Branch");
+        }
+        Map<Operation, Method> operations = new EnumMap<>(Operation.class);
+        List<Method> methods = Arrays.stream(type.getMethods())
+                .filter(method -> Modifier.isAbstract(method.getModifiers()))
+                .sorted(Comparator.comparing(Method::getName)).toList();
+        ContractRules rules = new ContractRules(type, mark);
+        for (Method method : methods) {
+            Operation operation = operationOf(method);
+            rules.marked(method, operation);
+            if (operation != null) {
+                // The interface need not be public.
+                method.trySetAccessible();
+                rules.single(operation, operations.put(operation, method));
+            }
+        }
+        Arrays.stream(type.getMethods()).filter(method -> method.isDefault() && operationOf(method) != null
+                && !operations.containsKey(operationOf(method))).forEach(rules::refuseBody);
+        rules.check(operations);
+        return new Contract(type, mark.value(), Spans.parse("timeout", mark.timeout()), Map.copyOf(operations));
+    }
+
+    private static @Nullable Operation operationOf(Method method) {
+        for (Map.Entry<Class<? extends Annotation>, Operation> mark : MARKS.entrySet()) {
+            if (method.isAnnotationPresent(mark.getKey())) {
+                return mark.getValue();
+            }
+        }
+        return null;
+    }
+
+    /** Whether it is a branch of a Saga. */
+    public boolean isSaga() {
+        return operations.containsKey(Operation.ACTION);
+    }
+
+    /** Whether the database holds what Try writes, and ends it after the decision. */
+    public boolean isXa() {
+        Method tryIt = operations.get(Operation.TRY);
+        return tryIt != null && tryIt.getAnnotation(Try.class).xa();
+    }
+
+    /** The method that callers call. */
+    public Method forward() {
+        return method(isSaga() ? Operation.ACTION : Operation.TRY);
+    }
+
+    public Method method(Operation operation) {
+        return Objects.requireNonNull(operations.get(operation), () -> name + " has no " + operation.wireName());
+    }
+
+    /** Whether Try returns something, which its Confirm gets. */
+    public boolean returnsHold() {
+        return !isSaga() && forward().getReturnType() != void.class;
+    }
+
+    /** @throws IllegalArgumentException if the argument of the Try or action does not survive serialization */
+    public Payloads.Snapshot input(@Nullable Object value) {
+        return Payloads.snapshot(value, value == null ? Void.class : forward().getGenericParameterTypes()[0]);
+    }
+
+    /** @throws IllegalArgumentException if the result of the Try does not survive serialization */
+    public byte[] result(@Nullable Object value) {
+        return Payloads.snapshot(value, forward().getGenericReturnType()).json();
+    }
+
+    /** The arguments of a method for a payload. */
+    public static @Nullable Object[] arguments(Method method, byte[] payload) {
+        return method.getParameterCount() == 0
+                ? new Object[0]
+                : new @Nullable Object[]{Payloads.read(payload, Payloads.type(method.getGenericParameterTypes()[0]))};
+    }
+
+    /** Calls a method, and throws what it throws. */
+    public static @Nullable Object invoke(Object participant, Method method, @Nullable Object[] arguments)
+            throws Exception {
+        try {
+            return method.invoke(participant, arguments);
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof Exception thrown) {
+                throw thrown;
+            }
+            throw (Error) Objects.requireNonNull(e.getCause());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "branch " + name;
+    }
+}

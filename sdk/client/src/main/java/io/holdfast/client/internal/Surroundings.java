@@ -1,0 +1,76 @@
+package io.holdfast.client.internal;
+
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** What a framework binds to threads. Thread-safe. */
+public interface Surroundings {
+
+    /** Of plain Java, which binds nothing. */
+    Surroundings NONE = new Surroundings() {
+    };
+
+    /** Runs a Try so that it sees nothing that its caller has bound to the thread. */
+    default <T extends @Nullable Object> T apart(Callable<T> work) throws Exception {
+        return work.call();
+    }
+
+    /** Runs a global transaction so that its caller keeps no connection or cached result from one query to the next. */
+    default <T> T around(Supplier<T> transaction) {
+        return transaction.get();
+    }
+
+    /**
+     * Called in the scope of a body before it runs.
+     *
+     * @param input the body, or the arguments of its method
+     */
+    default void beforeBody(@Nullable Object input) {
+    }
+
+    /** Whether a write that the caller makes next may restore columns that it has only read, as that of an entity does. */
+    default boolean writesWholeRows() {
+        return false;
+    }
+
+    /** Whether the caller has loaded rows that {@link #afterBranches} and {@link #afterCancel} reload. */
+    default boolean cachesRows() {
+        return false;
+    }
+
+    /** Called when the caller learns that branches have written: what the caller has cached may be stale. */
+    default void afterBranches() {
+    }
+
+    /**
+     * Called before a body writes outside its transaction, with what it has cached: that must be neither stale nor changed.
+     *
+     * @throws IllegalStateException if it is changed
+     */
+    default void beforeIndependentWrites() {
+    }
+
+    /** Called when a transaction is cancelled: what its caller has changed in memory must not be saved by accident. */
+    default void afterCancel() {
+    }
+
+    /** Called when a caller begins to wait: gives back what others may need meanwhile, for example a connection. */
+    default void beforeWaiting() {
+    }
+
+    /**
+     * Checks that no database transaction is open on this thread: it would be committed after the decision, and each caller would need two
+     * connections.
+     *
+     * @param what begins the message
+     * @throws IllegalStateException if there is one
+     */
+    default void requireNoDatabaseTransaction(String what) {
+    }
+
+    /** The tenant of a new transaction; null for none. */
+    default @Nullable String tenant() {
+        return null;
+    }
+}

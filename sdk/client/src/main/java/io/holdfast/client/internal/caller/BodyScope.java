@@ -1,0 +1,154 @@
+package io.holdfast.client.internal.caller;
+
+import io.holdfast.client.internal.propagation.JoinHeader;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
+import io.holdfast.client.internal.propagation.Scope;
+import io.holdfast.client.internal.propagation.Strays;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/** The scope of a caller's body, or of a task or an attempt that it has started. */
+public final class BodyScope extends Scope {
+
+    /** How long after a cancel the requests of remaining tasks are kept from reserving. Later they are ordinary requests. */
+    private static final Duration LATE_REQUESTS = Duration.ofMinutes(1);
+
+    private final OpenTransaction transaction;
+    private final @Nullable Attempt attempt;
+    /** The thread of a task; null in a body. */
+    private final @Nullable Thread taskThread;
+    /** Whether the task has called a branch directly, so that the transaction is incomplete until it returns. For its thread only. */
+    private boolean isUnitOfWork;
+
+    public BodyScope(OpenTransaction transaction) {
+        this(transaction, null, null);
+    }
+
+    private BodyScope(OpenTransaction transaction, @Nullable Attempt attempt, @Nullable Thread taskThread) {
+        this.transaction = transaction;
+        this.attempt = attempt;
+        this.taskThread = taskThread;
+    }
+
+    /** A task that runs in this transaction on any thread. */
+    public <T extends @Nullable Object> Callable<T> task(Callable<T> task) {
+        Strays.noteCarryingMethod();
+        return () -> {
+            BodyScope scope = new BodyScope(transaction, attempt, Thread.currentThread());
+            try {
+                return callIn(scope, task);
+            } finally {
+                scope.endTask();
+            }
+        };
+    }
+
+    public Runnable task(Runnable task) {
+        Strays.noteCarryingMethod();
+        return () -> {
+            BodyScope scope = new BodyScope(transaction, attempt, Thread.currentThread());
+            try {
+                runIn(scope, task);
+            } finally {
+                scope.endTask();
+            }
+        };
+    }
+
+    private void endTask() {
+        if (isUnitOfWork) {
+            transaction.activity().exit();
+        }
+    }
+
+    public @Nullable Attempt attempt() {
+        return attempt;
+    }
+
+    BodyScope in(Attempt inner) {
+        return new BodyScope(transaction, inner, null);
+    }
+
+    /** Called before a plan or a method with several branches joins. */
+    void beforePart() {
+        if (attempt != null) {
+            attempt.beforeReservation();
+        }
+    }
+
+    /** Called before a single branch is called. */
+    void beforeBranch() {
+        beforePart();
+        if (isTaskThread() && !transaction.activity().isRunningHere()) {
+            isUnitOfWork = transaction.activity().enter();
+        }
+    }
+
+    private boolean isTaskThread() {
+        return Thread.currentThread().equals(taskThread);
+    }
+
+    /** Whether a database write outside a branch is independent of the transaction. A task waits briefly for its caller to end. */
+    public boolean awaitIndependence() {
+        if (transaction.isExpired()) {
+            return true;
+        }
+        if (isTaskThread() && !transaction.activity().isRunningHere()) {
+            transaction.activity().awaitEnd();
+        }
+        return isOver() && !transaction.isDiscarded();
+    }
+
+    /** An abandoned attempt stays attached: its caller has gone on without it, so it must not start transactions of its own. */
+    @Override
+    public boolean isOver() {
+        return transaction.activity().isOver() && (attempt == null || !attempt.isAbandoned());
+    }
+
+    public boolean sendsHeader() {
+        return !isOver() || transaction.isDiscarded() && transaction.activity().sinceEnd().compareTo(LATE_REQUESTS) < 0;
+    }
+
+    /** A new request to another service; null if it has nothing to do with the transaction any more. */
+    public @Nullable OutgoingRequest request() {
+        if (!sendsHeader()) {
+            return null;
+        }
+        return attempt == null ? transaction.outgoing() : attempt.send(transaction::outgoing);
+    }
+
+    @Override
+    public OpenTransaction transaction() {
+        return transaction;
+    }
+
+    @Override
+    public String gid() {
+        return transaction.gid();
+    }
+
+    @Override
+    public String branch() {
+        return "";
+    }
+
+    @Override
+    public String key() {
+        throw new IllegalStateException("only a branch has a key, because only a branch is delivered again");
+    }
+
+    @Override
+    public Duration remaining() {
+        return transaction.remaining();
+    }
+
+    @Override
+    public Map<String, String> headers() {
+        if (attempt != null) {
+            attempt.requireActive();
+        }
+        return Map.of(JoinHeader.NAME, transaction.joinHeader());
+    }
+}

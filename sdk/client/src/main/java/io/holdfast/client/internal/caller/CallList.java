@@ -1,0 +1,133 @@
+package io.holdfast.client.internal.caller;
+
+import io.holdfast.api.Ids;
+import io.holdfast.api.Operation;
+import io.holdfast.client.Calls;
+import io.holdfast.client.Saga;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.propagation.Scope;
+import io.holdfast.client.internal.workflow.WorkflowRules;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The calls that a plan collects before it runs. */
+public abstract class CallList<P> implements Calls<P> {
+
+    /** Calls of one stage are made side by side; each stage waits for the one before. */
+    public final List<List<Capture.Call>> stages = new ArrayList<>();
+    public final Map<String, String> labels = new LinkedHashMap<>();
+    public final ClientRuntime client;
+    public @Nullable String gid;
+    private boolean hasRun;
+
+    public CallList(ClientRuntime client) {
+        this.client = client;
+    }
+
+    public abstract P self();
+
+    /** @throws IllegalArgumentException if this kind of plan does not take the call */
+    public abstract void check(Capture.Call call);
+
+    @Override
+    public <I> P and(Consumer<? super I> branch, I input) {
+        return add(false, () -> branch.accept(input));
+    }
+
+    @Override
+    public P and(LongConsumer branch, long input) {
+        return add(false, () -> branch.accept(input));
+    }
+
+    @Override
+    public <I> P then(Consumer<? super I> branch, I input) {
+        return add(true, () -> branch.accept(input));
+    }
+
+    @Override
+    public P then(LongConsumer branch, long input) {
+        return add(true, () -> branch.accept(input));
+    }
+
+    private P add(boolean newStage, Runnable reference) {
+        if (hasRun) {
+            throw new IllegalStateException("this plan has begun, so the call would never be made. Make a new one");
+        }
+        Capture.Call call = Capture.of(reference, contract -> Selection.current(client, contract));
+        check(call);
+        client.requireRestorableState(call.contract());
+        if (newStage || stages.isEmpty()) {
+            stages.add(new ArrayList<>());
+        }
+        stages.get(stages.size() - 1).add(call);
+        return self();
+    }
+
+    @Override
+    public P gid(String id) {
+        String problem = Ids.gidProblem(id);
+        if (!problem.isEmpty()) {
+            throw new IllegalArgumentException("gid " + problem);
+        }
+        this.gid = id;
+        return self();
+    }
+
+    @Override
+    public P label(String name, String value) {
+        labels.put(name, value);
+        return self();
+    }
+
+    /** The id of a new transaction: that of the plan, or one that a repeated branch finds again, or a new one. */
+    public final String gidFor(@Nullable Scope scope) {
+        if (gid != null) {
+            return client.ofTenant(gid);
+        }
+        if (!(scope instanceof BranchScope branch)) {
+            String generated = client.ofTenant(client.link().newGid());
+            RetriedCall.began(generated, client);
+            return generated;
+        }
+        DerivedGid derived = branch.nextGid();
+        LegacyTransactions.distinguish(labels, fingerprint());
+        String own = derived.ofTransaction();
+        String legacy = own.equals(derived.legacy(0))
+                ? null
+                : new LegacyTransactions(client).find(branch, derived, this instanceof Saga, stages);
+        return legacy == null ? own : legacy;
+    }
+
+    /** As {@link #gidFor}, for a caller that waits for the outcome. A Try is not retried, so its transactions have one attempt. */
+    final String awaitedGidFor(@Nullable Scope scope) {
+        String first = gidFor(scope);
+        if (gid != null || !(scope instanceof BranchScope branch) || branch.operation() == Operation.TRY) {
+            return first;
+        }
+        while (branch.attempts().wasReplaced(first)) {
+            first = gidFor(scope);
+        }
+        return branch.attempts().gid(client.link(), first);
+    }
+
+    /** Identifies what the coordinator does not compare when a derived gid is used again. */
+    String fingerprint() {
+        return "calls";
+    }
+
+    /** @throws IllegalStateException if this plan has run before */
+    public final void begin() {
+        if (hasRun) {
+            throw new IllegalStateException("a plan runs once. Make a new one");
+        }
+        Capture.refuse("a transaction begins");
+        WorkflowRules.requireStep("a transaction begins");
+        hasRun = true;
+    }
+}

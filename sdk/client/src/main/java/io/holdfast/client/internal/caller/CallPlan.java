@@ -1,0 +1,43 @@
+package io.holdfast.client.internal.caller;
+
+import io.holdfast.client.Plan;
+import io.holdfast.client.internal.ClientRuntime;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** What both kinds of transactions have besides their calls. */
+abstract class CallPlan<P> extends CallList<P> implements Plan<P> {
+
+    @Nullable
+    Duration deadline;
+    @Nullable
+    Duration wait;
+
+    CallPlan(ClientRuntime client) {
+        super(client);
+    }
+
+    @Override
+    public P deadline(Duration time) {
+        deadline = positive("deadline", time);
+        return self();
+    }
+
+    @Override
+    public P waitUpTo(Duration time) {
+        wait = positive("waitUpTo", time);
+        return self();
+    }
+
+    private static Duration positive(String name, Duration time) {
+        if (time.isZero() || time.isNegative()) {
+            throw new IllegalArgumentException(name + "=" + time + "; allowed: more than nothing");
+        }
+        return time;
+    }
+
+    /** How long to wait for each answer of the coordinator. */
+    final Duration answerLimit() {
+        return wait == null || wait.compareTo(ClientRuntime.ANSWER_LIMIT) > 0 ? ClientRuntime.ANSWER_LIMIT : wait;
+    }
+}

@@ -1,0 +1,64 @@
+package io.holdfast.client.internal.caller;
+
+import io.holdfast.client.internal.participant.Positions;
+import java.util.regex.Pattern;
+
+/**
+ * The gid of a transaction that a branch starts. It is the same in each delivery of an operation, and differs between operations.
+ *
+ * @param prefix    identifies the branch or the step
+ * @param role      the operation, {@code undo} or {@code refund}
+ * @param isForward whether a Try, an action or a step starts the transaction, outside a refund
+ */
+public record DerivedGid(String prefix, String role, boolean isForward, Positions.Position position) {
+
+    static final String ADVICE = "A transaction without a gid is identified by its position in the operation. Name each one with"
+            + " gid(...), or begin the same ones in the same order in every attempt. If a release has changed a payload,"
+            + " run the earlier one until this operation has ended";
+
+    private static final String REFUND = "refund";
+    private static final Pattern FROM_COMPENSATION = derivedBy("cancel|compensate|undo|" + REFUND);
+    private static final Pattern FROM_CONFIRM = derivedBy("confirm");
+
+    private static Pattern derivedBy(String roles) {
+        return Pattern.compile("(.*:)?b-[0-9a-f]{32}-(" + roles + ")-\\d+(-[0-9a-f]+)?(\\.retry-\\d+)?");
+    }
+
+    /** For what a refund passes on, which is part of the same compensation. */
+    public static DerivedGid withinRefund(String prefix, Positions.Position position) {
+        return new DerivedGid(prefix, REFUND, false, position);
+    }
+
+    /** The gid of an attempt, counted from 1, of a transaction that an operation has to begin anew. */
+    public static String ofAttempt(String first, int attempt) {
+        return attempt == 1 ? first : first + ".retry-" + attempt;
+    }
+
+    /** Of a Saga or TCC. Those of forward operations do not name their role. */
+    public String ofTransaction() {
+        return isForward ? prefix + position.number() : qualified();
+    }
+
+    public String qualified() {
+        return prefix + role + "-" + position.number();
+    }
+
+    /**
+     * What earlier versions used for all operations.
+     *
+     * @param skipped how many of their transactions and messages this attempt has omitted before it
+     */
+    String legacy(int skipped) {
+        return prefix + (position.legacy() + skipped);
+    }
+
+    /** Whether a Cancel, Compensate or undo has derived this gid, also through other transactions. */
+    public static boolean isFromCompensation(String gid) {
+        return FROM_COMPENSATION.matcher(gid).matches();
+    }
+
+    /** Whether a Confirm has derived this gid. */
+    public static boolean isFromConfirm(String gid) {
+        return FROM_CONFIRM.matcher(gid).matches();
+    }
+}

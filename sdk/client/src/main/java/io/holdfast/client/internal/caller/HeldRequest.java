@@ -1,0 +1,53 @@
+package io.holdfast.client.internal.caller;
+
+import io.holdfast.client.internal.link.NewBranch;
+import io.holdfast.client.internal.link.Registration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * A request that continues a held transaction. It registers a branch without calls before its first one, and records it as tried after its
+ * last. So no other request can confirm a part of it, and a repetition can tell whether it was the one that confirmed. Thread-safe.
+ */
+final class HeldRequest {
+
+    private final String prefix;
+    private final NewBranch marker;
+    private final AtomicBoolean isRegistered = new AtomicBoolean();
+
+    private HeldRequest(String prefix, String name) {
+        this.prefix = prefix;
+        this.marker = new NewBranch(prefix + "by-" + name, "", new byte[0], List.of());
+    }
+
+    /** It happens once, so a repetition has the same branch ids. */
+    static HeldRequest deciding(String fingerprint) {
+        return new HeldRequest("held.", fingerprint);
+    }
+
+    /** Each one adds new branches. */
+    static HeldRequest adding() {
+        return new HeldRequest("held-" + Long.toHexString(UUID.randomUUID().getLeastSignificantBits()) + ".",
+                "request");
+    }
+
+    /** Begins the ids of its branches. */
+    String prefix() {
+        return prefix;
+    }
+
+    NewBranch marker() {
+        return marker;
+    }
+
+    /** The marker, at the first call only. */
+    List<NewBranch> start() {
+        return isRegistered.compareAndSet(false, true) ? List.of(marker) : List.of();
+    }
+
+    /** What to record after the last call. */
+    List<Registration.Tried> completion() {
+        return isRegistered.get() ? List.of(new Registration.Tried(marker.branchId(), null)) : List.of();
+    }
+}

@@ -1,0 +1,612 @@
+package io.holdfast.client.internal.caller;
+
+import io.holdfast.api.CancelledException;
+import io.holdfast.api.Decision;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.HoldfastException;
+import io.holdfast.api.UnavailableException;
+import io.holdfast.api.UnknownOutcomeException;
+import io.holdfast.client.Outcome;
+import io.holdfast.client.Tcc;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Contract;
+import io.holdfast.client.internal.Surroundings;
+import io.holdfast.client.internal.caller.TryCall.Held;
+import io.holdfast.client.internal.caller.TryCall.Planned;
+import io.holdfast.client.internal.link.Choice;
+import io.holdfast.client.internal.link.NewBranch;
+import io.holdfast.client.internal.link.NewTransaction;
+import io.holdfast.client.internal.link.NoAnswerException;
+import io.holdfast.client.internal.link.RefusedException;
+import io.holdfast.client.internal.link.Registration;
+import io.holdfast.client.internal.link.TransactionStatus;
+import io.holdfast.client.internal.propagation.BranchTenant;
+import io.holdfast.client.internal.propagation.CallPath;
+import io.holdfast.client.internal.propagation.JoinHeader;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
+import io.holdfast.client.internal.propagation.Reservations;
+import io.holdfast.client.internal.propagation.SentRequests;
+import io.holdfast.client.internal.propagation.ThreadContexts;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A TCC that this process drives: registers branches, calls their Try and decides. It begins with the first branch. Thread-safe, because a
+ * body may call branches on several threads.
+ */
+public final class OpenTransaction {
+
+    /** Tells the attempts under one gid from each other. */
+    private static final String ATTEMPT = "attempt";
+    /** Requests of the process that holds have smaller numbers. */
+    private static final int FIRST_CALL_OF_HELD = 100_000;
+    /** A branch without calls. {@link Tcc#hold} registers it when every Try has succeeded. */
+    private static final NewBranch HELD = new NewBranch("held", "", new byte[0], List.of());
+
+    private final ClientRuntime client;
+    private final String gid;
+    private final Terms terms;
+    private final Role role;
+    /** Begins the ids of the branches, so that several callers of one transaction have different ones. */
+    private final String prefix;
+    private final long beganNanos = System.nanoTime();
+    private final Map<String, Integer> numbers = new HashMap<>();
+    private final Map<String, byte[]> tryResults = new ConcurrentHashMap<>();
+    private final Activity activity = new Activity();
+    private final OutcomeCallbacks callbacks = new OutcomeCallbacks();
+    private final BodyChecks checks = new BodyChecks();
+    private final SentRequests requests;
+    /** Of a guest; null in the other roles. */
+    private final @Nullable Reservations reservations;
+    private final Object beginning = new Object();
+    private volatile boolean hasBegun;
+    private volatile boolean isDecidedElsewhere;
+    private volatile boolean isDiscarded;
+    /** Whether the coordinator may know that every Try has succeeded, so that another process can confirm. */
+    private volatile boolean mayBeHeld;
+    private volatile boolean isConfirmedElsewhere;
+    private volatile List<NewBranch> refusedBranches = List.of();
+    /** Of a holder; null in the other roles. */
+    private volatile @Nullable HeldRequest heldRequest;
+
+    /** What this process does in the transaction. */
+    private enum Role {
+        /** Begins and decides. */
+        OWNER,
+        /** Goes on with what was held, and decides. */
+        HOLDER,
+        /** Was called by another service, which decides. */
+        GUEST
+    }
+
+    /**
+     * What a plan says of a transaction.
+     *
+     * @param isNamed  whether another attempt may have the same gid
+     * @param deadline bounds Trys and decision
+     * @param limit    how long to wait for each answer of the coordinator
+     */
+    record Terms(boolean isNamed, Duration deadline, Map<String, String> labels, Duration limit) {}
+
+    private OpenTransaction(ClientRuntime client, String gid, Terms terms, Role role, String prefix,
+            @Nullable Reservations reservations) {
+        this.client = client;
+        this.gid = gid;
+        this.terms = terms;
+        this.role = role;
+        this.prefix = prefix;
+        this.reservations = reservations;
+        this.requests = new SentRequests(role == Role.GUEST ? prefix : "",
+                role == Role.HOLDER ? FIRST_CALL_OF_HELD : 0);
+        this.hasBegun = role != Role.OWNER;
+        ThreadContexts.beforeTransaction();
+    }
+
+    static OpenTransaction begin(ClientRuntime client, String gid, Terms terms) {
+        return new OpenTransaction(client, gid, terms, Role.OWNER, "", null);
+    }
+
+    /** Goes on with a transaction that holds already. */
+    static OpenTransaction held(ClientRuntime client, String gid, Terms terms, HeldRequest request) {
+        OpenTransaction transaction = new OpenTransaction(client, gid, terms, Role.HOLDER, request.prefix(), null);
+        transaction.heldRequest = request;
+        return transaction;
+    }
+
+    /** Takes part in the transaction of another service. */
+    public static OpenTransaction joined(ClientRuntime client, JoinHeader request, Reservations reservations) {
+        return new OpenTransaction(client, request.gid(),
+                new Terms(false, request.remaining(), Map.of(), ClientRuntime.ANSWER_LIMIT), Role.GUEST,
+                request.path() + ".",
+                reservations);
+    }
+
+    public Surroundings surroundings() {
+        return client.surroundings();
+    }
+
+    public OutcomeCallbacks callbacks() {
+        return callbacks;
+    }
+
+    public BodyChecks checks() {
+        return checks;
+    }
+
+    /** Whether another service decides, so that this process does not learn the outcome. */
+    public boolean isGuest() {
+        return role == Role.GUEST;
+    }
+
+    public Activity activity() {
+        return activity;
+    }
+
+    public SentRequests requests() {
+        return requests;
+    }
+
+    /** Whether the part of this process has ended without success. */
+    boolean isDiscarded() {
+        return isDiscarded;
+    }
+
+    /** Whether this is a request that arrived with no time left. It can reserve nothing. */
+    boolean isExpired() {
+        return role == Role.GUEST && terms.deadline().isZero();
+    }
+
+    public String gid() {
+        return gid;
+    }
+
+    boolean isNamed() {
+        return terms.isNamed();
+    }
+
+    /** Whether another request has taken the decision, so that the outcome is the one that it has chosen. */
+    boolean isDecidedElsewhere() {
+        return isDecidedElsewhere;
+    }
+
+    Duration remaining() {
+        Duration left = terms.deadline().minusNanos(System.nanoTime() - beganNanos);
+        return left.isNegative() ? Duration.ZERO : left;
+    }
+
+    /** Gives a call its branch id. */
+    Planned plan(Contract contract, @Nullable Object input) {
+        // The address needs the id of the fence, which may be in a database.
+        client.surroundings().beforeWaiting();
+        String address = client.address(contract);
+        byte[] payload = contract.input(input).json();
+        checks.passed(input);
+        int number;
+        synchronized (numbers) {
+            number = numbers.merge(contract.name(), 1, Integer::sum);
+        }
+        String branchId = client.tenants().branchId(prefix + contract.name() + "." + number, BranchTenant.ofGid(gid));
+        return new Planned(contract, new NewBranch(branchId, address, payload,
+                List.of()), input);
+    }
+
+    /**
+     * Registers branches; the first ones begin the transaction.
+     *
+     * @return false if this attempt was made before
+     * @throws UnavailableException if nothing has begun
+     */
+    boolean register(List<Planned> planned) {
+        List<NewBranch> branches = planned.stream().map(Planned::branch).toList();
+        if (!hasBegun) {
+            synchronized (beginning) {
+                if (!hasBegun) {
+                    return begin(branches);
+                }
+            }
+        }
+        HeldRequest request = heldRequest;
+        List<NewBranch> all = request == null
+                ? branches
+                : Stream.concat(request.start().stream(), branches.stream()).toList();
+        return all.isEmpty() || registerMore(all);
+    }
+
+    private boolean begin(List<NewBranch> branches) {
+        Map<String, String> labels = terms.labels();
+        String attempt = "";
+        if (terms.isNamed() && labels.size() < LibraryLabels.MAX_LABELS && !labels.containsKey(ATTEMPT)) {
+            attempt = UUID.randomUUID().toString();
+            labels = new HashMap<>(labels);
+            labels.put(ATTEMPT, attempt);
+        }
+        try {
+            boolean isNew = client.link().begin(new NewTransaction(gid, false, terms.deadline(), labels, branches,
+                    terms.limit())).changed();
+            // The answer to an earlier send of this request may have been lost. Without a name no other attempt has this gid.
+            boolean isFirst = isNew || !terms.isNamed()
+                    || !attempt.isEmpty() && attempt.equals(client.link().label(gid, ATTEMPT));
+            // Not before the query: the transaction of another attempt must not be cancelled when that fails.
+            hasBegun = true;
+            return isFirst;
+        } catch (RefusedException e) {
+            throw refusedBegin(e);
+        } catch (NoAnswerException e) {
+            // If it has begun after all, its deadline cancels it.
+            throw e.asUnavailable();
+        }
+    }
+
+    /** A refusal that passes is no mistake of the caller. */
+    public static RuntimeException refusedBegin(RefusedException refused) {
+        return switch (refused.code()) {
+            case OVERLOADED, DRAINING, NO_LEADER, UNAUTHENTICATED, FORBIDDEN, UNKNOWN_OUTCOME ->
+                new UnavailableException(refused.code(), String.valueOf(refused.getMessage()), refused);
+            default -> new IllegalStateException(refused.getMessage(), refused);
+        };
+    }
+
+    /** Returns false if another request has taken the decision that this one goes on with. */
+    private boolean registerMore(List<NewBranch> branches) {
+        try {
+            client.link().register(gid, new Registration(branches, role != Role.OWNER, List.of(), terms.limit()));
+            return true;
+        } catch (RefusedException e) {
+            TransactionStatus now = e.transaction();
+            if (now != null && role == Role.HOLDER && !now.state().isUndecided()) {
+                isDecidedElsewhere = true;
+                isConfirmedElsewhere = now.decision() == Decision.CONFIRM;
+                refusedBranches = branches;
+                return false;
+            }
+            if (e.code() == ErrorCode.NOT_FOUND) {
+                throw ClientRuntime.notFound(gid, e);
+            }
+            String why = now == null || now.reason().isEmpty() ? String.valueOf(e.getMessage()) : now.reason();
+            throw new CancelledException(gid, why, e);
+        } catch (NoAnswerException e) {
+            throw new CancelledException(gid, "a branch could not be registered: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Whether the existing transaction has these branches. A repeated begin only compares them.
+     *
+     * @throws UnknownOutcomeException if the coordinator does not tell
+     */
+    private boolean includes(List<NewBranch> branches) {
+        try {
+            client.link().begin(new NewTransaction(gid, false, terms.deadline(), Map.of(), branches, terms.limit()));
+            return true;
+        } catch (RefusedException e) {
+            return false;
+        } catch (NoAnswerException e) {
+            throw new UnknownOutcomeException(gid,
+                    "it is not known whether an earlier attempt has made the same calls: "
+                            + e.asUnavailable().getMessage(),
+                    e);
+        }
+    }
+
+    /** Whether {@link Tcc#hold} has completed. */
+    boolean isHeld() {
+        return includes(List.of(HELD));
+    }
+
+    /** @throws IllegalStateException if this request is no repetition of the one that has confirmed the transaction */
+    void requireNoMissedBranch(@Nullable Throwable cause) {
+        HeldRequest request = heldRequest;
+        if (isConfirmedElsewhere && request != null && !includes(
+                Stream.concat(Stream.of(request.marker()), refusedBranches.stream()).distinct().toList())) {
+            throw new IllegalStateException("transaction " + gid + " was confirmed by another request, and the calls of"
+                    + " this one are not known to be part of it", cause);
+        }
+    }
+
+    /** Registers branches that the body calls. Their Trys may run only after that: no other branch is ever cancelled. */
+    void registerInBody(List<Planned> planned) {
+        if (!register(planned)) {
+            throw new CancelledException(gid, "another request has decided transaction " + gid + " already", null);
+        }
+    }
+
+    /** Registers a branch and calls its Try. Called by stand-ins. */
+    @Nullable
+    Object call(Contract contract, @Nullable Object input) throws Exception {
+        return within(() -> {
+            client.surroundings().requireNoDatabaseTransaction("branch " + contract.name() + " is called");
+            Planned planned = plan(contract, input);
+            registerInBody(List.of(planned));
+            return attempt(planned);
+        });
+    }
+
+    /**
+     * Does a part of the transaction. If it fails, the transaction is cancelled, whether or not the body catches the exception. A part counts
+     * as running before it registers a branch: a body that ended then would confirm a branch that was never tried.
+     */
+    <T extends @Nullable Object, E extends Exception> T within(Part<T, E> part) throws E {
+        if (!activity.enter()) {
+            throw ended();
+        }
+        return entered(() -> {
+            if (isExpired()) {
+                throw new CancelledException(gid, "this request cannot join transaction " + gid + ": it was sent after"
+                        + " the end, or from a thread that does not carry the transaction. Use an executor bean,"
+                        + " TransactionContext.propagating or, in Kotlin, TransactionElement, and wait for the task",
+                        null);
+            }
+            return part.run();
+        });
+    }
+
+    /** For a branch that is called too late. */
+    CancelledException ended() {
+        return new CancelledException(gid, "transaction " + gid + " has ended before this call. Let its body wait for"
+                + " every branch, or start a new transaction in the task", null);
+    }
+
+    private <T extends @Nullable Object, E extends Exception> T entered(Part<T, E> part) throws E {
+        try {
+            return part.run();
+        } catch (Throwable e) {
+            abort(e);
+            throw e;
+        } finally {
+            activity.exit();
+        }
+    }
+
+    /** Makes sure that the transaction is cancelled, whatever the body does next. */
+    public void abort(Throwable why) {
+        if (!activity.isOver() && activity.fail(why) && role == Role.GUEST) {
+            // The service that decides may ignore the answer of this one.
+            cancel(why);
+        }
+    }
+
+    /** Something that a transaction does. */
+    interface Part<T extends @Nullable Object, E extends Exception> {
+        T run() throws E;
+    }
+
+    /** Calls the Try of a registered branch. */
+    @Nullable
+    Object attempt(Planned planned) throws Exception {
+        Held held = new TryCall(client, gid, planned, this::remaining).run();
+        byte[] kept = held.kept();
+        if (reservations != null) {
+            reservations.add(planned, kept);
+        } else if (role == Role.HOLDER) {
+            record(List.of(), List.of(new Registration.Tried(planned.branch().branchId(), kept)));
+        } else if (kept != null) {
+            tryResults.put(planned.branch().branchId(), kept);
+        }
+        return held.value();
+    }
+
+    /** Another process may decide, and only the coordinator can tell it which Trys have succeeded. */
+    private void record(List<NewBranch> branches, List<Registration.Tried> tried) {
+        try {
+            client.link().register(gid, new Registration(branches, false, tried, terms.limit()));
+        } catch (RefusedException | NoAnswerException e) {
+            throw new CancelledException(gid,
+                    "a Try has succeeded, and the coordinator has not acknowledged that: " + e.getMessage(), e);
+        }
+    }
+
+    /** Lets another process decide: every Try has succeeded. Keeps what they have returned. */
+    void leaveUndecided() {
+        activity.end();
+        mayBeHeld = true;
+        record(List.of(HELD), Stream.concat(completion().stream(), tryResults.entrySet().stream()
+                .map(result -> new Registration.Tried(result.getKey(), result.getValue()))).toList());
+    }
+
+    private List<Registration.Tried> completion() {
+        HeldRequest request = heldRequest;
+        return request == null ? List.of() : request.completion();
+    }
+
+    /** If {@link Tcc#hold} has not ended, this registers a branch that is never tried. So the confirm becomes a cancel. */
+    private void requireHeld() {
+        try {
+            client.link().register(gid, new Registration(List.of(HELD), true, completion(), terms.limit()));
+        } catch (RefusedException e) {
+            TransactionStatus now = e.transaction();
+            if (now == null || now.state().isUndecided()) {
+                throw e;
+            }
+            // It is decided already, and the answer to the confirm tells how.
+        }
+    }
+
+    /** A request to another service, whose branches join this transaction. After the end it is expired. */
+    OutgoingRequest outgoing() {
+        return request(nextCall(true));
+    }
+
+    /** A request for which the other service refuses every branch. */
+    public OutgoingRequest expiredRequest() {
+        return request(expiredCall());
+    }
+
+    private OutgoingRequest request(JoinHeader header) {
+        return new OutgoingRequest(this, header, header.text(client.settings().token()));
+    }
+
+    /** The header of a request of which this transaction does not hear whether it is answered. */
+    String joinHeader() {
+        return nextCall(false).text(client.settings().token());
+    }
+
+    private JoinHeader nextCall(boolean isObserved) {
+        if (isExpired() || !activity.enter()) {
+            return expiredCall();
+        }
+        return entered(() -> {
+            if (!hasBegun || role == Role.HOLDER) {
+                // The other service can only join what exists.
+                registerInBody(List.of());
+            }
+            return new JoinHeader(gid, requests.next(isObserved), remaining());
+        });
+    }
+
+    private JoinHeader expiredCall() {
+        return new JoinHeader(gid, requests.next(false), Duration.ZERO);
+    }
+
+    /**
+     * A request has no answer, or only a part of one. Only the process that decides can give up a request, so a guest leaves a branch behind
+     * that nothing ever tries.
+     */
+    public void lost(String path) {
+        requests.giveUp(path);
+        if (role == Role.GUEST && !activity.hasEnded()) {
+            try {
+                registerMore(List.of(new NewBranch(path + ".lost", "", new byte[0], List.of())));
+            } catch (HoldfastException e) {
+                abort(e);
+            }
+        }
+    }
+
+    /** The response to a request is not used, even if it reports success. */
+    public void abandon(String path) {
+        requests.giveUp(path);
+        if (role == Role.GUEST && (requests.isInFlight(path) || mayHaveReserved(new CallPath(path)))) {
+            lost(path);
+        }
+    }
+
+    /** Whether a nested request at or below a path has recorded Trys. The coordinator refuses to record a marker that is not registered. */
+    public boolean mayHaveReserved(CallPath path) {
+        try {
+            client.link().register(gid, new Registration(List.of(), false,
+                    List.of(new Registration.Tried(path.reservedMarker(), null)), terms.limit()));
+            return true;
+        } catch (RefusedException e) {
+            return e.code() != ErrorCode.INVALID;
+        } catch (NoAnswerException e) {
+            return true;
+        }
+    }
+
+    /** Ends the part of this process, after a short wait for running work. Returns why it cannot be confirmed; null if it can. */
+    public @Nullable Throwable finish() {
+        if (!activity.isIdle()) {
+            client.surroundings().beforeWaiting();
+            activity.awaitIdle();
+        }
+        if (!activity.end()) {
+            activity.fail(new CancelledException(gid, "the body has returned while a branch was still called, or a"
+                    + " task that calls branches was still running: wait for it", null));
+        }
+        Throwable failure = activity.failure();
+        if (failure != null) {
+            isDiscarded = true;
+        }
+        return failure;
+    }
+
+    /** Ends the part of this process without success. */
+    public void discard() {
+        isDiscarded = true;
+        activity.end();
+    }
+
+    /**
+     * Decides after the body has ended.
+     *
+     * @param value  what the body has returned
+     * @param thrown what it has thrown; null if it has returned
+     */
+    <T extends @Nullable Object> Outcome<T> end(T value, @Nullable Throwable thrown, Duration wait) {
+        if (thrown != null) {
+            discard();
+        }
+        Throwable cause = thrown == null ? finish() : thrown;
+        if (!hasBegun) {
+            if (cause instanceof IllegalStateException misuse && misuse.getCause() instanceof RefusedException) {
+                // It is not cancelled: the gid may belong to a transaction that is confirmed.
+                throw misuse;
+            }
+            if (terms.isNamed() && cause instanceof UnavailableException) {
+                return new Outcomes.Pending<>(gid, "no coordinator answers, and an earlier attempt may have been made");
+            }
+            if (terms.isNamed() && cause != null && client.mayKnow(gid)) {
+                return new Outcomes.Pending<>(gid, "an earlier attempt may have been made, and this one has failed: "
+                        + Reasons.of(cause));
+            }
+            return cause == null
+                    ? new Outcomes.Confirmed<>(gid, value, true)
+                    : new Outcomes.Cancelled<>(gid, Reasons.of(cause), cause);
+        }
+        Outcome<T> outcome = cause == null ? confirm(value, wait) : cancel(cause);
+        isDiscarded = !(outcome instanceof Outcome.Confirmed);
+        return outcome;
+    }
+
+    private <T extends @Nullable Object> Outcome<T> confirm(T value, Duration wait) {
+        client.surroundings().beforeWaiting();
+        TransactionStatus status;
+        try {
+            if (role == Role.HOLDER) {
+                requireHeld();
+            }
+            status = client.link().decide(gid, new Choice(Decision.CONFIRM, "", tryResults,
+                    requests.unsuccessful(), wait, terms.limit()));
+        } catch (RefusedException e) {
+            TransactionStatus now = e.transaction();
+            if (now != null && !now.state().isUndecided()) {
+                return Outcomes.afterConfirm(now, value, UnaryOperator.identity());
+            }
+            if (e.code() == ErrorCode.NOT_FOUND) {
+                throw ClientRuntime.notFound(gid, e);
+            }
+            // Nothing has changed, so the holds would stay until the deadline.
+            return cancel(new CancelledException(gid, "the coordinator has refused to confirm: " + e.getMessage(), e));
+        } catch (NoAnswerException e) {
+            return new Outcomes.Pending<>(gid, "the coordinator has not answered to the decision");
+        }
+        return Outcomes.afterConfirm(status, value, requests::explain);
+    }
+
+    /** Without an answer it is cancelled too: at its deadline, because no other process confirms it. That does not hold for a held one. */
+    public <T extends @Nullable Object> Outcome<T> cancel(Throwable cause) {
+        // An interrupted thread gets no answer, and what is held would stay held until the deadline.
+        boolean wasInterrupted = Thread.interrupted();
+        boolean isUnanswered = false;
+        try {
+            client.link().decide(gid, Choice.cancel(Reasons.toSend(cause), terms.limit()));
+        } catch (RefusedException e) {
+            TransactionStatus now = e.transaction();
+            Outcome<Void> actual = now == null || now.state().isUndecided() ? null : Outcomes.of(now);
+            if (actual != null && !(actual instanceof Outcome.Cancelled)) {
+                isDecidedElsewhere = true;
+                isConfirmedElsewhere = actual instanceof Outcome.Confirmed;
+            }
+            isUnanswered = now == null;
+            cause.addSuppressed(e);
+        } catch (NoAnswerException e) {
+            isUnanswered = true;
+            cause.addSuppressed(e);
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        return isUnanswered && (role == Role.HOLDER || mayBeHeld)
+                ? new Outcomes.Pending<>(gid,
+                        "the coordinator has not answered to the cancel after: " + Reasons.of(cause))
+                : new Outcomes.Cancelled<>(gid, Reasons.of(cause), cause);
+    }
+}

@@ -1,0 +1,142 @@
+package io.holdfast.client.internal.caller;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Mode;
+import io.holdfast.api.UnavailableException;
+import io.holdfast.api.UnknownOutcomeException;
+import io.holdfast.client.Outcome;
+import io.holdfast.client.Saga;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.NewBranch;
+import io.holdfast.client.internal.link.NewTransaction;
+import io.holdfast.client.internal.link.NoAnswerException;
+import io.holdfast.client.internal.link.RefusedException;
+import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.propagation.Scope;
+import io.holdfast.client.internal.workflow.RecordedReads;
+import java.time.Duration;
+import java.util.List;
+
+/** Runs a Saga. */
+public final class SagaPlan extends CallPlan<Saga> implements Saga {
+
+    public SagaPlan(ClientRuntime client) {
+        super(client);
+    }
+
+    @Override
+    public Saga self() {
+        return this;
+    }
+
+    @Override
+    public void check(Capture.Call call) {
+        Steps.check(call, "a Saga");
+    }
+
+    @Override
+    public Outcome<Void> run() {
+        String id = awaitedGidFor(Scope.current());
+        return client.awaited(id, Mode.SAGA, () -> runAs(id));
+    }
+
+    private Outcome<Void> runAs(String id) {
+        Duration bound = deadline == null ? client.settings().deadline() : deadline;
+        try {
+            submit(id, bound, true);
+        } catch (UnavailableException e) {
+            return new Outcomes.Cancelled<>("", Reasons.of(e), e);
+        } catch (UnknownOutcomeException e) {
+            return new Outcomes.Pending<>(e.gid(), Reasons.of(e));
+        }
+        return client.outcome(id, wait == null ? bound : wait);
+    }
+
+    @Override
+    public String start() {
+        String id = gidFor(Scope.current());
+        // A refund has to succeed, however late.
+        Duration bound = deadline == null || DerivedGid.isFromCompensation(id) ? Duration.ZERO : deadline;
+        return client.watchers().during(id, Mode.SAGA, () -> new Outcomes.Pending<>(
+                submit(id, bound, false), "it has only begun")).gid();
+    }
+
+    /** Returns the gid once it is durable. */
+    private String submit(String id, Duration bound, boolean isWaitedFor) {
+        try {
+            return submitOnce(id, bound, isWaitedFor);
+        } catch (UnavailableException e) {
+            if (gid == null && !(Scope.current() instanceof BranchScope)) {
+                throw e;
+            }
+            throw new UnknownOutcomeException(id, e.getMessage() + ", and an earlier attempt may have been made",
+                    e);
+        }
+    }
+
+    private String submitOnce(String id, Duration bound, boolean isWaitedFor) {
+        begin();
+        Scope scope = Scope.current();
+        if (scope instanceof BodyScope) {
+            throw new IllegalStateException(
+                    "a Saga cannot join transaction " + scope.gid() + ". Start it after that is decided");
+        }
+        if (isWaitedFor || !(scope instanceof BranchScope branch && branch.isCalledUntilDone())) {
+            client.surroundings().requireNoDatabaseTransaction("a global transaction begins");
+        }
+        if (scope instanceof BranchScope branch) {
+            branch.sagas().requireSomethingToUndo(client.link());
+            String reads = RecordedReads.labelFor(branch, client.link(), id);
+            if (reads != null) {
+                LibraryLabels.addIfPossible(labels, RecordedReads.LABEL, reads);
+            }
+            branch.startingSaga(id, () -> client.ask(id));
+        }
+        try {
+            client.surroundings().beforeWaiting();
+            List<NewBranch> steps = steps(id);
+            try {
+                return begin(id, bound, steps);
+            } catch (RefusedException e) {
+                if (gid != null || e.code() != ErrorCode.BRANCH_CONFLICT) {
+                    throw e;
+                }
+                // An earlier attempt of this operation has started it, from a thread that had selected another database.
+                return begin(id, bound, steps.stream().map(Steps::fromAnyOrigin).toList());
+            }
+        } catch (RefusedException e) {
+            if (isWaitedFor && UnansweredSagas.isRuledOut(e)) {
+                return id;
+            }
+            throw gid == null && e.code() == ErrorCode.BRANCH_CONFLICT
+                    ? new IllegalStateException(e.getMessage() + ". " + DerivedGid.ADVICE, e)
+                    : OpenTransaction.refusedBegin(e);
+        } catch (NoAnswerException e) {
+            if (e.mayHaveBeenDone()) {
+                // The retry of an operation submits its Saga again.
+                if (!(scope instanceof BranchScope)) {
+                    client.unansweredSagas().add(id, gid != null);
+                }
+                throw new UnknownOutcomeException(id, "the coordinator has not answered to the begin", e);
+            }
+            throw e.asUnavailable();
+        }
+    }
+
+    /** Their addresses may need a database that is down, which says nothing about an earlier attempt. */
+    private List<NewBranch> steps(String id) {
+        try {
+            return Steps.of(client, stages, List.of());
+        } catch (IllegalStateException e) {
+            if (gid != null && client.mayKnow(id)) {
+                throw new UnknownOutcomeException(id,
+                        "an earlier attempt may have been made, and this one has failed: " + e.getMessage(), e);
+            }
+            throw e;
+        }
+    }
+
+    private String begin(String id, Duration bound, List<NewBranch> steps) {
+        return client.link().begin(new NewTransaction(id, true, bound, labels, steps, answerLimit())).gid();
+    }
+}

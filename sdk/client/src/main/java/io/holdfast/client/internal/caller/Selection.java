@@ -1,0 +1,49 @@
+package io.holdfast.client.internal.caller;
+
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Contract;
+import io.holdfast.client.internal.participant.BranchRouting;
+import io.holdfast.client.internal.participant.Offer;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tenant and the database that a thread had selected when it added a call to a plan. The plan may run under others.
+ *
+ * @param tenant null for none, and if Holdfast cannot restore it
+ * @param route  of the target of a router; null for none, and for a branch of another service
+ */
+public record Selection(@Nullable String tenant, @Nullable String route) {
+
+    public static final Selection NONE = new Selection(null, null);
+
+    static Selection current(ClientRuntime client, Contract contract) {
+        BranchRouting routing = routingOf(client, contract);
+        return new Selection(client.tenants().restorable(), routing == null ? null : routing.selectedRoute());
+    }
+
+    private static @Nullable BranchRouting routingOf(ClientRuntime client, Contract contract) {
+        Offer offer = client.offer(contract);
+        return offer == null ? null : offer.access().routing();
+    }
+
+    /**
+     * Plans one of the calls with its selection. A plan that was built without any takes that of the thread which runs it.
+     *
+     * @throws IllegalStateException if the call would reach another database than the one that was selected for it
+     */
+    static <T> T planning(ClientRuntime client, Capture.Call call, List<List<Capture.Call>> stages, Supplier<T> plan) {
+        boolean hasSelection = stages.stream().flatMap(List::stream)
+                .anyMatch(one -> one.selection().route() != null);
+        return client.tenants().planning(call, stages, () -> {
+            BranchRouting routing = hasSelection ? routingOf(client, call.contract()) : null;
+            if (routing != null && !routing.isStillSelected(call.selection().route())) {
+                throw new IllegalStateException("the call of " + call.contract() + " was added while another database"
+                        + " was selected than now, and would run on this one. Select one database for the whole plan,"
+                        + " or declare a TenantSource bean that implements callAs");
+            }
+            return plan.get();
+        });
+    }
+}

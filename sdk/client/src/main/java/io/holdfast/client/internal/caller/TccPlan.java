@@ -1,0 +1,317 @@
+package io.holdfast.client.internal.caller;
+
+import io.holdfast.api.Mode;
+import io.holdfast.api.NoTransactionException;
+import io.holdfast.api.Operation;
+import io.holdfast.api.RejectedException;
+import io.holdfast.api.UnknownOutcomeException;
+import io.holdfast.client.Outcome;
+import io.holdfast.client.Tcc;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.caller.TryCall.Planned;
+import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.payload.Payloads;
+import io.holdfast.client.internal.propagation.Scope;
+import io.holdfast.client.internal.propagation.Strays;
+import io.holdfast.client.internal.workflow.WorkflowRules;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a TCC, or a part of the one that it meets on its thread. */
+public final class TccPlan extends CallPlan<Tcc> implements Tcc {
+
+    private final @Nullable String held;
+    /** The body, or the arguments of its method; null without a body. */
+    private @Nullable Object input;
+    /** Taken before the body runs, and only if the gid is derived. */
+    private @Nullable String fingerprint;
+
+    /** @param held the gid of a transaction to go on with; null for a new one */
+    public TccPlan(ClientRuntime client, @Nullable String held) {
+        super(client);
+        this.held = held;
+    }
+
+    @Override
+    public Tcc self() {
+        return this;
+    }
+
+    /** The first call counts. */
+    void identifyBy(Object value) {
+        input = input == null ? value : input;
+    }
+
+    /** Reading the stack is expensive, and only a transaction that may be found again needs it. */
+    private void identifyByCode(Object body) {
+        if (input == null) {
+            input = held != null || Scope.current() instanceof BranchScope
+                    ? List.of(body, CallSite.of(TccPlan.class))
+                    : body;
+        }
+    }
+
+    @Override
+    String fingerprint() {
+        fingerprint = input == null ? super.fingerprint() : Fingerprint.of(input);
+        return fingerprint;
+    }
+
+    @Override
+    public void check(Capture.Call call) {
+        String method = call.method().getName();
+        if (call.contract().isSaga()) {
+            throw new IllegalArgumentException(method + " is a step of a Saga. Use holdfast.saga()");
+        }
+        if (!call.method().equals(call.contract().method(Operation.TRY))) {
+            throw new IllegalArgumentException("[holdfast K01] " + method
+                    + " is called by the coordinator, after the decision. Remove the call");
+        }
+    }
+
+    @Override
+    public Outcome<Void> run() {
+        return execute(Outcomes::nothing, false);
+    }
+
+    @Override
+    public Outcome<Void> run(Runnable body) {
+        identifyByCode(body);
+        return execute(() -> {
+            body.run();
+            return Outcomes.nothing();
+        }, false);
+    }
+
+    @Override
+    public <T extends @Nullable Object> Outcome<T> call(Callable<T> body) {
+        identifyByCode(body);
+        return execute(body, true);
+    }
+
+    private <T extends @Nullable Object> Outcome<T> execute(Callable<T> body, boolean hasValue) {
+        begin();
+        Scope scope = Scope.current();
+        if (scope instanceof BodyScope met) {
+            return join(met, body);
+        }
+        refuseStray();
+        requireNothingOpen();
+        OpenTransaction transaction = open(scope, true);
+        Outcome<T> outcome = client.awaited(transaction.gid(), Mode.TCC, () -> execute(transaction, body, hasValue));
+        transaction.callbacks().afterOutcome(outcome);
+        return outcome;
+    }
+
+    @SuppressWarnings("NullAway") // the value is read only if the body has returned one
+    private <T extends @Nullable Object> Outcome<T> execute(OpenTransaction transaction, Callable<T> body,
+            boolean hasValue) {
+        T value = null;
+        Throwable thrown = null;
+        boolean isFirst = true;
+        try {
+            isFirst = prepare(transaction, transaction.isNamed() && held == null);
+            if (isFirst) {
+                value = asBody(transaction, body);
+            }
+        } catch (Throwable e) {
+            thrown = e;
+        }
+        if (!isFirst) {
+            transaction.requireNoMissedBranch(null);
+            requireSameInput(transaction.gid());
+            Outcome<T> earlier = existing(transaction.gid(), hasValue);
+            if (earlier instanceof Outcome.Cancelled<T> cancelled && !(cancelled.cause() instanceof RejectedException)
+                    && Scope.current() instanceof BranchScope branch) {
+                branch.attempts().foundFailure();
+            }
+            return earlier;
+        }
+        if (thrown instanceof NoTransactionException none && none.gid().equals(transaction.gid())) {
+            // It may have been confirmed long ago, so it is not called cancelled.
+            transaction.discard();
+            throw none;
+        }
+        Outcome<T> outcome = transaction.end(value, thrown, wait == null ? client.settings().waiting() : wait);
+        transaction.requireNoMissedBranch(thrown);
+        return transaction.isDecidedElsewhere() ? existing(transaction.gid(), hasValue) : outcome;
+    }
+
+    private void requireSameInput(String id) {
+        if (fingerprint != null && new LegacyTransactions(client).hasOtherInput(id, fingerprint)) {
+            throw new IllegalStateException(
+                    "an earlier attempt of this operation has begun transaction " + id + " at this"
+                            + " position with other arguments. " + DerivedGid.ADVICE);
+        }
+    }
+
+    private <T extends @Nullable Object> T asBody(OpenTransaction transaction, Callable<T> body) throws Exception {
+        OpenTransaction outer = Strays.enter(transaction);
+        try {
+            return Scope.call(new BodyScope(transaction), () -> {
+                client.surroundings().beforeBody(input);
+                T value = inOrder(transaction, body);
+                transaction.callbacks().beforeDecision();
+                transaction.checks().verify();
+                return value;
+            });
+        } finally {
+            Strays.exit(outer);
+        }
+    }
+
+    /** It would be confirmed even if the transaction that waits for it is cancelled. */
+    private void refuseStray() {
+        if (gid == null && held == null && Scope.bound() == null) {
+            OpenTransaction origin = Strays.origin();
+            if (origin != null) {
+                throw new IllegalStateException("transaction " + origin.gid() + " waits for this task, but its thread"
+                        + " does not carry the transaction. Use an executor bean, TransactionElement in Kotlin, or TransactionContext.propagating to"
+                        + " join it, or gid(...) to start an independent transaction");
+            }
+        }
+    }
+
+    private void requireNothingOpen() {
+        WorkflowRules.refuse("a TCC");
+        client.surroundings().requireNoDatabaseTransaction("a global transaction begins");
+    }
+
+    /** @param decides whether this plan takes the decision */
+    private OpenTransaction open(@Nullable Scope scope, boolean decides) {
+        OpenTransaction.Terms terms = new OpenTransaction.Terms(gid != null || scope instanceof BranchScope,
+                deadline == null ? client.settings().deadline() : deadline, labels, answerLimit());
+        return held != null
+                ? OpenTransaction.held(client, held, terms,
+                        decides
+                                ? HeldRequest.deciding(Fingerprint
+                                        .of(Arrays.asList(input, payloads())))
+                                : HeldRequest.adding())
+                : OpenTransaction.begin(client, awaitedGidFor(scope), terms);
+    }
+
+    private List<String> payloads() {
+        return stages.stream().flatMap(List::stream)
+                .map(call -> call.contract().name()
+                        + new String(Payloads.canonical(call.payload().json()), StandardCharsets.UTF_8))
+                .toList();
+    }
+
+    private List<List<Planned>> planned = List.of();
+
+    /** Gives the branches of the plan their ids, and returns all of them. */
+    private List<Planned> plan(OpenTransaction transaction) {
+        planned = stages.stream().map(stage -> stage.stream()
+                .map(call -> Selection.planning(client, call, stages,
+                        () -> transaction.plan(call.contract(), call.input())))
+                .toList()).toList();
+        List<Planned> all = new ArrayList<>();
+        planned.forEach(all::addAll);
+        return all;
+    }
+
+    /**
+     * Registers the branches of the plan at once.
+     *
+     * @param beginsNow whether the transaction has to begin even without branches. One that another attempt may have begun has to: its body
+     *                      must not run again
+     * @return false if this attempt was made before
+     */
+    private boolean prepare(OpenTransaction transaction, boolean beginsNow) {
+        List<Planned> all = plan(transaction);
+        return all.isEmpty() && !beginsNow || transaction.register(all);
+    }
+
+    private <T extends @Nullable Object> T inOrder(OpenTransaction transaction, Callable<T> body) throws Exception {
+        for (List<Planned> stage : planned) {
+            new Stage(client, transaction).tryAll(stage);
+        }
+        T value = client.tenants().watching(body);
+        ReturnedValues.requireSuccess(value);
+        return value;
+    }
+
+    /** What became of the first attempt. Values are not kept. */
+    @SuppressWarnings("unchecked")
+    private <T extends @Nullable Object> Outcome<T> existing(String id, boolean hasValue) {
+        Outcome<Void> outcome = client.outcome(id, wait == null ? client.settings().deadline() : wait);
+        return hasValue && outcome instanceof Outcome.Confirmed
+                ? new Outcomes.Pending<>(id, "an earlier attempt was confirmed, and its value is not kept")
+                : (Outcome<T>) outcome;
+    }
+
+    /** Only the outermost caller decides. */
+    private <T extends @Nullable Object> Outcome<T> join(BodyScope scope, Callable<T> body) {
+        OpenTransaction met = scope.transaction();
+        if (gid != null || held != null) {
+            throw new IllegalStateException(
+                    "this plan runs in transaction " + met.gid() + " and can have no gid of its own");
+        }
+        try {
+            scope.beforePart();
+            return new Outcomes.Joined<>(met.gid(), met.within(() -> {
+                List<Planned> all = plan(met);
+                if (!all.isEmpty()) {
+                    client.surroundings().requireNoDatabaseTransaction("a branch is called");
+                    met.registerInBody(all);
+                }
+                T value = inOrder(met, body);
+                if (met.isGuest()) {
+                    // This process never learns the outcome.
+                    client.surroundings().afterBranches();
+                }
+                return value;
+            }));
+        } catch (Throwable e) {
+            return new Outcomes.Cancelled<>(met.gid(), Reasons.of(e), e);
+        }
+    }
+
+    @Override
+    public String hold() {
+        begin();
+        Scope scope = Scope.current();
+        if (scope instanceof BodyScope) {
+            throw new IllegalStateException("hold() begins a transaction of its own. Call it outside others");
+        }
+        requireNothingOpen();
+        OpenTransaction transaction = open(scope, false);
+        try {
+            if (prepare(transaction, true)) {
+                asBody(transaction, Outcomes::nothing);
+                transaction.leaveUndecided();
+                client.surroundings().afterBranches();
+                return transaction.gid();
+            }
+        } catch (Throwable e) {
+            Outcome<Void> outcome = transaction.end(Outcomes.nothing(), e, Duration.ZERO);
+            transaction.requireNoMissedBranch(e);
+            if (transaction.isDecidedElsewhere()) {
+                throw new UnknownOutcomeException(transaction.gid(),
+                        "another request has confirmed it while this one failed: " + Reasons.of(e), e);
+            }
+            outcome.get();
+            throw new IllegalStateException("a cancelled transaction throws", e);
+        }
+        requireHeldBefore(transaction);
+        return transaction.gid();
+    }
+
+    /** Throws unless an earlier attempt has made all reservations. */
+    private void requireHeldBefore(OpenTransaction transaction) {
+        transaction.requireNoMissedBranch(null);
+        Outcome<Void> first = client.outcome(transaction.gid(), Duration.ZERO);
+        if (!(first instanceof Outcome.Pending)) {
+            first.get();
+        } else if (!transaction.isHeld()) {
+            throw new UnknownOutcomeException(transaction.gid(),
+                    "an earlier attempt has not completed its reservations. It is cancelled at its deadline unless it does",
+                    null);
+        }
+    }
+}

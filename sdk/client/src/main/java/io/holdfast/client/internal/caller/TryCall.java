@@ -1,0 +1,151 @@
+package io.holdfast.client.internal.caller;
+
+import io.holdfast.api.CancelledException;
+import io.holdfast.api.OngoingException;
+import io.holdfast.api.Operation;
+import io.holdfast.api.RejectedException;
+import io.holdfast.client.HttpBranch;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Contract;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.NewBranch;
+import io.holdfast.client.internal.link.NoAnswerException;
+import io.holdfast.client.internal.link.RefusedException;
+import io.holdfast.client.internal.participant.Offer;
+import io.holdfast.client.internal.payload.Payloads;
+import io.holdfast.fence.FenceResult;
+import io.holdfast.fence.Passage;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The Try of one branch, called until it has an answer, in this process or in the service that does the branch. */
+public final class TryCall {
+
+    private static final Duration ONGOING = Duration.ofSeconds(2);
+
+    private final ClientRuntime client;
+    private final String gid;
+    private final Planned planned;
+    private final Supplier<Duration> remaining;
+
+    /** A branch that is registered and not tried yet. */
+    public record Planned(Contract contract, NewBranch branch, @Nullable Object input) {}
+
+    /**
+     * What a Try has returned.
+     *
+     * @param kept the same for its Confirm; null if Try returns nothing
+     */
+    record Held(@Nullable Object value, byte @Nullable [] kept) {
+
+        static final Held NOTHING = new Held(null, null);
+    }
+
+    /** @param remaining the time left until the deadline */
+    TryCall(ClientRuntime client, String gid, Planned planned, Supplier<Duration> remaining) {
+        this.client = client;
+        this.gid = gid;
+        this.planned = planned;
+        this.remaining = remaining;
+    }
+
+    Held run() throws Exception {
+        NewBranch branch = planned.branch();
+        while (true) {
+            Duration timeout = shorter(planned.contract().timeout(), remaining.get());
+            if (timeout.isZero()) {
+                throw new CancelledException(gid, "the deadline has passed before branch " + branch.branchId()
+                        + " was tried", null);
+            }
+            BranchRequest request = new BranchRequest(gid, branch.branchId(), Operation.TRY,
+                    branch.address(Operation.TRY), branch.payload(), timeout);
+            try {
+                Offer offer = client.offer(planned.contract());
+                return offer == null ? elsewhere(request) : here(request, offer);
+            } catch (OngoingException e) {
+                Duration askAgain = e.askAgain();
+                pause(shorter(askAgain == null ? ONGOING : askAgain, remaining.get()));
+            }
+        }
+    }
+
+    private static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+
+    private void pause(Duration time) {
+        try {
+            client.pause(time);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CancelledException(gid, "interrupted while a Try was not done yet", e);
+        }
+    }
+
+    private Held here(BranchRequest request, Offer offer) throws Exception {
+        Passage passage;
+        try {
+            client.surroundings().beforeWaiting();
+            passage = client.surroundings().apart(() -> offer.tryHere(request));
+        } catch (RejectedException | OngoingException | CancelledException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new CancelledException(gid, "the Try of branch " + planned.contract().name() + " has failed: "
+                    + Reasons.withDatabaseError(
+                            e instanceof UndeclaredThrowableException && e.getCause() != null ? e.getCause() : e),
+                    e);
+        }
+        boolean returnsHold = planned.contract().returnsHold();
+        if (passage.result() == FenceResult.RAN) {
+            return returnsHold ? new Held(passage.value(), planned.contract().result(passage.value())) : Held.NOTHING;
+        }
+        if (passage.result().isSuccess() && !returnsHold) {
+            return Held.NOTHING;
+        }
+        throw new CancelledException(gid, passage.result() == FenceResult.REFUSED
+                ? "branch " + request.branchId() + " was cancelled before its Try"
+                : "the Try of branch " + request.branchId() + " was done before, and what it returned is lost", null);
+    }
+
+    private Held elsewhere(BranchRequest request) {
+        Answer answer;
+        try {
+            answer = HttpBranch.isUrl(request.address())
+                    ? HttpBranch.call(request)
+                    : client.link().callTry(request);
+        } catch (NoAnswerException | RefusedException e) {
+            throw new CancelledException(gid, "the Try of branch " + request.branchId() + " has no answer: "
+                    + e.getMessage(), e);
+        }
+        if (answer instanceof Answer.Done done) {
+            return held(request, done.result());
+        }
+        if (answer instanceof Answer.Rejected no) {
+            throw new RejectedException(no.code(), no.why());
+        }
+        if (answer instanceof Answer.Ongoing ongoing) {
+            Duration askAgain = ongoing.askAgain();
+            throw askAgain == null ? new OngoingException() : new OngoingException(askAgain);
+        }
+        throw new CancelledException(gid, "the Try of branch " + request.branchId() + " has failed: "
+                + ((Answer.Failed) answer).why(), null);
+    }
+
+    private Held held(BranchRequest request, byte @Nullable [] result) {
+        if (!planned.contract().returnsHold()) {
+            // The participant may have a later contract, whose Confirm takes the result.
+            return result == null || result.length == 0 || HttpBranch.isUrl(request.address())
+                    ? Held.NOTHING
+                    : new Held(null, result);
+        }
+        if (result == null) {
+            throw new CancelledException(gid, "the Try of branch " + request.branchId() + " has returned nothing",
+                    null);
+        }
+        return new Held(Payloads.read(result,
+                Payloads.type(planned.contract().forward().getGenericReturnType())), result);
+    }
+}

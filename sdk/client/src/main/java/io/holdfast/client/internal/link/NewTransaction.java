@@ -1,0 +1,22 @@
+package io.holdfast.client.internal.link;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A transaction to begin.
+ *
+ * @param isSaga   a Saga, which runs at once; else a TCC
+ * @param deadline bounds Trys and decision, or the actions of a Saga; zero for none
+ * @param labels   for people and their tools
+ * @param branches with a Saga: all of them
+ * @param limit    how long to wait for the answer
+ */
+public record NewTransaction(String gid, boolean isSaga, Duration deadline, Map<String, String> labels,
+        List<NewBranch> branches, Duration limit) {
+    public NewTransaction {
+        labels = Map.copyOf(labels);
+        branches = List.copyOf(branches);
+    }
+}

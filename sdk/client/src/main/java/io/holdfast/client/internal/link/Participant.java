@@ -1,0 +1,41 @@
+package io.holdfast.client.internal.link;
+
+import io.holdfast.api.Operation;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+
+/** A branch that this process does. Thread-safe. */
+public interface Participant {
+
+    /** The name of the branch. */
+    String branch();
+
+    /** Tells the database of this participant from those of other instances; empty if that is not known. */
+    default String fence() {
+        return "";
+    }
+
+    /** Identifies its code in every instance; empty if any service with its fence may take its calls. */
+    default String implementation() {
+        return "";
+    }
+
+    /** What it can do. */
+    default Set<Operation> operations() {
+        return EnumSet.allOf(Operation.class);
+    }
+
+    /** The limit of one call. */
+    default Duration timeout() {
+        return Duration.ofSeconds(3);
+    }
+
+    /** Whether a call usually takes less time than a change of threads. */
+    default boolean isQuick() {
+        return false;
+    }
+
+    /** Carries out one call. Blocks. */
+    Answer call(BranchRequest request);
+}

@@ -1,0 +1,15 @@
+package io.holdfast.client.internal.link;
+
+import io.holdfast.api.Decision;
+import io.holdfast.api.State;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the coordinator says about a transaction.
+ *
+ * @param reason  why it was cancelled, compensated or settled; empty if it was not
+ * @param decision null while undecided, and if an operator has settled it before
+ * @param changed in the answer to a request: false if the work had been done before
+ */
+public record TransactionStatus(String gid, State state, String reason, @Nullable Decision decision,
+        boolean changed) {}

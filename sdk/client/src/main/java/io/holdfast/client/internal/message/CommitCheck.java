@@ -1,0 +1,221 @@
+package io.holdfast.client.internal.message;
+
+import io.holdfast.api.Operation;
+import io.holdfast.client.Message;
+import io.holdfast.client.Messages;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.NewBranch;
+import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.participant.FenceAccess;
+import io.holdfast.fence.BranchCall;
+import io.holdfast.fence.Delivery;
+import io.holdfast.fence.Fence;
+import io.holdfast.fence.FenceResult;
+import io.holdfast.fence.internal.MessageMarkers;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The first step of each message: tells whether its database transaction has committed. The row of the fence is part of that transaction.
+ * Every instance of the service can answer. Thread-safe.
+ */
+public final class CommitCheck implements Participant, Messages {
+
+    public static final String STEP = MessageMarkers.BRANCH_ID;
+    private static final String BRANCH = "holdfast-commit";
+    private static final Duration SOON = Duration.ofMillis(5);
+    private static final Duration BUSY = Duration.ofMillis(20);
+    private static final Duration LOCKED = Duration.ofSeconds(1);
+    /** Starts the payload of the check if a Try has sent the message. */
+    private static final String FROM_TRY = "\"try:";
+    private static final Logger LOG = LoggerFactory.getLogger(CommitCheck.class);
+
+    private final ClientRuntime client;
+    private final Fence fence;
+    private final Commits framework;
+    private final FenceAccess access;
+    private final MessageMarkers markers;
+    /** An XA Try locks its marker until its Confirm, which needs a thread and a connection that waiting checks must leave free. */
+    private final Semaphore checkOfTry = new Semaphore(1);
+    /** Messages whose transactions are about to end in this process. A second connection must not wait for them. */
+    private final Set<String> open = ConcurrentHashMap.newKeySet();
+    private final UncheckedMessages unchecked = new UncheckedMessages(Duration.ofSeconds(2));
+
+    public CommitCheck(ClientRuntime client, Fence fence, Commits framework) {
+        this.client = client;
+        this.fence = fence;
+        this.framework = framework;
+        this.access = client.accessOfThisService(BRANCH, fence);
+        this.markers = new MessageMarkers(fence);
+        if (framework.equals(Commits.NONE)) {
+            prepareTable();
+        }
+    }
+
+    /** The first sender may hold the only connection of the pool. A framework does this after its database migrations. */
+    private void prepareTable() {
+        try {
+            fence.id();
+        } catch (Exception e) {
+            LOG.debug("The fence of messages cannot be reached yet", e);
+        }
+    }
+
+    Commits framework() {
+        return framework;
+    }
+
+    void open(String gid) {
+        open.add(gid);
+    }
+
+    void ended(String gid) {
+        unchecked.add(gid);
+        open.remove(gid);
+    }
+
+    /** Called before this process stops taking calls. */
+    public void awaitChecks() {
+        unchecked.await();
+    }
+
+    MessageMarkers markers() {
+        return markers;
+    }
+
+    /**
+     * The first step of a message. Its payload makes the coordinator refuse the same gid with other content.
+     *
+     * @param digest of the content; empty if no other message can have the gid
+     */
+    NewBranch step(String digest, Connection transaction) throws SQLException {
+        String payload = (ClientRuntime.operation() == Operation.TRY ? FROM_TRY : "\"") + digest + "\"";
+        return new NewBranch(STEP, access.addressWithin(transaction).toString(),
+                payload.getBytes(StandardCharsets.UTF_8), List.of());
+    }
+
+    /** The first step as earlier versions registered it, on any database. */
+    public static NewBranch legacyStep() {
+        return new NewBranch(STEP, "branch:" + BRANCH, new byte[0], List.of());
+    }
+
+    @Override
+    public <I> Message then(Consumer<? super I> branch, I input) {
+        return new MessagePlan(client, this).then(branch, input);
+    }
+
+    @Override
+    public Message then(LongConsumer branch, long input) {
+        return new MessagePlan(client, this).then(branch, input);
+    }
+
+    @Override
+    public String branch() {
+        return BRANCH;
+    }
+
+    @Override
+    public String fence() {
+        return access.address().fence();
+    }
+
+    @Override
+    public Set<Operation> operations() {
+        return EnumSet.of(Operation.ACTION, Operation.COMPENSATE);
+    }
+
+    @Override
+    public Answer call(BranchRequest request) {
+        if (request.operation() == Operation.COMPENSATE) {
+            // What was committed stays.
+            return new Answer.Done(false, null);
+        }
+        if (open.contains(request.gid())) {
+            return new Answer.Ongoing(SOON);
+        }
+        if (!new String(request.payload(), StandardCharsets.UTF_8).startsWith(FROM_TRY)) {
+            return check(request);
+        }
+        if (!checkOfTry.tryAcquire()) {
+            return new Answer.Ongoing(BUSY);
+        }
+        try {
+            return check(request);
+        } finally {
+            checkOfTry.release();
+        }
+    }
+
+    private Answer check(BranchRequest request) {
+        BranchScope scope = new BranchScope(request);
+        try {
+            Answer answer = access.inScope(scope,
+                    () -> access.onRouteOfMarker(request, scope, () -> checkMarker(request)));
+            if (answer instanceof Answer.Done || answer instanceof Answer.Rejected) {
+                unchecked.checked(request.gid());
+            }
+            return answer;
+        } catch (Exception e) {
+            return failed(request, e);
+        }
+    }
+
+    private Answer checkMarker(BranchRequest request) {
+        try {
+            // It waits for the transaction. Without its row, one is left that refuses a later attempt with this gid: its message would be lost.
+            if (fence.pass(delivery(request, Operation.CANCEL), () -> {
+                throw new CommittedException();
+            }).result() == FenceResult.EMPTY) {
+                return new Answer.Rejected("rolled_back", "its database transaction was rolled back");
+            }
+            // It was confirmed before.
+            return new Answer.Done(true, null);
+        } catch (CommittedException e) {
+            return confirm(request);
+        } catch (Exception e) {
+            return failed(request, e);
+        }
+    }
+
+    /** So that its row is deleted one day. */
+    private Answer confirm(BranchRequest request) {
+        try {
+            fence.pass(delivery(request, Operation.CONFIRM), () -> null);
+            return new Answer.Done(false, null);
+        } catch (Exception e) {
+            return failed(request, e);
+        }
+    }
+
+    private static Answer failed(BranchRequest request, Exception why) {
+        if (MessageMarkers.isStillLocked(why)) {
+            return new Answer.Ongoing(LOCKED);
+        }
+        LOG.atWarn().addKeyValue("gid", request.gid()).setCause(why)
+                .log("the database does not say whether message {} is to be sent", request.gid());
+        return new Answer.Failed(why.toString());
+    }
+
+    /** Undoes the cancel of a row that is there. */
+    private static final class CommittedException extends Exception {
+        private static final long serialVersionUID = 1L;
+    }
+
+    private static Delivery delivery(BranchRequest request, Operation operation) {
+        return new Delivery(new BranchCall(request.gid(), STEP, operation), request.timeout());
+    }
+}

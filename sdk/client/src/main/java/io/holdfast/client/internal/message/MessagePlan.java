@@ -1,0 +1,239 @@
+package io.holdfast.client.internal.message;
+
+import io.holdfast.client.Message;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.caller.BodyScope;
+import io.holdfast.client.internal.caller.CallList;
+import io.holdfast.client.internal.caller.Capture;
+import io.holdfast.client.internal.caller.DerivedGid;
+import io.holdfast.client.internal.caller.LegacyTransactions;
+import io.holdfast.client.internal.caller.Lookups;
+import io.holdfast.client.internal.caller.Steps;
+import io.holdfast.client.internal.link.NewBranch;
+import io.holdfast.client.internal.link.NewTransaction;
+import io.holdfast.client.internal.message.Commits.Phase;
+import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.payload.Payloads;
+import io.holdfast.client.internal.propagation.Scope;
+import io.holdfast.fence.internal.MessageMarkers;
+import io.holdfast.fence.internal.MessageMarkers.Claim;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the gid of a message and writes its marker. The message is a Saga whose first step checks whether the marker has committed.
+ * <p>
+ * A message normally gets a unique gid, so it is delivered once for each commit. Two kinds of gids are reused, to deliver a message once
+ * although the code runs again: an explicit one, and the one of a message that a branch sends outside the transaction of its fence.
+ */
+final class MessagePlan extends CallList<Message> implements Message {
+
+    private static final int DIGEST_BYTES = 12;
+    private static final int MAX_ATTEMPTS = 1_000;
+
+    private final CommitCheck commits;
+
+    MessagePlan(ClientRuntime client, CommitCheck commits) {
+        super(client);
+        this.commits = commits;
+    }
+
+    @Override
+    public Message self() {
+        return this;
+    }
+
+    @Override
+    public void check(Capture.Call call) {
+        Steps.check(call, "a message");
+    }
+
+    @Override
+    public String send() {
+        begin();
+        requireNoBody();
+        return commits.framework().send((transaction, phase) -> write(transaction, phase, phase == Phase.CALLBACK));
+    }
+
+    @Override
+    public String send(Connection transaction) throws SQLException {
+        begin();
+        requireNoBody();
+        if (transaction.getAutoCommit()) {
+            throw new IllegalStateException("this connection commits each statement by itself, so nothing belongs to"
+                    + " the message. Call setAutoCommit(false) before your first statement");
+        }
+        OutgoingMessage message = write(transaction, Phase.BODY, true);
+        // Nothing reports the end of this transaction, so the check waits for the lock of the marker.
+        message.ended();
+        MessageMarkers.requireAtomic(message.gid(), transaction);
+        return message.gid();
+    }
+
+    private static void requireNoBody() {
+        if (Scope.current() instanceof BodyScope body) {
+            throw new IllegalStateException("a message cannot join transaction " + body.gid()
+                    + ", which is undecided. Make the calls in it, or send from a Confirm instead of the body or its listeners");
+        }
+    }
+
+    private OutgoingMessage write(Connection transaction, Phase phase, boolean submitsNow) throws SQLException {
+        if (gid == null && !(Scope.current() instanceof BranchScope)) {
+            OutgoingMessage message = withUniqueGid(gidFor(null), transaction);
+            if (submitsNow) {
+                message.submit();
+            }
+            return message;
+        }
+        // A caller that catches a refusal and commits must not leave a marker for another message with this gid.
+        Savepoint before = transaction.setSavepoint("holdfast_message");
+        OutgoingMessage message;
+        try {
+            message = Scope.current() instanceof BranchScope branch
+                    ? fromBranch(branch, transaction, phase)
+                    : withExplicitGid(transaction);
+            if (submitsNow) {
+                message.submit();
+            }
+        } catch (SQLException | RuntimeException e) {
+            try {
+                transaction.rollback(before);
+            } catch (SQLException later) {
+                e.addSuppressed(later);
+            }
+            throw e;
+        }
+        try {
+            transaction.releaseSavepoint(before);
+        } catch (SQLException | RuntimeException e) {
+            // Otherwise the commit check would wait for ever.
+            message.ended();
+            throw e;
+        }
+        if (Scope.current() instanceof BranchScope branch) {
+            branch.sagas().sending(message.gid());
+        }
+        return message;
+    }
+
+    private OutgoingMessage withExplicitGid(Connection transaction) throws SQLException {
+        String id = gidFor(null);
+        OutgoingMessage message = withReusedGid(id, digest(), transaction);
+        if (message == null) {
+            throw OutgoingMessage.cancelledBefore(id);
+        }
+        return message;
+    }
+
+    private OutgoingMessage fromBranch(BranchScope branch, Connection transaction, Phase phase) throws SQLException {
+        branch.sagas().requireSomethingToUndo(client.link());
+        if (gid != null) {
+            return withFirstUsableGid(gidFor(null), transaction);
+        }
+        String digest = digest();
+        BranchScope.MessageGid next = branch.nextMessageGid(digest);
+        try {
+            return withDerivedGid(branch, next.derived(), digest, transaction, phase).releasing(next.release());
+        } catch (SQLException | RuntimeException e) {
+            next.release().run();
+            throw e;
+        }
+    }
+
+    private OutgoingMessage withDerivedGid(BranchScope branch, DerivedGid derived, String digest,
+            Connection transaction, Phase phase) throws SQLException {
+        String legacy = phase == Phase.BODY
+                ? new LegacyTransactions(client).findMessage(branch, derived, stages)
+                : null;
+        if (legacy != null) {
+            branch.foundLegacyMessage();
+            if (commits.markers().claim(legacy, digest, transaction) != Claim.ROLLED_BACK) {
+                return new OutgoingMessage(client, commits, legacy, null);
+            }
+        }
+        if (!commits.markers().isTransactionOfBranch(transaction)) {
+            return withFirstUsableGid(derived.qualified() + "-" + digest, transaction);
+        }
+        String id = unique(derived);
+        branch.sent(id);
+        return withUniqueGid(id, transaction);
+    }
+
+    private static String unique(DerivedGid derived) {
+        return derived.qualified() + "-" + Long.toHexString(UUID.randomUUID().getLeastSignificantBits());
+    }
+
+    private OutgoingMessage withUniqueGid(String id, Connection transaction) throws SQLException {
+        NewTransaction saga = saga(id, "", transaction);
+        commits.markers().write(id, transaction);
+        return OutgoingMessage.written(client, commits, id, saga);
+    }
+
+    /** A branch is retried until it succeeds, so an attempt that was rolled back must not block the next one. */
+    private OutgoingMessage withFirstUsableGid(String first, Connection transaction) throws SQLException {
+        String digest = digest();
+        for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+            OutgoingMessage message = withReusedGid(DerivedGid.ofAttempt(first, attempt), digest,
+                    transaction);
+            if (message != null) {
+                return message;
+            }
+        }
+        throw new IllegalStateException("the transaction of message " + first + " was rolled back " + MAX_ATTEMPTS
+                + " times. Fix the cause, and send with another gid");
+    }
+
+    /** Returns null if the gid belongs to a message that was rolled back. */
+    private @Nullable OutgoingMessage withReusedGid(String id, String digest, Connection transaction)
+            throws SQLException {
+        NewTransaction saga = saga(id, digest, transaction);
+        Connection limited = Scope.current() instanceof BranchScope branch
+                ? MessageMarkers.limited(transaction, branch.remaining())
+                : transaction;
+        return switch (commits.markers().claim(id, digest, limited)) {
+            case NEW -> OutgoingMessage.written(client, commits, id, saga);
+            case UNCHECKED -> new OutgoingMessage(client, commits, id, Lookups.exists(client.link(), id) ? null : saga);
+            case SENT -> new OutgoingMessage(client, commits, id, null);
+            case OTHER_CONTENT -> {
+                // Earlier versions stored no digest.
+                if (!new LegacyTransactions(client).messageExists(id, stages)) {
+                    throw new IllegalStateException("gid " + id + " is taken by a message with other content, so this"
+                            + " one would never be delivered. Give each message its own gid. If a release has changed the"
+                            + " payload, run the earlier one until this operation has ended");
+                }
+                yield new OutgoingMessage(client, commits, id, null);
+            }
+            case ROLLED_BACK -> null;
+        };
+    }
+
+    private NewTransaction saga(String id, String digest, Connection transaction) throws SQLException {
+        List<NewBranch> branches = new ArrayList<>();
+        branches.add(commits.step(digest, transaction));
+        branches.addAll(Steps.of(client, stages, List.of(CommitCheck.STEP)));
+        return new NewTransaction(id, true, Duration.ZERO, labels, branches, ClientRuntime.ANSWER_LIMIT);
+    }
+
+    /** Identifies the calls and their payloads. It is stored, so it must not change. */
+    private String digest() {
+        MessageDigest digest = BranchScope.sha256();
+        for (List<Capture.Call> stage : stages) {
+            for (Capture.Call call : stage) {
+                digest.update((call.contract().name() + "\n").getBytes(StandardCharsets.UTF_8));
+                digest.update(Payloads.canonical(call.payload().json()));
+                digest.update((byte) '\n');
+            }
+            digest.update((byte) '\n');
+        }
+        return HexFormat.of().formatHex(digest.digest(), 0, DIGEST_BYTES);
+    }
+}

@@ -1,0 +1,132 @@
+package io.holdfast.client.internal.message;
+
+import io.holdfast.api.Decision;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Mode;
+import io.holdfast.client.Outcome;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.caller.OpenTransaction;
+import io.holdfast.client.internal.caller.Outcomes;
+import io.holdfast.client.internal.link.NewTransaction;
+import io.holdfast.client.internal.link.NoAnswerException;
+import io.holdfast.client.internal.link.RefusedException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/** A message between the write of its marker and the end of its database transaction. For one thread. */
+final class OutgoingMessage implements Commits.Part {
+
+    private final ClientRuntime client;
+    private final CommitCheck check;
+    private final String gid;
+    private @Nullable NewTransaction unsubmitted;
+    private boolean isOpen;
+    private boolean hasOwnMarker;
+    private @Nullable Runnable release;
+
+    /** @param saga null if the message was submitted before */
+    OutgoingMessage(ClientRuntime client, CommitCheck check, String gid, @Nullable NewTransaction saga) {
+        this.client = client;
+        this.check = check;
+        this.gid = gid;
+        this.unsubmitted = saga;
+    }
+
+    /** A message whose marker the open transaction has written. */
+    static OutgoingMessage written(ClientRuntime client, CommitCheck check, String gid, NewTransaction saga) {
+        OutgoingMessage message = new OutgoingMessage(client, check, gid, saga);
+        message.hasOwnMarker = true;
+        return message;
+    }
+
+    /** @param position releases the position that it has in its operation */
+    OutgoingMessage releasing(Runnable position) {
+        release = position;
+        return this;
+    }
+
+    @Override
+    public void failed() {
+        Runnable position = release;
+        release = null;
+        if (position != null) {
+            position.run();
+        }
+    }
+
+    @Override
+    public void requireMarker(Connection transaction) {
+        if (hasOwnMarker) {
+            check.markers().requireWritten(gid, transaction);
+        }
+    }
+
+    @Override
+    public void requireNoMarker(Connection transaction) throws SQLException {
+        if (hasOwnMarker) {
+            check.markers().requireRolledBack(gid, transaction);
+        }
+    }
+
+    @Override
+    public String gid() {
+        return gid;
+    }
+
+    @Override
+    public void submit() {
+        NewTransaction saga = unsubmitted;
+        if (saga == null) {
+            return;
+        }
+        unsubmitted = null;
+        isOpen = true;
+        check.open(gid);
+        try {
+            client.watchers().during(gid, Mode.SAGA, () -> begin(saga));
+        } catch (RuntimeException | Error e) {
+            failed();
+            ended();
+            throw e;
+        }
+    }
+
+    @Override
+    public void submitIfCommitted(Connection connection) throws SQLException {
+        if (unsubmitted != null && hasOwnMarker && check.markers().mayHaveSurvivedRollback(gid, connection)) {
+            submit();
+        }
+    }
+
+    private Outcome<Void> begin(NewTransaction saga) {
+        try {
+            if (client.link().begin(saga).decision() == Decision.CANCEL) {
+                throw cancelledBefore(gid);
+            }
+        } catch (RefusedException e) {
+            throw e.code() == ErrorCode.BRANCH_CONFLICT
+                    ? new IllegalStateException(
+                            "gid " + gid + " is taken by another transaction or message, so this one"
+                                    + " would never be delivered. Give each message its own gid",
+                            e)
+                    : OpenTransaction.refusedBegin(e);
+        } catch (NoAnswerException e) {
+            // If it has begun, it finds that nothing was committed.
+            throw e.asUnavailable();
+        }
+        return new Outcomes.Pending<>(gid, "it has only begun");
+    }
+
+    @Override
+    public void ended() {
+        if (isOpen) {
+            isOpen = false;
+            check.ended(gid);
+        }
+    }
+
+    static IllegalStateException cancelledBefore(String gid) {
+        return new IllegalStateException(gid + " was cancelled before. Send with another gid");
+    }
+}

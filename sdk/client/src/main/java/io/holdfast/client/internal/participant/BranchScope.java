@@ -1,0 +1,389 @@
+package io.holdfast.client.internal.participant;
+
+import io.holdfast.api.Operation;
+import io.holdfast.api.RejectedException;
+import io.holdfast.client.Outcome;
+import io.holdfast.client.internal.caller.Activity;
+import io.holdfast.client.internal.caller.DerivedGid;
+import io.holdfast.client.internal.caller.OpenTransaction;
+import io.holdfast.client.internal.caller.Outcomes;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.Scope;
+import io.holdfast.client.internal.propagation.StrayWrite;
+import io.holdfast.client.internal.workflow.StepInputs;
+import io.holdfast.fence.Fence;
+import io.holdfast.fence.internal.DatabaseFault;
+import java.lang.reflect.Field;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The scope of a branch while one of its methods runs. */
+public final class BranchScope extends Scope {
+
+    private static final int KEY_BYTES = 16;
+    private static final long POLL_NANOS = 1_000_000;
+
+    private final BranchRequest request;
+    private final Part part;
+    private final @Nullable Offer offer;
+    private final long beganNanos = System.nanoTime();
+    private final Set<String> sent = ConcurrentHashMap.newKeySet(0);
+    private final Positions positions = new Positions();
+    private final BranchSagas sagas = new BranchSagas();
+    private final NestedAttempts attempts = new NestedAttempts(this::gidAfterLast);
+    private final Queue<Runnable> finalChecks = new ConcurrentLinkedQueue<>();
+    private @Nullable StepInputs stepInputs;
+    private volatile boolean hasGivenKey;
+    private volatile @Nullable DatabaseFault fault;
+    private volatile Object run = new Object();
+    /** The only thread that may write; null if any may. */
+    private volatile @Nullable Thread writer;
+
+    private final AtomicReference<Progress> progress = new AtomicReference<>(Progress.RUNNING);
+
+    /** Of the current attempt. */
+    private enum Progress {
+        RUNNING, LACKS_WRITE, RETURNED
+    }
+
+    /** The code that runs in a scope. */
+    private enum Part {
+        METHOD,
+        STEP,
+        UNDO,
+        /** The undo of a waiting step that has written nothing. Its writes are rolled back. */
+        EMPTY_UNDO
+    }
+
+    /** Ends an undo that tries to start a transaction although its step has started none. */
+    public static final class NothingToUndoException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private NothingToUndoException() {
+            super("the step was cancelled before it had any effect, so its undo starts no transaction");
+        }
+    }
+
+    public BranchScope(BranchRequest request) {
+        this(request, null);
+    }
+
+    /** @param offer null if the library itself implements the operation */
+    BranchScope(BranchRequest request, @Nullable Offer offer) {
+        this(request, Part.METHOD, offer);
+    }
+
+    private BranchScope(BranchRequest request, Part part, @Nullable Offer offer) {
+        this.request = request;
+        this.part = part;
+        this.offer = offer;
+    }
+
+    /** The object whose method runs, without its advice; null if the library itself implements the operation. */
+    public @Nullable Object participant() {
+        return offer == null ? null : offer.target();
+    }
+
+    /** See {@link ParticipantAdvice#threadLocals}. */
+    public List<ThreadLocal<?>> threadLocals() {
+        return offer == null ? List.of() : offer.threadLocals();
+    }
+
+    /** See {@link ParticipantAdvice#isReadByUndo}. */
+    public boolean isReadByUndo(Field field) {
+        return offer != null && offer.isReadByUndo(field);
+    }
+
+    /** Of the workflow that runs in this scope, on one thread. */
+    public StepInputs stepInputs() {
+        if (stepInputs == null) {
+            stepInputs = new StepInputs();
+        }
+        return stepInputs;
+    }
+
+    /** The scope of a step of this workflow. Its key is the same in each run. */
+    public BranchScope step(int number) {
+        return ofStep(number, Part.STEP);
+    }
+
+    /** The scope of the undo of a step. It has the key of the step. */
+    public BranchScope undo(int number) {
+        return ofStep(number, Part.UNDO);
+    }
+
+    /** As {@link #undo}, for a waiting step that has written nothing. */
+    public BranchScope emptyUndo(int number) {
+        return ofStep(number, Part.EMPTY_UNDO);
+    }
+
+    private BranchScope ofStep(int number, Part stepPart) {
+        return new BranchScope(new BranchRequest(request.gid(), request.branchId() + "." + number,
+                stepPart == Part.STEP ? Operation.ACTION : Operation.COMPENSATE,
+                request.address(), request.payload(), request.timeout()), stepPart, offer);
+    }
+
+    @Override
+    public @Nullable OpenTransaction transaction() {
+        return null;
+    }
+
+    /** The gid of the next transaction that this branch begins, the same at every delivery, so that it is found again. */
+    public DerivedGid nextGid() {
+        return derived(positions.ofTransaction());
+    }
+
+    /** The same for a message with this content. */
+    public MessageGid nextMessageGid(String digest) {
+        Positions.Position position = positions.ofMessage(digest);
+        return new MessageGid(derived(position), () -> positions.release(digest, position));
+    }
+
+    /** @param release makes it available again, for the retry of a transaction that has failed */
+    public record MessageGid(DerivedGid derived, Runnable release) {}
+
+    /** Called when an earlier version has sent that message. */
+    public void foundLegacyMessage() {
+        positions.skip();
+    }
+
+    /** Called when this attempt has omitted transactions or messages that an earlier version has started. */
+    public void skippedLegacy(int count) {
+        positions.skipLegacy(count);
+    }
+
+    private DerivedGid derived(Positions.Position position) {
+        if (isForward() && DerivedGid.isFromCompensation(gid())) {
+            return DerivedGid.withinRefund(gidPrefix(), position);
+        }
+        String role = switch (part) {
+            case UNDO, EMPTY_UNDO -> "undo";
+            case METHOD, STEP -> operation().wireName();
+        };
+        return new DerivedGid(gidPrefix(), role, isForward(), position);
+    }
+
+    /** The derived gid of the last transaction that this attempt has begun, or of one that many positions later. */
+    String gidAfterLast(int offset) {
+        return derived(positions.peek(offset)).ofTransaction();
+    }
+
+    /** Of a step or operation that has ended: a Saga that only an earlier run has started, and that is not cancelled; null for none. */
+    public @Nullable String skippedSaga() {
+        String next = gidAfterLast(1);
+        return offer != null && offer.mayHaveEffect(next) ? next : null;
+    }
+
+    /** Of a step that has waited. A Saga that the coordinator has forgotten may have had any outcome. */
+    public void resumeWith(List<String> gids) {
+        gids.forEach(gid -> sagas.startedEarlier(gid, () -> Objects.requireNonNullElse(
+                offer == null ? null : offer.outcomeOf(gid),
+                new Outcomes.Pending<>(gid, "the coordinator no longer knows it"))));
+    }
+
+    /** See {@link CurrentScope#requireActionWithin}. */
+    public void requireActionWithin(Duration retention, String store) {
+        if (offer != null) {
+            offer.expiredActions().refuseIn(request, retention, store);
+        }
+    }
+
+    public boolean isOfWorkflow() {
+        return offer != null && offer.isWorkflow();
+    }
+
+    public void requireAtomicity() {
+        writer = Thread.currentThread();
+    }
+
+    /** Whether this thread is a task of a branch whose writes have to be in its own database transaction. */
+    public boolean isBesideTransaction() {
+        Thread only = writer;
+        return only != null && !only.equals(Thread.currentThread());
+    }
+
+    /** Waits briefly for the method to end; returns whether it has. If not, the method fails, because a write of its task is missing. */
+    public boolean awaitEnd() {
+        awaitEndFor(Activity.GRACE);
+        if (!isOver() && !progress.compareAndSet(Progress.RUNNING, Progress.LACKS_WRITE)
+                && progress.get() == Progress.RETURNED) {
+            // Nothing can fail it any more, so the task waits for its commit.
+            awaitEndFor(remaining().plus(Activity.GRACE));
+        }
+        return isOver();
+    }
+
+    private void awaitEndFor(Duration limit) {
+        long untilNanos = System.nanoTime() + limit.toNanos();
+        while (!isOver() && System.nanoTime() - untilNanos < 0) {
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    /** Whether this is a Try, an action or a step. */
+    public boolean isForward() {
+        return part == Part.STEP
+                || part == Part.METHOD && (operation() == Operation.TRY || operation() == Operation.ACTION);
+    }
+
+    /** Identifies the current attempt of the method. */
+    public Object run() {
+        return run;
+    }
+
+    /** Called before each attempt of the method, so that a retry by advice derives the same gids. */
+    public void restart() {
+        run = new Object();
+        progress.set(Progress.RUNNING);
+        fault = null;
+        positions.restart();
+        stepInputs = null;
+        sagas.forgetAsked();
+    }
+
+    /**
+     * Called before a Saga is submitted, which no rollback reverts.
+     *
+     * @param outcome queries it
+     */
+    public void startingSaga(String gid, Supplier<Outcome<Void>> outcome) {
+        if (part == Part.EMPTY_UNDO) {
+            throw new NothingToUndoException();
+        }
+        sagas.starting(gid, outcome);
+    }
+
+    public void checkAtEnd(Runnable check) {
+        finalChecks.add(check);
+    }
+
+    public void failedInDatabase(DatabaseFault found) {
+        fault = found;
+    }
+
+    /** Called when its code has rejected. */
+    public void requireNoFaultBefore(RejectedException rejection) {
+        DatabaseFault found = fault;
+        if (found != null) {
+            found.refuse(rejection);
+        }
+        sagas.requireResponses();
+    }
+
+    /** Called when its code has returned. */
+    public void runFinalChecks() {
+        if (progress.compareAndExchange(Progress.RUNNING, Progress.RETURNED) == Progress.LACKS_WRITE) {
+            throw new IllegalStateException("a task of this operation was refused, because it reads a table that"
+                    + " the operation has not committed yet, or writes " + StrayWrite.BESIDE_BRANCH.explanation());
+        }
+        sagas.requireResponses();
+        for (Runnable check = finalChecks.poll(); check != null; check = finalChecks.poll()) {
+            check.run();
+        }
+    }
+
+    /** See {@link Fence#skipsUndoOfFailure}. */
+    public boolean skipsUndoOfFailure() {
+        return offer != null && offer.skipsUndoOfFailure();
+    }
+
+    public NestedAttempts attempts() {
+        return attempts;
+    }
+
+    public BranchSagas sagas() {
+        return sagas;
+    }
+
+    /** Notes a message that is sent with the branch's own database transaction. */
+    public void sent(String gid) {
+        sent.add(gid);
+    }
+
+    public boolean hasSent(String gid) {
+        return sent.contains(gid);
+    }
+
+    private String gidPrefix() {
+        String tenant = tenant();
+        return (tenant == null ? "" : tenant + ":") + "b-" + keyOf(gid(), branch()) + "-";
+    }
+
+    /** Whether a branch with this scope has begun a transaction. */
+    boolean hasBegun(String gid) {
+        return gid.startsWith(gidPrefix());
+    }
+
+    /**
+     * Whether the call is repeated until it succeeds. So a Saga that it starts is found again after a roll-back of the fence, and
+     * may begin inside its database transaction.
+     */
+    public boolean isCalledUntilDone() {
+        return part != Part.METHOD || operation() != Operation.TRY && operation() != Operation.ACTION;
+    }
+
+    public Operation operation() {
+        return request.operation();
+    }
+
+    @Override
+    public String gid() {
+        return request.gid();
+    }
+
+    @Override
+    public String branch() {
+        return request.branchId();
+    }
+
+    @Override
+    public String key() {
+        hasGivenKey = true;
+        return keyOf(request.gid(), request.branchId());
+    }
+
+    /** Whether the application has read the key, as it does for a request to another system. */
+    public boolean hasGivenKey() {
+        return hasGivenKey;
+    }
+
+    /** Stored by banks and others: it never changes. */
+    public static String keyOf(String gid, String branchId) {
+        return HexFormat.of().formatHex(sha256().digest((gid + "\n" + branchId).getBytes(StandardCharsets.UTF_8)), 0,
+                KEY_BYTES);
+    }
+
+    public static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+
+    @Override
+    public Duration remaining() {
+        Duration left = request.timeout().minusNanos(System.nanoTime() - beganNanos);
+        return left.isNegative() ? Duration.ZERO : left;
+    }
+
+    @Override
+    public Map<String, String> headers() {
+        return Map.of();
+    }
+}

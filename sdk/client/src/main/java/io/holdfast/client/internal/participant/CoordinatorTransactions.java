@@ -1,0 +1,46 @@
+package io.holdfast.client.internal.participant;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.RefusedException;
+import io.holdfast.fence.OpenTransactions;
+import java.time.Duration;
+import java.util.function.LongPredicate;
+
+/** Answers the clean-up of fences. The coordinator never deletes an unfinished transaction, so an unknown one has finished. */
+public record CoordinatorTransactions(Link link) implements OpenTransactions.Source {
+
+    @Override
+    public boolean isOpen(String gid) {
+        try {
+            return !link.find(gid).state().isFinished();
+        } catch (RefusedException e) {
+            // The coordinator cannot have a transaction with a gid that it does not accept.
+            if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.INVALID) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public boolean isOlderThan(String gid, Duration age) {
+        return hasAge(gid, millis -> millis >= age.toMillis());
+    }
+
+    @Override
+    public boolean isYoungerThan(String gid, Duration age) {
+        return hasAge(gid, millis -> millis < age.toMillis());
+    }
+
+    private boolean hasAge(String gid, LongPredicate millis) {
+        try {
+            return millis.test(link.wallMillis() - link.timeline(gid).beganMillis());
+        } catch (RefusedException e) {
+            if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.INVALID) {
+                return false;
+            }
+            throw e;
+        }
+    }
+}

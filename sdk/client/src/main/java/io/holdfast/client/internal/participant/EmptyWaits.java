@@ -1,0 +1,81 @@
+package io.holdfast.client.internal.participant;
+
+import io.holdfast.api.OngoingException;
+import io.holdfast.client.internal.ClassReferences;
+import io.holdfast.fence.BranchCall;
+import io.holdfast.fence.Fence;
+import io.holdfast.fence.Passage;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rolls back a Try or action that waits without having had any effect. Its fence row would otherwise make a Cancel or Compensate revert what
+ * never happened. Counting writes takes a query before the method, so only participants that may wait pay for it. Thread-safe.
+ */
+final class EmptyWaits {
+
+    /** Passes the fence as a failure. */
+    private static final class RollbackException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final OngoingException waits;
+
+        RollbackException(OngoingException waits) {
+            super("the method waits, and has had no effect", null, false, false);
+            this.waits = waits;
+        }
+    }
+
+    private final Fence fence;
+    private volatile @Nullable Boolean mayWait;
+
+    EmptyWaits(Fence fence) {
+        this.fence = fence;
+    }
+
+    /** Runs the delivery of a method that {@link #watch} has wrapped. */
+    static Passage deliver(Callable<Passage> delivery) throws Exception {
+        try {
+            return delivery.call();
+        } catch (RollbackException rolledBack) {
+            throw rolledBack.waits;
+        }
+    }
+
+    /** Runs a method within its fence. */
+    @Nullable
+    Object watch(BranchScope scope, BranchCall call, Callable<@Nullable Object> method) throws Exception {
+        boolean isExpected = mayWait(scope);
+        BooleanSupplier isUnchanged = isExpected ? fence.watchWrites(call) : null;
+        try {
+            return method.call();
+        } catch (OngoingException waits) {
+            mayWait = true;
+            if (scope.hasGivenKey() || scope.sagas().hasStartedOrSent() || scope.attempts().hasAny()) {
+                throw waits;
+            }
+            if (!isExpected) {
+                // The next run is counted.
+                throw new RollbackException(new OngoingException(Duration.ofMillis(1)));
+            }
+            throw isUnchanged != null && isUnchanged.getAsBoolean() ? new RollbackException(waits) : waits;
+        }
+    }
+
+    private boolean mayWait(BranchScope scope) {
+        Boolean known = mayWait;
+        if (known == null) {
+            Object participant = scope.participant();
+            known = participant != null
+                    && (namesWait(participant.getClass()) || namesWait(participant.getClass().getNestHost()));
+            mayWait = known;
+        }
+        return known;
+    }
+
+    private static boolean namesWait(Class<?> type) {
+        return ClassReferences.include(type, OngoingException.class);
+    }
+}

@@ -1,0 +1,380 @@
+package io.holdfast.client.internal.participant;
+
+import io.holdfast.api.CancelledException;
+import io.holdfast.api.OngoingException;
+import io.holdfast.api.Operation;
+import io.holdfast.api.RejectedException;
+import io.holdfast.client.Outcome;
+import io.holdfast.client.internal.Contract;
+import io.holdfast.client.internal.caller.CapturedValues;
+import io.holdfast.client.internal.caller.DerivedGid;
+import io.holdfast.client.internal.caller.LegacyTransactions;
+import io.holdfast.client.internal.caller.Lookups;
+import io.holdfast.client.internal.caller.Reasons;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Deliveries;
+import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.payload.PayloadComparison;
+import io.holdfast.client.internal.payload.Payloads;
+import io.holdfast.client.internal.propagation.Scope;
+import io.holdfast.fence.BranchCall;
+import io.holdfast.fence.Delivery;
+import io.holdfast.fence.Fence;
+import io.holdfast.fence.FenceResult;
+import io.holdfast.fence.Passage;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A participant of this process, behind its fence. Thread-safe. */
+public final class Offer implements Participant {
+
+    private static final String STEPS = "steps";
+    private static final int IMPLEMENTATION_CHARS = 16;
+    private static final Logger LOG = LoggerFactory.getLogger(Offer.class);
+    private static final String XA = "xa";
+    private static final long QUICK_NANOS = 100_000;
+    private static final int MEAN_OF = 8;
+
+    private final Contract contract;
+    private final Object participant;
+    private final ParticipantAdvice advice;
+    private final Fence fence;
+    private final Deliveries deliveries;
+    private final FenceAccess access;
+    private final Link link;
+    private final ExpiredActions expiredActions;
+    /** Null if the fence opens no transaction that a wait commits, or the participant may have effects outside it. */
+    private final @Nullable EmptyWaits emptyWaits;
+    /** The mean time of the last Trys of callers in this process. */
+    private volatile long usualNanos = Long.MAX_VALUE;
+
+    public Offer(Contract contract, Object participant, ParticipantAdvice advice, Fence fence, FenceAccess access,
+            Deliveries deliveries, Link link) {
+        if (contract.isXa() != fence.kind().equals(XA)) {
+            throw new IllegalArgumentException(contract + " has the fence " + fence.kind() + "; allowed: "
+                    + (contract.isXa()
+                            ? "Fence.xa, because its Try is marked (xa = true)"
+                            : "any other, or @Try(xa = true) without Confirm and Cancel"));
+        }
+        this.contract = contract;
+        this.participant = participant;
+        this.advice = advice;
+        this.fence = fence;
+        this.access = access;
+        this.deliveries = deliveries;
+        this.link = link;
+        this.expiredActions = new ExpiredActions(link, fence);
+        this.emptyWaits = fence.skipsUndoOfFailure() && !contract.isXa() && !advice.mayUseOtherSystems()
+                ? new EmptyWaits(fence)
+                : null;
+    }
+
+    @Override
+    public String branch() {
+        return contract.name();
+    }
+
+    @Override
+    public String fence() {
+        return access.address().fence();
+    }
+
+    public FenceAccess access() {
+        return access;
+    }
+
+    @Override
+    public Set<Operation> operations() {
+        return contract.isXa()
+                ? EnumSet.of(Operation.TRY, Operation.CONFIRM, Operation.CANCEL)
+                : contract.operations().keySet();
+    }
+
+    @Override
+    public Duration timeout() {
+        return contract.timeout();
+    }
+
+    Object target() {
+        return advice.target(participant);
+    }
+
+    List<ThreadLocal<?>> threadLocals() {
+        return advice.threadLocals();
+    }
+
+    boolean isReadByUndo(Field field) {
+        return advice.isReadByUndo(field);
+    }
+
+    /** Whether an operation has begun a transaction with this derived gid, which is not cancelled. */
+    boolean mayHaveEffect(String gid) {
+        return LegacyTransactions.isDistinguished(link, gid)
+                && !(Lookups.outcome(link, gid) instanceof Outcome.Cancelled);
+    }
+
+    /** Null if the coordinator does not know the transaction. */
+    @Nullable
+    Outcome<Void> outcomeOf(String gid) {
+        return Lookups.outcome(link, gid);
+    }
+
+    boolean isWorkflow() {
+        return fence.kind().equals(STEPS);
+    }
+
+    boolean skipsUndoOfFailure() {
+        return fence.skipsUndoOfFailure();
+    }
+
+    ExpiredActions expiredActions() {
+        return expiredActions;
+    }
+
+    @Override
+    public String implementation() {
+        Class<?> type = target().getClass();
+        // The names of generated classes differ between processes.
+        return Proxy.isProxyClass(type) || type.isHidden()
+                ? ""
+                : CapturedValues.hash(Stream.of(type.getName().replaceFirst("\\$\\$.*", "")), IMPLEMENTATION_CHARS);
+    }
+
+    /** For messages. */
+    public String participantName() {
+        return participant.getClass().getName();
+    }
+
+    @Override
+    public Answer call(BranchRequest request) {
+        Operation operation = request.operation();
+        try {
+            expiredActions.refuse(request);
+            return answer(request, passValid(request));
+        } catch (OngoingException e) {
+            return new Answer.Ongoing(e.askAgain());
+        } catch (RejectedException e) {
+            return rejection(request, e.code(), String.valueOf(e.getMessage()));
+        } catch (Throwable e) {
+            // An Error too: without an answer the call would never be repeated.
+            LOG.atWarn().addKeyValue("branch", contract.name()).addKeyValue("gid", request.gid())
+                    .addKeyValue("operation", operation.wireName()).setCause(e)
+                    .log("a participant has failed: {} of branch {} in transaction {}", operation.wireName(),
+                            request.branchId(), request.gid());
+            return new Answer.Failed(Reasons.withDatabaseError(e));
+        }
+    }
+
+    private Passage passValid(BranchRequest request) throws Exception {
+        try {
+            return pass(request);
+        } catch (RejectedException invalid) {
+            if (invalid.getCause() instanceof InvalidPayloadException && Lookups.isMessage(link, request.gid())) {
+                throw new IllegalStateException("the payload of a committed message is invalid: " + invalid.getMessage()
+                        + ". It is retried until a release accepts it, or an operator cancels it", invalid);
+            }
+            throw invalid;
+        }
+    }
+
+    /** The transaction that has started a refund is reported as cancelled, so the refund must not end without its effect. */
+    private Answer rejection(BranchRequest request, String code, String reason) {
+        if (DerivedGid.isFromConfirm(request.gid())) {
+            LOG.atError().addKeyValue("gid", request.gid()).log("branch {} rejects transaction {}, which a Confirm has"
+                    + " started. Unless that one asks for the outcome, the effect is missing: {}", contract.name(),
+                    request.gid(), reason);
+        }
+        if (request.operation() != Operation.ACTION || !DerivedGid.isFromCompensation(request.gid())) {
+            return new Answer.Rejected(code, reason);
+        }
+        String remedy = isWorkflow()
+                ? "The rejection of a step is recorded, so no retry can succeed: cancel this transaction, and repeat the"
+                        + " refund. Let such a step wait with OngoingException"
+                : "It is retried until it succeeds or an operator cancels it";
+        String problem = "branch " + contract.name() + " rejects a call that is part of a Cancel, Compensate or undo: "
+                + reason + ". " + remedy + ". If it may be rejected, name its Saga or message with gid(...)";
+        LOG.atError().addKeyValue("gid", request.gid()).log(problem);
+        return new Answer.Failed(problem);
+    }
+
+    private Answer answer(BranchRequest request, Passage passage) {
+        Operation operation = request.operation();
+        FenceResult result = passage.result();
+        if (result == FenceResult.REFUSED) {
+            // Only the participant itself gives a definite no to the caller of a Try.
+            return operation == Operation.TRY
+                    ? new Answer.Failed("this branch was cancelled before its Try", true)
+                    : rejection(request, "", "this branch was cancelled before");
+        }
+        if (!result.isSuccess()) {
+            return new Answer.Failed(result.body());
+        }
+        boolean hasResult = operation == Operation.TRY && contract.returnsHold();
+        if (hasResult && result != FenceResult.RAN) {
+            return new Answer.Failed("this Try was done before, and what it returned is lost");
+        }
+        return new Answer.Done(result != FenceResult.RAN, hasResult ? contract.result(passage.value()) : null);
+    }
+
+    /** Calls Try for a caller in this process. Like every operation, it gets the payload as it was registered. */
+    public Passage tryHere(BranchRequest request) throws Exception {
+        long beganNanos = System.nanoTime();
+        try {
+            return pass(request);
+        } finally {
+            long took = System.nanoTime() - beganNanos;
+            long before = usualNanos;
+            usualNanos = before == Long.MAX_VALUE ? took : before + (took - before) / MEAN_OF;
+        }
+    }
+
+    @Override
+    public boolean isQuick() {
+        return usualNanos < QUICK_NANOS;
+    }
+
+    private Passage pass(BranchRequest request) throws Exception {
+        Delivery delivery = new Delivery(
+                new BranchCall(request.gid(), request.branchId(), request.operation()), request.timeout(),
+                undoing(request));
+        BranchScope scope = new BranchScope(request, this);
+        FencedInvocation.Attempt attempt = (Callable<@Nullable Object> method) -> access.onRoute(request, scope,
+                () -> passFence(delivery, scope, () -> definite(scope, () -> runMethod(request, scope, method))));
+        return access.inScope(scope, () -> deliveries.deliver(request,
+                () -> new FencedInvocation(branch(), request.operation(), attempt).run(gate -> invoke(request, gate))));
+    }
+
+    private Passage passFence(Delivery delivery, BranchScope scope, Callable<@Nullable Object> method)
+            throws Exception {
+        EmptyWaits waits = emptyWaits;
+        return waits == null || !scope.isForward()
+                ? fence.pass(delivery, method)
+                : EmptyWaits.deliver(() -> fence.pass(delivery, () -> waits.watch(scope, delivery.call(), method)));
+    }
+
+    /** Runs within the fence, so a result that Confirm could not receive rolls the Try back. */
+    private @Nullable Object runMethod(BranchRequest request, BranchScope scope, Callable<@Nullable Object> method)
+            throws Exception {
+        scope.restart();
+        Object result;
+        try {
+            result = deliveries.run(request, method);
+        } catch (OngoingException commits) {
+            scope.runFinalChecks();
+            throw commits;
+        } catch (RejectedException rejection) {
+            scope.requireNoFaultBefore(rejection);
+            scope.attempts().requireAllReached();
+            throw rejection;
+        }
+        requireNoSkippedSaga(scope);
+        scope.attempts().requireAllReached();
+        scope.runFinalChecks();
+        if (request.operation() == Operation.CANCEL || request.operation() == Operation.COMPENSATE) {
+            scope.sagas().requireNoUndecided();
+        }
+        if (request.operation() == Operation.TRY && contract.returnsHold()) {
+            var unused = contract.result(result);
+        }
+        return result;
+    }
+
+    /** A rollback has reverted the data of an earlier attempt, but not its Saga. */
+    private void requireNoSkippedSaga(BranchScope scope) {
+        Method method = scope.isCalledUntilDone() ? contract.operations().get(scope.operation()) : null;
+        String skipped = method != null && advice.startsSagasInOneTransaction(method) ? scope.skippedSaga() : null;
+        if (skipped != null) {
+            throw new IllegalStateException("an earlier attempt of this " + scope.operation().wireName()
+                    + " has started Saga " + skipped + " and was rolled back, and this one takes another path although"
+                    + " that Saga is not cancelled. Send a message instead, which commits with the data. If it is meant"
+                    + " so, name the Saga with gid(...)");
+        }
+    }
+
+    @SuppressWarnings("NullAway") // it does not infer the type of the lambda
+    private @Nullable Object invoke(BranchRequest request, ParticipantAdvice.Gate gate) throws Exception {
+        Method method = contract.operations().get(request.operation());
+        if (method == null) {
+            // The database confirms and cancels an XA branch.
+            return gate.pass(() -> contract.method(request.operation()));
+        }
+        @Nullable
+        Object[] arguments = Contract.arguments(method, request.payload());
+        if (arguments.length == 1 && method.equals(contract.forward()) && !isWorkflow()) {
+            Payloads.requireRepeatable(request.payload(), Payloads.type(method.getGenericParameterTypes()[0]),
+                    arguments[0]);
+        }
+        AtomicBoolean hasPassed = new AtomicBoolean();
+        return advice.invoke(participant, method, arguments, remainder -> {
+            // A rollback does not restore the argument that a retry by advice passes again.
+            if (hasPassed.getAndSet(true)
+                    && !PayloadComparison.isExact(arguments, Contract.arguments(method, request.payload()))) {
+                throw new IllegalStateException(method.getName() + " of branch " + branch() + " has changed its payload"
+                        + " and failed, so advice cannot retry it with that object. Change a copy");
+            }
+            return gate.pass(remainder);
+        });
+    }
+
+    /** Runs the method again if it has failed with the cancel of a transaction that it can begin anew, or has retried itself. */
+    private static @Nullable Object withNewAttempt(BranchScope scope, Callable<@Nullable Object> method)
+            throws Exception {
+        while (true) {
+            try {
+                return method.call();
+            } catch (RejectedException | OngoingException e) {
+                throw e;
+            } catch (Exception e) {
+                if (!scope.attempts().supersede(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** A repeated action finds the Saga that it has started. If that one is cancelled, it stays so: the action rejects. */
+    private static @Nullable Object definite(BranchScope scope, Callable<@Nullable Object> method) throws Exception {
+        try {
+            return withNewAttempt(scope, method);
+        } catch (CancelledException e) {
+            if (scope.operation() != Operation.ACTION || !scope.hasBegun(e.gid())
+                    || scope.attempts().includes(e.gid())) {
+                throw e;
+            }
+            RejectedException no = new RejectedException(String.valueOf(e.getMessage()));
+            no.initCause(e);
+            throw no;
+        }
+    }
+
+    /** What takes back a Try or an Action that finds itself cancelled. For a Compensate the action, whose steps name what takes them back. */
+    private @Nullable Callable<?> undoing(BranchRequest request) {
+        return switch (request.operation()) {
+            case TRY -> undoing(request, Operation.CANCEL);
+            case ACTION -> undoing(request, Operation.COMPENSATE);
+            case COMPENSATE -> undoing(request, Operation.ACTION);
+            case CONFIRM, CANCEL -> null;
+        };
+    }
+
+    /** Each attempt is a call of its own: with its own time, and as the operation that it is. */
+    private Callable<?> undoing(BranchRequest request, Operation opposite) {
+        BranchRequest undo = new BranchRequest(request.gid(), request.branchId(), opposite, request.address(),
+                request.payload(), request.timeout());
+        return () -> Scope.call(new BranchScope(undo, this),
+                () -> invoke(undo, Callable::call));
+    }
+}

@@ -1,0 +1,66 @@
+package io.holdfast.client.internal.participant;
+
+import io.holdfast.client.internal.Contract;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Invokes the methods of a participant with the advice that a framework has put around them. Advice that selects a database or retries has to
+ * run outside the transaction of the fence, so the framework decides where in its chain the fence is passed. The response to the coordinator
+ * depends on the fence alone: advice cannot turn a failure into a success. Thread-safe.
+ */
+public interface ParticipantAdvice {
+
+    /** Plain Java has no advice. */
+    ParticipantAdvice NONE = (participant, method, arguments, gate) -> gate
+            .pass(() -> Contract.invoke(participant, method, arguments));
+
+    /** The fence, as one link in a chain of advice. */
+    interface Gate {
+
+        /**
+         * Passes the fence on the calling thread, which has to be the thread of the delivery. It may be called again after it has thrown.
+         *
+         * @param remainder the rest of the chain and the method
+         * @return what the remainder has returned; null if the fence has skipped it
+         */
+        @Nullable
+        Object pass(Callable<@Nullable Object> remainder) throws Exception;
+    }
+
+    /**
+     * Invokes a method of the contract, and passes the gate on the way.
+     *
+     * @throws Exception what the method, the gate or the advice throws
+     */
+    @Nullable
+    Object invoke(Object participant, Method method, @Nullable Object[] arguments, Gate gate) throws Exception;
+
+    /** The object that implements the operations, without proxies. */
+    default Object target(Object participant) {
+        return participant;
+    }
+
+    /** Those of the application's own code that the steps of a workflow use. */
+    default List<ThreadLocal<?>> threadLocals() {
+        return List.of();
+    }
+
+    /** Whether an undo of the workflow is known to read this field of an object. */
+    default boolean isReadByUndo(Field field) {
+        return false;
+    }
+
+    /** Whether this operation is known to start a Saga in the transaction of its fence, and to commit only its last attempt. */
+    default boolean startsSagasInOneTransaction(Method operation) {
+        return false;
+    }
+
+    /** Whether the application has declared that the participant uses more than the database of its fence. */
+    default boolean mayUseOtherSystems() {
+        return false;
+    }
+}

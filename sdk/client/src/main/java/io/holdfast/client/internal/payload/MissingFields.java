@@ -1,0 +1,132 @@
+package io.holdfast.client.internal.payload;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Refuses a payload of another release if the value of a field that it lacks would be wrong. */
+final class MissingFields {
+
+    private static final Pattern TIME = Pattern.compile("(\\d{4}-\\d\\d-\\d\\d[T ])?\\d\\d:\\d\\d.*");
+    private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
+
+    private static final int MAX_ELEMENTS = 20;
+
+    private MissingFields() {
+    }
+
+    /**
+     * A value that another release has renamed would be read as null, 0, false or a default.
+     *
+     * @param written the value that was read, as this release would send it
+     * @param reader  reads a payload, and returns all fields of its value
+     */
+    static void requireNoneRenamed(JsonNode sent, JsonNode written, UnaryOperator<JsonNode> reader, JavaType type) {
+        new Renaming(sent, reader.apply(sent), written, reader, type).refuseIn(JsonPointer.empty());
+    }
+
+    private record Renaming(JsonNode sent, JsonNode known, JsonNode written, UnaryOperator<JsonNode> reader,
+            JavaType type) {
+
+        void refuseIn(JsonPointer part) {
+            for (String name : sent.at(part).propertyNames()) {
+                if (known.at(part).has(name)) {
+                    refuseIn(part.appendProperty(name));
+                } else if (!sent.at(part).path(name).isNull() && !isAlias(part, name)) {
+                    known.at(part).propertyNames().stream().filter(missing -> mayHaveBeen(part, missing, name))
+                            .findFirst()
+                            .ifPresent(missing -> {
+                                throw renamed(name, missing, type);
+                            });
+                }
+            }
+            // The elements of a list have the same fields, as a rule.
+            for (int i = 0; sent.at(part).isArray() && i < Math.min(MAX_ELEMENTS, sent.at(part).size()); i++) {
+                refuseIn(part.appendIndex(i));
+            }
+        }
+
+        /** Whether a field that was not sent has its value from this one. */
+        private boolean isAlias(JsonPointer part, String unknown) {
+            JsonNode without = readWith(part, object -> object.remove(unknown));
+            return known.at(part).properties().stream().anyMatch(field -> !sent.at(part).has(field.getKey())
+                    && !field.getValue().equals(without.path(field.getKey()))
+                    && (isEmpty(without.path(field.getKey()))
+                            || field.getValue().equals(readAs(part, field.getKey(), unknown))));
+        }
+
+        /** A sender that omits a null may not have had another field, so only a lost number counts then. */
+        private boolean mayHaveBeen(JsonPointer part, String missing, String unknown) {
+            JsonNode value = sent.at(part).path(unknown);
+            JsonNode instead = known.at(part).path(missing);
+            if (sent.at(part).has(missing) || isEmpty(value) && isEmpty(instead)
+                    || !(value.isNumber() || written.at(part).has(missing))) {
+                return false;
+            }
+            JsonNode renamed = readAs(part, missing, unknown);
+            return renamed.getNodeType() == value.getNodeType() && !renamed.equals(instead)
+                    && renamed.equals(readAs(part, missing, unknown));
+        }
+
+        /** The value of a field if it had been sent in place of an unknown one. */
+        private JsonNode readAs(JsonPointer part, String field, String unknown) {
+            return readWith(part, object -> object.set(field, object.remove(unknown))).path(field);
+        }
+
+        /** A missing node if the changed payload does not fit the type. */
+        private JsonNode readWith(JsonPointer part, Consumer<ObjectNode> change) {
+            JsonNode copy = sent.deepCopy();
+            change.accept((ObjectNode) copy.at(part));
+            try {
+                return reader.apply(copy).at(part);
+            } catch (JacksonException doesNotFit) {
+                return MissingNode.getInstance();
+            }
+        }
+    }
+
+    private static boolean isEmpty(JsonNode value) {
+        return value.isNull() || value.isMissingNode() || value.isNumber() && value.doubleValue() == 0
+                || value.isBoolean() && !value.booleanValue() || value.isString() && value.stringValue().isEmpty()
+                || value.isContainer() && value.isEmpty();
+    }
+
+    private static IllegalArgumentException renamed(String unknown, String missing, JavaType type) {
+        return new IllegalArgumentException("a payload has the unknown field " + unknown + " and lacks the field "
+                + missing + " of " + type.toCanonical() + ". If another release has renamed it, this one needs"
+                + " @JsonAlias. Otherwise declare @JsonIgnoreProperties(\"" + unknown + "\")");
+    }
+
+    /** A default such as a random id differs between the operations of a branch. The current time is accepted: it identifies nothing. */
+    static void requireNoneGenerated(JsonNode sent, JsonNode first, JsonNode second, JavaType type) {
+        for (String name : first.propertyNames()) {
+            JsonNode value = first.path(name);
+            if (sent.has(name) || value.isContainer()) {
+                requireNoneGenerated(sent.path(name), value, second.path(name), type);
+            } else if (!value.equals(second.path(name)) && !isCurrentTime(value)) {
+                throw new IllegalArgumentException("a payload lacks the field " + name + " of " + type.toCanonical()
+                        + ", whose default is generated, so each operation would get another value. Use a constant"
+                        + " default until all callers send the field");
+            }
+        }
+        for (int i = 0; first.isArray() && i < first.size(); i++) {
+            requireNoneGenerated(sent.path(i), first.path(i), second.path(i), type);
+        }
+    }
+
+    private static boolean isCurrentTime(JsonNode value) {
+        if (value.isString()) {
+            return TIME.matcher(value.stringValue()).matches();
+        }
+        long nowMillis = System.currentTimeMillis();
+        return value.isNumber() && (Math.abs(value.doubleValue() - nowMillis) < CLOCK_TOLERANCE.toMillis()
+                || Math.abs(value.doubleValue() * 1000 - nowMillis) < CLOCK_TOLERANCE.toMillis());
+    }
+}

@@ -1,0 +1,327 @@
+package io.holdfast.client.internal.payload;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Calendar;
+import java.util.Collection;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares a value with its deserialized copy, field by field. It does not rely on {@code equals} of application classes, which may be
+ * missing or may ignore fields. Each instance is used for one comparison.
+ */
+public final class PayloadComparison {
+
+    /**
+     * The first field that differs. It never contains the value, which may be confidential.
+     *
+     * @param path for example {@code .lines[0].fee}; empty for the value itself
+     */
+    record Difference(String path, String problem) {
+
+        private Difference under(String parent) {
+            return new Difference(parent + path, problem);
+        }
+    }
+
+    /** Ends the name of the field of a delegated property of Kotlin. */
+    private static final String DELEGATE = "$delegate";
+    private static final Pattern LIBRARY = Pattern
+            .compile(
+                    "(kotlinx?|io\\.vavr|com\\.(google|alibaba)|cn\\.hutool|org\\.(apache|eclipse|hibernate|springframework))\\..*");
+    private static final Difference CHANGED = new Difference("", "is lost or changed");
+    private static final Difference CASE_SENSITIVE = new Difference("",
+            "ignores the case of its keys, and its copy would not");
+    private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            List<Field> fields = new ArrayList<>();
+            for (Class<?> owner = type; owner != null && !isPlatformClass(owner); owner = owner.getSuperclass()) {
+                for (Field field : owner.getDeclaredFields()) {
+                    // Compilers and bytecode enhancers use a dollar sign for their own fields.
+                    if (!Modifier.isStatic(field.getModifiers()) && (!isTransient(field) || isSent(field))
+                            && (field.getName().indexOf('$') < 0 || field.getName().endsWith(DELEGATE))) {
+                        fields.add(field);
+                    }
+                }
+            }
+            return List.copyOf(fields);
+        }
+    };
+
+    /** The objects whose fields are being compared; back references lead to them again. */
+    private final IdentityHashMap<Object, Object> enclosing = new IdentityHashMap<>(4);
+
+    private final boolean isEmptyLikeNull;
+
+    private PayloadComparison(boolean isEmptyLikeNull) {
+        this.isEmptyLikeNull = isEmptyLikeNull;
+    }
+
+    /** As {@link #between}, but an empty collection differs from null. */
+    public static boolean isExact(@Nullable Object original, @Nullable Object copy) {
+        return new PayloadComparison(false).compare(original, copy) == null;
+    }
+
+    /** Returns null if the copy has the same content. */
+    static @Nullable Difference between(@Nullable Object original, @Nullable Object copy) {
+        return new PayloadComparison(true).compare(original, copy);
+    }
+
+    /** The names of the fields that hold the content of a class. */
+    static List<String> fieldNames(Class<?> type) {
+        return FIELDS.get(type).stream().map(Field::getName).toList();
+    }
+
+    private static boolean isPlatformClass(Class<?> type) {
+        return type.getName().startsWith("java.");
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a shortcut, and the comparison of null and of enum constants
+    private @Nullable Difference compare(@Nullable Object original, @Nullable Object copy) {
+        Object left = original instanceof Optional<?> optional ? optional.orElse(null) : original;
+        Object right = copy instanceof Optional<?> optional ? optional.orElse(null) : copy;
+        // A getter may create an empty collection on demand.
+        if (left == right || isEmptyLikeNull && (left == null && isEmpty(right) || right == null && isEmpty(left))) {
+            return null;
+        }
+        if (left == null || right == null || left instanceof Enum && right instanceof Enum) {
+            return CHANGED;
+        }
+        if (left instanceof Map<?, ?> map && right instanceof Map<?, ?> other) {
+            Difference found = compareMaps(map, other);
+            return found == null ? compareOwnFields(map, other) : found;
+        }
+        if (left instanceof Collection<?> items && right instanceof Collection<?> other) {
+            Difference found = compareCollections(items, other);
+            return found == null ? compareOwnFields(items, other) : found;
+        }
+        if (left instanceof Date date && right instanceof Date other) {
+            return millis(date) == millis(other)
+                    && ExactTimestamps.nanosBelowMillis(date) == ExactTimestamps.nanosBelowMillis(other)
+                            ? null
+                            : CHANGED;
+        }
+        if (left.getClass() != right.getClass()) {
+            return new Difference("", "has the type " + left.getClass().getName() + " but would arrive as "
+                    + right.getClass().getName());
+        }
+        if (left.getClass().isArray()) {
+            return compareArrays(left, right);
+        }
+        if (isPlatformClass(left.getClass())) {
+            return isSamePlatformValue(left, right) ? null : CHANGED;
+        }
+        return compareFields(left, right);
+    }
+
+    /** JSON holds only the elements of a subclass of a list or map. If the copy has another class, the declared type has asked for no more. */
+    private @Nullable Difference compareOwnFields(Object container, Object copy) {
+        Class<?> type = container.getClass();
+        return type == copy.getClass() && !isPlatformClass(type)
+                && (isPlatformSubclass(type) || !LIBRARY.matcher(type.getName()).matches())
+                        ? compareFields(container, copy)
+                        : null;
+    }
+
+    /** As opposed to a collection of a library, whose fields hold its elements. */
+    private static boolean isPlatformSubclass(Class<?> type) {
+        Class<?> base = type;
+        while (!isPlatformClass(base)) {
+            base = base.getSuperclass();
+        }
+        return base != Object.class && !Modifier.isAbstract(base.getModifiers());
+    }
+
+    private static boolean isEmpty(@Nullable Object value) {
+        return value instanceof Map<?, ?> map && map.isEmpty()
+                || value instanceof Collection<?> items && items.isEmpty();
+    }
+
+    @SuppressWarnings("JavaUtilDate") // payloads may contain one, or one of its subclasses from JDBC
+    private static long millis(Date date) {
+        return date.getTime();
+    }
+
+    private static boolean isSamePlatformValue(Object left, Object right) {
+        if (left instanceof ZonedDateTime time && right instanceof ZonedDateTime other) {
+            return time.isEqual(other) && time.getZone().normalized().equals(other.getZone().normalized());
+        }
+        if (left instanceof Calendar time && right instanceof Calendar other) {
+            return time.compareTo(other) == 0;
+        }
+        // StringBuilder and the atomic numbers have no equals.
+        return left.equals(right) || left.toString().equals(right.toString());
+    }
+
+    private @Nullable Difference compareMaps(Map<?, ?> map, Map<?, ?> copy) {
+        Map<?, ?> copied = copy instanceof HashMap ? copy : new HashMap<>(copy);
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+            Difference found = copied.containsKey(entry.getKey())
+                    ? compare(entry.getValue(), copied.get(entry.getKey()))
+                    : CHANGED;
+            if (found != null) {
+                return found.under("[" + entry.getKey() + "]");
+            }
+        }
+        if (losesCaseInsensitivity(map.keySet(), copy.keySet())) {
+            return CASE_SENSITIVE;
+        }
+        if (map instanceof SortedMap) {
+            // The copy has no comparator.
+            return compareCollections(new ArrayList<>(map.keySet()), new ArrayList<>(copy.keySet()));
+        }
+        return map.size() == copy.size() ? null : CHANGED;
+    }
+
+    /** The rows of {@code JdbcTemplate.queryForMap} are such maps. */
+    private static boolean losesCaseInsensitivity(Set<?> keys, Collection<?> copy) {
+        for (Object key : keys) {
+            if (!(key instanceof String text)) {
+                return false;
+            }
+            String upper = text.toUpperCase(Locale.ROOT);
+            String other = upper.equals(text) ? text.toLowerCase(Locale.ROOT) : upper;
+            if (!other.equals(text)) {
+                return keys.contains(other) && !copy.contains(other);
+            }
+        }
+        return false;
+    }
+
+    private @Nullable Difference compareCollections(Collection<?> items, Collection<?> copy) {
+        if (items.size() != copy.size()) {
+            return CHANGED;
+        }
+        if (items instanceof Set<?> keys && losesCaseInsensitivity(keys, copy)) {
+            return CASE_SENSITIVE;
+        }
+        if (copy instanceof Set<?> set && !(items instanceof SortedSet)) {
+            return compareUnordered(items, set);
+        }
+        Iterator<?> copied = copy.iterator();
+        int index = 0;
+        for (Object item : items) {
+            Difference found = compare(item, copied.next());
+            if (found != null) {
+                return found.under("[" + index + "]");
+            }
+            index++;
+        }
+        return null;
+    }
+
+    private @Nullable Difference compareUnordered(Collection<?> items, Set<?> copy) {
+        Map<@Nullable Object, @Nullable Object> byEquality = new HashMap<>();
+        copy.forEach(item -> byEquality.put(item, item));
+        for (Object item : items) {
+            Difference found = byEquality.containsKey(item) ? compare(item, byEquality.get(item)) : search(item, copy);
+            if (found != null) {
+                return found.under("[]");
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Difference search(@Nullable Object item, Set<?> candidates) {
+        Difference found = CHANGED;
+        for (Object candidate : candidates) {
+            found = compare(item, candidate);
+            if (found == null) {
+                return null;
+            }
+        }
+        return found;
+    }
+
+    private @Nullable Difference compareArrays(Object array, Object copy) {
+        int length = Array.getLength(array);
+        if (length != Array.getLength(copy)) {
+            return CHANGED;
+        }
+        for (int index = 0; index < length; index++) {
+            Difference found = compare(Array.get(array, index), Array.get(copy, index));
+            if (found != null) {
+                return found.under("[" + index + "]");
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Difference compareFields(Object value, Object copy) {
+        if (enclosing.put(value, copy) != null) {
+            return null;
+        }
+        try {
+            for (Field field : FIELDS.get(value.getClass())) {
+                Difference found = compare(read(field, value), read(field, copy));
+                if (found != null) {
+                    return found.under("." + field.getName().replace(DELEGATE, ""));
+                }
+            }
+            return null;
+        } catch (IllegalAccessException e) {
+            return value.equals(copy)
+                    ? null
+                    : new Difference("", "is not equal to its copy, and its module does not open the package");
+        } finally {
+            enclosing.remove(value);
+        }
+    }
+
+    private static boolean isTransient(Field field) {
+        return Modifier.isTransient(field.getModifiers());
+    }
+
+    /** Jackson writes a transient field through its getter, but may be unable to set it. */
+    private static boolean isSent(Field field) {
+        Method getter = getterOf(field);
+        return getter != null && Modifier.isPublic(getter.getModifiers())
+                && !getter.isAnnotationPresent(JsonIgnore.class)
+                && !field.isAnnotationPresent(JsonIgnore.class)
+                && !LIBRARY.matcher(field.getDeclaringClass().getName()).matches();
+    }
+
+    /** A delegate or transient field may compute its value on demand, so only the getter tells it. */
+    private static @Nullable Object read(Field field, Object owner) throws IllegalAccessException {
+        if (!field.getName().endsWith(DELEGATE) && !isTransient(field)) {
+            field.trySetAccessible();
+            return field.get(owner);
+        }
+        Method getter = getterOf(field);
+        try {
+            return getter != null && getter.trySetAccessible() ? getter.invoke(owner) : null;
+        } catch (InvocationTargetException unset) {
+            return null;
+        }
+    }
+
+    private static @Nullable Method getterOf(Field field) {
+        String property = field.getName().replace(DELEGATE, "");
+        for (Method getter : field.getDeclaringClass().getDeclaredMethods()) {
+            if (getter.getParameterCount() == 0 && (getter.getName().equalsIgnoreCase("get" + property)
+                    || getter.getName().equalsIgnoreCase("is" + property) || getter.getName().equals(property))) {
+                return getter;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,178 @@
+package io.holdfast.client.internal.propagation;
+
+import io.holdfast.client.internal.caller.BodyScope;
+import io.holdfast.client.internal.caller.OpenTransaction;
+import io.holdfast.client.internal.caller.OutcomeCallback;
+import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.fence.internal.DatabaseFault;
+import java.sql.Connection;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** What this thread does for a transaction, for libraries that carry such values from thread to thread. */
+public final class CurrentScope {
+
+    private CurrentScope() {
+    }
+
+    /** Null for nothing. */
+    public static @Nullable Object get() {
+        Scope scope = Scope.bound();
+        return scope instanceof OutsideScope ? null : scope;
+    }
+
+    /** False on a thread that has never had a scope, or has lost it. */
+    public static boolean isKnown() {
+        return Scope.bound() != null;
+    }
+
+    /**
+     * As {@link #get}, for a coroutine that takes over the scope of this thread.
+     *
+     * @throws IllegalStateException if a body waits for this thread, which has lost its transaction
+     */
+    public static @Nullable Object forCoroutine() {
+        OpenTransaction origin = Strays.isPossible() ? Strays.origin() : null;
+        if (origin != null) {
+            throw new IllegalStateException("transaction " + origin.gid() + " waits for this code, but its thread does"
+                    + " not carry the transaction, so TransactionElement.current() cannot pass it on. Write"
+                    + " runBlocking(TransactionElement.current()) in the body");
+        }
+        return get();
+    }
+
+    /** As {@link #replace}, for code that carries its scope: null then means that it is outside any transaction. */
+    public static @Nullable Object enter(@Nullable Object scope) {
+        return replace(OutsideScope.ifNull((Scope) scope));
+    }
+
+    /**
+     * The scope for work that was prepared earlier and starts now: the attempt on this thread, if it belongs to the same transaction.
+     *
+     * @param prepared a value of {@link #get}; null for none
+     */
+    @SuppressWarnings("ReferenceEquality") // transactions are compared by identity
+    public static @Nullable Object resume(@Nullable Object prepared) {
+        Object now = get();
+        return prepared == null || now instanceof BodyScope body && body.attempt() != null
+                && body.transaction() == ((Scope) prepared).transaction() ? now : prepared;
+    }
+
+    /** Whether this thread runs a body or a branch that has not ended. */
+    public static boolean isActive() {
+        return Scope.current() != null;
+    }
+
+    /** The branch on this thread must write only in the database transaction that this thread has open. */
+    public static void requireAtomicity() {
+        if (Scope.current() instanceof BranchScope branch) {
+            branch.requireAtomicity();
+        }
+    }
+
+    /**
+     * Fails a Compensate whose action a store may have forgotten. Does nothing elsewhere.
+     *
+     * @param retention how long the store keeps its record of an action
+     * @param store     its name in the error message
+     */
+    public static void requireActionWithin(Duration retention, String store) {
+        if (Scope.current() instanceof BranchScope branch) {
+            branch.requireActionWithin(retention, store);
+        }
+    }
+
+    /** Whether this thread runs any part of a workflow, including its undos and its Compensate. */
+    public static boolean isInWorkflow() {
+        return Scope.current() instanceof BranchScope branch && branch.isOfWorkflow();
+    }
+
+    /** Whether this thread runs a body, or a task of one. */
+    public static boolean isInBody() {
+        return Scope.current() instanceof BodyScope;
+    }
+
+    /**
+     * Registers a callback with the transaction of this thread. Returns false outside a body, and in the handler of a joined request unless
+     * it has called a transactional method.
+     *
+     * @param name begins the error message
+     * @throws IllegalStateException in a transactional method that has joined the transaction of another service
+     */
+    public static boolean register(String name, OutcomeCallback callback) {
+        if (!(Scope.current() instanceof BodyScope body)) {
+            return false;
+        }
+        OpenTransaction transaction = body.transaction();
+        if (!transaction.isGuest()) {
+            return transaction.callbacks().add(callback);
+        }
+        if (transaction.activity().isRunningHere()) {
+            throw new IllegalStateException(name + " would never run: another service decides transaction "
+                    + transaction.gid() + ". Publish the event in the Confirm or Cancel of a branch");
+        }
+        return false;
+    }
+
+    /** @param scope a value of {@link #get}; null for none */
+    public static void set(@Nullable Object scope) {
+        Scope.set((Scope) scope);
+    }
+
+    /**
+     * Sets another value, and returns the one before for {@link #set}.
+     *
+     * @param scope a value of {@link #get}; null for none
+     */
+    public static @Nullable Object replace(@Nullable Object scope) {
+        Scope before = Scope.bound();
+        set(scope);
+        return before;
+    }
+
+    /** Runs a check when the operation, step or undo of this thread returns, whichever fence it has. Does nothing elsewhere. */
+    public static void checkAtEnd(Runnable check) {
+        if (Scope.current() instanceof BranchScope branch) {
+            branch.checkAtEnd(check);
+        }
+    }
+
+    /** Called before a transaction of this thread is rolled back. After a fault in it, the operation or step cannot reject. */
+    public static void beforeRollback(Connection transaction) {
+        if (Scope.current() instanceof BranchScope branch) {
+            DatabaseFault.of(transaction).ifPresent(branch::failedInDatabase);
+        }
+    }
+
+    /** Called before advice inside the fence repeats the operation of this thread, which then derives the same gids as after a redelivery. */
+    public static void beforeRetry(@Nullable Exception failure) {
+        if (Scope.current() instanceof BranchScope branch) {
+            if (failure != null) {
+                branch.attempts().supersede(failure);
+            }
+            branch.restart();
+        }
+    }
+
+    /**
+     * Identifies the run of the operation on this thread. A retry by advice is another run.
+     *
+     * @throws IllegalStateException outside an operation
+     */
+    public static Object run() {
+        if (Scope.current() instanceof BranchScope branch) {
+            return branch.run();
+        }
+        throw new IllegalStateException("no operation of a branch runs on this thread");
+    }
+
+    /** Whether no Cancel or Compensate would run if the Try or action of this thread failed. */
+    public static boolean skipsUndoOfFailure() {
+        return Scope.current() instanceof BranchScope branch && branch.skipsUndoOfFailure();
+    }
+
+    /** Whether this thread runs an operation or workflow whose fence opens the database transactions. */
+    public static boolean isInFenceTransaction() {
+        return skipsUndoOfFailure() || isInWorkflow();
+    }
+}

@@ -1,0 +1,196 @@
+package io.holdfast.client.internal.propagation;
+
+import io.holdfast.api.CancelledException;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.caller.Activity;
+import io.holdfast.client.internal.caller.BodyScope;
+import io.holdfast.client.internal.caller.OpenTransaction;
+import io.holdfast.client.internal.link.NoAnswerException;
+import io.holdfast.client.internal.link.RefusedException;
+import io.holdfast.client.internal.link.Registration;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A request of another service. The branches that it calls join the transaction that its header names, and can be confirmed only after the
+ * request has succeeded. For the filters of servers. Thread-safe; the methods that report the response may block.
+ */
+public final class IncomingRequest {
+
+    private static final Logger LOG = LoggerFactory.getLogger(IncomingRequest.class);
+
+    private final ClientRuntime client;
+    private final OpenTransaction transaction;
+    private final Reservations reservations;
+    private final BodyScope scope;
+    private boolean hasWaited;
+    private boolean hasFailed;
+    private volatile boolean isCommand;
+
+    private IncomingRequest(ClientRuntime client, JoinHeader header, String target) {
+        this.client = client;
+        this.reservations = new Reservations(new CallPath(header.path()), target);
+        this.transaction = OpenTransaction.joined(client, header, reservations);
+        this.scope = new BodyScope(transaction);
+    }
+
+    /** As {@link #of(ClientRuntime, String, String)}, for a server with one kind of request. */
+    public static IncomingRequest of(ClientRuntime client, String header) {
+        return of(client, header, "");
+    }
+
+    /**
+     * @param header the value of {@link OutgoingRequest#headerName}
+     * @param target the same in each attempt of a request, for example its method and URI
+     * @throws IllegalArgumentException             if the header is malformed or not signed: refuse the request, and do not log the value
+     * @throws io.holdfast.api.UnavailableException if the signature cannot be verified now
+     */
+    public static IncomingRequest of(ClientRuntime client, String header, String target) {
+        return new IncomingRequest(client, JoinHeader.verified(header, client), target);
+    }
+
+    /** The value for {@link CurrentScope} on each thread that works for the request. */
+    public Object scope() {
+        return scope;
+    }
+
+    /** The caller expects an effect, so a change that nothing saves cancels the transaction even without a reservation. */
+    public void markAsCommand() {
+        isCommand = true;
+    }
+
+    /** Code that handles the request. */
+    public interface Handler<E extends Exception> {
+        void run() throws E;
+    }
+
+    /** Runs the handler of a server that reports the response before the caller can see it. */
+    public <E extends Exception> void handle(Handler<E> handler) throws E {
+        Object before = CurrentScope.replace(scope);
+        OpenTransaction outer = Strays.enter(transaction);
+        try {
+            handler.run();
+        } finally {
+            Strays.exit(outer);
+            CurrentScope.set(before);
+        }
+    }
+
+    /** The handler returns a future. Until the request ends, the tasks that these methods start belong to it. */
+    public void continuesAfter(Set<MethodName> methods) {
+        Strays.expect(this, methods, transaction);
+    }
+
+    /** Runs a callback that may respond before it returns. {@link #complete} is then delayed until it has. */
+    public void callback(Runnable callback) {
+        handle(scope.task(() -> {
+            try {
+                callback.run();
+            } catch (Throwable e) {
+                fail();
+                throw e;
+            }
+        })::run);
+    }
+
+    /** Whether a caller that saw the response now could not confirm yet. */
+    public boolean isPending() {
+        return reservations.hasPending() || !transaction.activity().isIdle();
+    }
+
+    /** The caller is about to see a successful response, or a part of one. Records the Trys so far, unless a method is half-way. */
+    public synchronized void respond() {
+        Activity activity = transaction.activity();
+        if (activity.hasEnded() || activity.isRunningHere()) {
+            return;
+        }
+        if (!hasWaited) {
+            activity.awaitIdle();
+            hasWaited = !activity.isIdle();
+        }
+        verify();
+        record(activity.ifIdle(() -> reservations.take(ClientRuntime.ANSWER_LIMIT)));
+    }
+
+    /** The request has succeeded. Has no effect after the end. */
+    public synchronized void end() {
+        if (transaction.activity().hasEnded()) {
+            return;
+        }
+        verify();
+        Throwable failure = transaction.finish();
+        if (failure == null) {
+            record(reservations.take(ClientRuntime.ANSWER_LIMIT));
+        } else {
+            transaction.cancel(failure);
+        }
+    }
+
+    /**
+     * The request has failed, and its caller may retry it. Pending Trys are never recorded; a replay with the same header can still complete
+     * them. What can be confirmed already is cancelled.
+     */
+    public synchronized void fail() {
+        if (hasFailed) {
+            return;
+        }
+        hasFailed = true;
+        transaction.discard();
+        SentRequests sent = transaction.requests();
+        if (reservations.hasRecorded() || sent.hasInFlight()
+                || !sent.isEmpty() && transaction.mayHaveReserved(reservations.path())) {
+            transaction.cancel(new CancelledException(transaction.gid(), "request " + reservations.path().text()
+                    + " to another service has failed after a reservation", null));
+        }
+    }
+
+    /** The response has broken off, or the caller has stopped reading it. Only the caller knows whether it has seen enough. */
+    public void disconnect() {
+        if (!transaction.activity().hasEnded()) {
+            transaction.discard();
+        }
+    }
+
+    /** Ends the request and then sends the end of its response. If this thread is in a method that has joined, both wait until it returns. */
+    public void complete(boolean isSuccess, Runnable send) {
+        transaction.activity().afterWork(() -> {
+            if (isSuccess) {
+                end();
+            } else {
+                fail();
+            }
+            send.run();
+        });
+    }
+
+    /** A query without reservations is no part of the transaction. The response may be written already, so a failure is logged. */
+    private void verify() {
+        try {
+            if (isCommand || reservations.hasPending()) {
+                transaction.checks().verify();
+            }
+        } catch (RuntimeException e) {
+            LOG.atError().addKeyValue("gid", transaction.gid()).setCause(e)
+                    .log("A joined request cancels its transaction");
+            transaction.abort(e);
+        }
+    }
+
+    private void record(@Nullable Registration record) {
+        if (record == null || transaction.activity().failure() != null) {
+            return;
+        }
+        try {
+            client.link().register(transaction.gid(), record);
+        } catch (RefusedException | NoAnswerException e) {
+            boolean isRepeated = e instanceof RefusedException refused && refused.code() == ErrorCode.BRANCH_CONFLICT;
+            transaction.cancel(new CancelledException(transaction.gid(), isRepeated
+                    ? "request " + reservations.path().text() + " repeats an earlier request, and both have made"
+                            + " reservations. If both are meant, send each with TransactionContext.send"
+                    : "a Try has succeeded, and could not be recorded: " + e.getMessage(), e));
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.holdfast.client.internal.propagation;
+
+import io.holdfast.client.internal.caller.BodyScope;
+import io.holdfast.client.internal.caller.Capture;
+import io.holdfast.client.internal.caller.OpenTransaction;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request of a body to another service, whose branches join the transaction. For the interceptors of HTTP and gRPC clients. Unless a
+ * successful response is reported, the transaction can be confirmed only if the request has registered no branch.
+ */
+public final class OutgoingRequest {
+
+    /** Statuses of gateways. They say nothing about the service behind. */
+    private static final Set<Integer> NO_ANSWERS = Set.of(502, 503, 504);
+    private static final int FIRST_ERROR = 400;
+
+    private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
+
+    private final OpenTransaction transaction;
+    private final JoinHeader header;
+    private final String text;
+
+    public OutgoingRequest(OpenTransaction transaction, JoinHeader header, String text) {
+        this.transaction = transaction;
+        this.header = header;
+        this.text = text;
+    }
+
+    /** The name of the header that carries the transaction. */
+    public static String headerName() {
+        return JoinHeader.NAME;
+    }
+
+    /** Whether an HTTP status reports success. */
+    public static boolean isSuccess(int status) {
+        return status < FIRST_ERROR;
+    }
+
+    /** Whether {@link #begin()} may return a request on this thread. */
+    public static boolean isPossible() {
+        return Capture.isRunning() || (Scope.bound() == null
+                ? Strays.origin() != null
+                : Scope.bound() instanceof BodyScope body && body.sendsHeader());
+    }
+
+    /** @throws IllegalStateException if an HTTP request with this method would have an effect while a plan is being built */
+    public static void requireNoPlan(String method) {
+        if (!SAFE_METHODS.contains(method)) {
+            Capture.refuse("a " + method + " request is sent");
+        }
+    }
+
+    /** A new request of the body that this thread runs; null outside of a body. */
+    public static @Nullable OutgoingRequest begin() {
+        return begin(Scope.bound());
+    }
+
+    /**
+     * As {@link #begin()}, on any thread.
+     *
+     * @param scope a value of {@link CurrentScope#get}; null for none
+     */
+    public static @Nullable OutgoingRequest begin(@Nullable Object scope) {
+        if (scope == null) {
+            OpenTransaction origin = Strays.origin();
+            return origin == null ? null : origin.expiredRequest();
+        }
+        return scope instanceof BodyScope body ? body.request() : null;
+    }
+
+    /** The value of the header. */
+    public String header() {
+        return text;
+    }
+
+    /** Called with the HTTP status of the answer. If its body breaks off, {@link #lost} follows. */
+    public void answered(int status) {
+        if (NO_ANSWERS.contains(status)) {
+            lost();
+        } else if (isSuccess(status)) {
+            answered();
+        } else {
+            failed();
+        }
+    }
+
+    /** The other service has reported success. */
+    public void answered() {
+        transaction.requests().responded(header.path());
+    }
+
+    /** The other service has reported an error. The request may be sent again as a new one. */
+    public void failed() {
+        // A guest cannot give up a request. It relies on the other service, which does not record the Trys of a failed one.
+        transaction.requests().giveUp(header.path());
+        transaction.requests().responded(header.path());
+    }
+
+    /** There is no answer, or only a part of it. The request may be sent again as a new one. */
+    public void lost() {
+        if (!header.remaining().isZero()) {
+            transaction.lost(header.path());
+        }
+    }
+
+    /** This request repeats an earlier one, whose reservations must not be confirmed as well. */
+    @SuppressWarnings("ReferenceEquality") // transactions are compared by identity
+    public void supersede(OutgoingRequest earlier) {
+        if (earlier.transaction == transaction) {
+            earlier.abandon();
+        }
+    }
+
+    /** The sender will not use the response, even a successful one. */
+    public void abandon() {
+        if (!header.remaining().isZero()) {
+            transaction.abandon(header.path());
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.holdfast.client.internal.propagation;
+
+import io.holdfast.client.internal.caller.BodyScope;
+import io.holdfast.client.internal.caller.Capture;
+import io.holdfast.client.internal.participant.BranchScope;
+import org.jspecify.annotations.Nullable;
+
+/** A database write that would remain although its transaction is cancelled. */
+public enum StrayWrite {
+    /** Of a body or of a task that it waits for, outside a branch. */
+    IN_BODY("in a global transaction, outside a branch: that would stay when the rest is cancelled. Make it a branch,"
+            + " or run it in TransactionContext.independently if it is meant to stay"),
+    /** Of a task on a thread that does not carry the transaction, for which a body or one of its Trys waits. */
+    IN_TASK("in a task or parallel stream that a global transaction waits for: that would stay when the rest is"
+            + " cancelled. Write on the thread of a branch, or in TransactionContext.independently if it is meant to"
+            + " stay"),
+    /** Of a task for which a branch waits. */
+    BESIDE_BRANCH("on another thread than its branch, outside the transaction of the fence: that would stay when the"
+            + " operation fails. Write on the thread of the branch, or name the fence in holdfast.branches.NAME.fence"
+            + " if it may stay (for a workflow, set holdfast.checks=P03)"),
+    /** Of a method reference that a plan calls to find out which branch it names. */
+    IN_REFERENCE("in a method reference that names no branch, or in the lambda of a plan. Move the write into a branch,"
+            + " and take the reference from the injected contract or from holdfast.branch(...), not from this");
+
+    private final String explanation;
+
+    StrayWrite(String explanation) {
+        this.explanation = explanation;
+    }
+
+    /** Whether {@link #ofCurrentThread} may find one. Cheap. */
+    public static boolean isPossible() {
+        Scope scope = Scope.current();
+        return scope instanceof BodyScope || scope instanceof BranchScope branch && branch.isBesideTransaction()
+                || Capture.isRunning() || Strays.isPossible();
+    }
+
+    /** What a write on this thread would be; null if it is allowed. A task waits briefly, because a caller that does not wait for it ends soon. */
+    public static @Nullable StrayWrite ofCurrentThread() {
+        Scope scope = Scope.current();
+        if (Capture.isRunning()) {
+            return IN_REFERENCE;
+        }
+        if (scope == null) {
+            return Strays.isPossible() && Strays.origin() != null ? IN_TASK : null;
+        }
+        if (scope instanceof BranchScope branch) {
+            return branch.isBesideTransaction() && !branch.awaitEnd() ? BESIDE_BRANCH : null;
+        }
+        return scope instanceof BodyScope body && !body.awaitIndependence() ? IN_BODY : null;
+    }
+
+    /** The exception that refuses the write. A body that catches it is cancelled all the same, because the write is missing. */
+    public IllegalStateException refusal(String message) {
+        IllegalStateException refusal = new IllegalStateException(message);
+        if (this == IN_BODY && Scope.current() instanceof BodyScope body) {
+            body.transaction().abort(refusal);
+        }
+        return refusal;
+    }
+
+    /** Continues a sentence such as "a statement writes". */
+    public String explanation() {
+        return explanation;
+    }
+}

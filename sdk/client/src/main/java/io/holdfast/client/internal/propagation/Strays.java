@@ -1,0 +1,268 @@
+package io.holdfast.client.internal.propagation;
+
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.internal.caller.Activity;
+import io.holdfast.client.internal.caller.OpenTransaction;
+import java.lang.StackWalker.Option;
+import java.lang.StackWalker.StackFrame;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects tasks that a body has given to a thread that cannot carry its transaction, such as the common pool. The evidence is in the stacks:
+ * the task is a lambda of a method in which a body now waits for a future or a parallel stream. That is enough to refuse reservations of the
+ * task, and not enough to let it join.
+ */
+public final class Strays {
+
+    private static final StackWalker WALKER = StackWalker.getInstance(Option.SHOW_HIDDEN_FRAMES);
+    private static final String LAMBDA_CLASS = "$$Lambda";
+    private static final String LAMBDA_METHOD = "lambda$";
+    /** These stand between a method and the task that it submits. */
+    private static final List<String> EXECUTORS = List.of("java.", "io.holdfast.client.",
+            "io.holdfast.spring.JoinedTasks",
+            "io.holdfast.spring.JoinedThreadPool", "io.holdfast.spring.JoinedExecutorService",
+            "org.springframework.scheduling.", "org.springframework.core.task.", "org.springframework.security.");
+    /** A task may start before its caller has begun to wait. */
+    private static final int SAMPLES = 10;
+    private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** Reading the stacks of all bodies is expensive, so a source that is in none of them is not checked again at once. */
+    private static final long UNRELATED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final Map<Thread, OpenTransaction> BODIES = new ConcurrentHashMap<>();
+    private static final Map<Object, Expected> FUTURES = new ConcurrentHashMap<>();
+    private static final Map<Source, Long> UNRELATED = new ConcurrentHashMap<>();
+    /** A parallel stream returns with its first exception, while its other elements are still being processed. */
+    private static final Map<Source, Sibling> PARALLEL = new ConcurrentHashMap<>();
+    private static final Set<MethodName> CARRYING = ConcurrentHashMap.newKeySet();
+    /** Set on threads that no executor of the JDK has started, such as those of a web server. */
+    private static final ThreadLocal<Boolean> RUNS_NO_TASKS = ThreadLocal.withInitial(() -> false);
+
+    /** Methods that have returned a future for which a body waits. */
+    private record Expected(Set<MethodName> methods, OpenTransaction transaction) {}
+
+    /** An element of a parallel stream that was found in a body. */
+    private record Sibling(OpenTransaction transaction, long foundNanos) {
+
+        boolean isOld() {
+            return System.nanoTime() - foundNanos > Activity.GRACE.toNanos();
+        }
+    }
+
+    /**
+     * Where a task was written.
+     *
+     * @param method null for a method reference, which does not tell
+     */
+    private record Source(String type, @Nullable String method) {
+
+        boolean isIn(MethodName other) {
+            return isIn(other.type(), other.method());
+        }
+
+        boolean isIn(String otherType, String otherMethod) {
+            return type.equals(otherType) && (method == null || method.equals(enclosing(otherMethod)))
+                    || method != null && new MethodName(type, method).equals(MethodName.around(otherType));
+        }
+    }
+
+    private Strays() {
+    }
+
+    /** This thread runs a body until {@link #exit}, which takes the returned value. */
+    public static @Nullable OpenTransaction enter(OpenTransaction transaction) {
+        SpawnedThreads.watch();
+        return BODIES.put(Thread.currentThread(), transaction);
+    }
+
+    public static void exit(@Nullable OpenTransaction outer) {
+        if (outer == null) {
+            BODIES.remove(Thread.currentThread());
+        } else {
+            BODIES.put(Thread.currentThread(), outer);
+        }
+    }
+
+    /** Until the transaction ends or {@link #forget} is called with the same key, it waits for the tasks of these methods. */
+    public static void expect(Object key, Set<MethodName> methods, OpenTransaction transaction) {
+        FUTURES.values().removeIf(expected -> expected.transaction().activity().hasEnded());
+        FUTURES.put(key, new Expected(methods, transaction));
+    }
+
+    public static void forget(Object key) {
+        FUTURES.remove(key);
+    }
+
+    /** The transaction whose body has started the task of this thread, which has no scope; null if none is known. */
+    public static @Nullable OpenTransaction origin() {
+        if (!mayBeStray()) {
+            return null;
+        }
+        OpenTransaction creator = SpawnedThreads.origin();
+        if (creator != null) {
+            return creator;
+        }
+        Source source = source();
+        if (source == null) {
+            return originOfCoroutine();
+        }
+        if (CARRYING.stream().anyMatch(source::isIn)) {
+            return null;
+        }
+        Sibling sibling = PARALLEL.get(source);
+        OpenTransaction expecting = sibling == null ? expecting(source::isIn) : sibling.transaction();
+        Long checkedNanos = UNRELATED.get(source);
+        return expecting != null || checkedNanos != null && System.nanoTime() - checkedNanos < UNRELATED_NANOS
+                ? expecting
+                : waitingFor(source);
+    }
+
+    private static @Nullable OpenTransaction waitingFor(Source source) {
+        for (int sample = 0; sample < SAMPLES; sample++) {
+            boolean hasCandidate = false;
+            for (Map.Entry<Thread, OpenTransaction> body : BODIES.entrySet()) {
+                BodyStack stack = BodyStack.of(body.getKey());
+                int start = stack.outermost(frame -> source.isIn(frame.getClassName(), frame.getMethodName()));
+                if (start >= 0 && waitsIn(stack, start, source)) {
+                    if (stack.isInStream(start)) {
+                        PARALLEL.put(source, new Sibling(body.getValue(), System.nanoTime()));
+                    }
+                    return body.getValue();
+                }
+                hasCandidate |= start >= 0;
+            }
+            OpenTransaction expecting = expecting(source::isIn);
+            if (expecting != null) {
+                return expecting;
+            }
+            if (!hasCandidate) {
+                if (sample == 0) {
+                    UNRELATED.put(source, System.nanoTime());
+                }
+                return null;
+            }
+            LockSupport.parkNanos(SAMPLE_NANOS);
+        }
+        return null;
+    }
+
+    /** A lambda that waits for a latch may be a concurrent task of the same method. */
+    private static boolean waitsIn(BodyStack stack, int caller, Source source) {
+        return stack.waitsForTask(caller) || stack.frames().get(caller).getMethodName().equals(source.method())
+                && stack.waitsForLatch(caller);
+    }
+
+    private static boolean mayBeStray() {
+        if (!PARALLEL.isEmpty()) {
+            PARALLEL.values().removeIf(Sibling::isOld);
+        }
+        return !(BODIES.isEmpty() && FUTURES.isEmpty() && PARALLEL.isEmpty()) && Scope.bound() == null
+                && !BODIES.containsKey(Thread.currentThread());
+    }
+
+    /** Whether {@link #origin} may find one. Cheap. */
+    static boolean isPossible() {
+        return mayBeStray()
+                && (!RUNS_NO_TASKS.get() || SpawnedThreads.isPossible()
+                        || Thread.currentThread().getClass().getName().startsWith("kotlinx."));
+    }
+
+    /** The calling method gives a task to an executor that carries the transaction. So its tasks without one come from calls without one. */
+    public static void noteCarryingMethod() {
+        WALKER.walk(frames -> frames.filter(frame -> EXECUTORS.stream().noneMatch(frame.getClassName()::startsWith))
+                .findFirst())
+                .ifPresent(frame -> CARRYING.add(new MethodName(frame.getClassName(), frame.getMethodName())));
+    }
+
+    /** As {@link #origin}, for a coroutine that is written in a function in which a body now waits with runBlocking. */
+    private static @Nullable OpenTransaction originOfCoroutine() {
+        String coroutine = Coroutines.running();
+        if (coroutine == null) {
+            return null;
+        }
+        for (Map.Entry<Thread, OpenTransaction> body : BODIES.entrySet()) {
+            boolean isWaiting = false;
+            for (StackTraceElement frame : BodyStack.of(body.getKey()).frames()) {
+                isWaiting |= frame.getMethodName().startsWith("runBlocking");
+                if (isWaiting && Coroutines.isWrittenIn(coroutine,
+                        new MethodName(frame.getClassName(), frame.getMethodName()))) {
+                    return body.getValue();
+                }
+            }
+            if (isWaiting && isSuspendedIn(body.getKey(), coroutine)) {
+                return body.getValue();
+            }
+        }
+        return expecting(method -> Coroutines.isWrittenIn(coroutine, method));
+    }
+
+    /** A coroutine may start before the thread of its caller has parked. */
+    private static boolean isSuspendedIn(Thread body, String coroutine) {
+        for (int sample = 0; sample < SAMPLES && body.getState() == Thread.State.RUNNABLE
+                && isDispatching(body); sample++) {
+            LockSupport.parkNanos(SAMPLE_NANOS);
+        }
+        return SuspendedCalls.include(body, coroutine);
+    }
+
+    /** As opposed to a thread that runs a query or request of its coroutine. */
+    private static boolean isDispatching(Thread body) {
+        return Arrays.stream(body.getStackTrace()).map(StackTraceElement::getClassName)
+                .filter(type -> !type.startsWith("java.") && !type.startsWith("jdk.")).findFirst()
+                .filter(type -> type.startsWith("kotlin")).isPresent();
+    }
+
+    private static @Nullable OpenTransaction expecting(Predicate<MethodName> hasWrittenTask) {
+        FUTURES.values().removeIf(expected -> expected.transaction().activity().hasEnded());
+        return FUTURES.values().stream()
+                .filter(expected -> expected.methods().stream().anyMatch(hasWrittenTask))
+                .map(Expected::transaction).findAny().orElse(null);
+    }
+
+    /** Null unless an executor of the JDK has called a lambda of the application on this thread. */
+    private static @Nullable Source source() {
+        if (RUNS_NO_TASKS.get()) {
+            return null;
+        }
+        List<StackFrame> stack = WALKER.walk(frames -> frames.toList());
+        int entry = stack.size() - 1;
+        boolean isTask = false;
+        for (; entry > 0 && runsTasks(stack.get(entry).getClassName()); entry--) {
+            isTask |= stack.get(entry).getClassName().startsWith("java.util.concurrent.");
+        }
+        RUNS_NO_TASKS.set(!isTask);
+        String lambda = stack.get(entry).getClassName();
+        int end = lambda.indexOf(LAMBDA_CLASS);
+        MethodName around = isTask && end < 0 ? MethodName.around(lambda) : null;
+        if (around != null) {
+            return new Source(around.type(), around.method());
+        }
+        if (!isTask || end < 0 || entry == 0 || lambda.startsWith(Holdfast.class.getPackageName() + ".")) {
+            return null;
+        }
+        String type = lambda.substring(0, end);
+        StackFrame code = stack.get(entry - 1);
+        return new Source(type, code.getClassName().equals(type) && code.getMethodName().startsWith(LAMBDA_METHOD)
+                ? enclosing(code.getMethodName())
+                : null);
+    }
+
+    private static boolean runsTasks(String type) {
+        return type.startsWith("java.") || type.startsWith("jdk.") || type.startsWith("io.github.resilience4j.");
+    }
+
+    /** javac names a lambda in the method {@code order} {@code lambda$order$0}. */
+    private static String enclosing(String method) {
+        int end = method.lastIndexOf('$');
+        return method.startsWith(LAMBDA_METHOD) && end > LAMBDA_METHOD.length()
+                ? method.substring(LAMBDA_METHOD.length(), end)
+                : method;
+    }
+}

@@ -1,0 +1,192 @@
+package io.holdfast.client.internal.propagation;
+
+import io.holdfast.api.Operation;
+import io.holdfast.client.TenantSource;
+import io.holdfast.client.internal.caller.Capture;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.fence.internal.CleanThread;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the tenant of a transaction current for the application's own code. Thread-safe. */
+public final class Tenants {
+
+    /** Those of the client whose branch runs on this thread. */
+    private static final ThreadLocal<@Nullable Tenants> OF_BRANCH = new ThreadLocal<>();
+
+    /** Makes a tenant current again. */
+    public interface Restorer {
+        @Nullable
+        Object call(Callable<@Nullable Object> code) throws Exception;
+    }
+
+    private volatile @Nullable TenantSource source;
+    /** Whether the source implements {@link TenantSource#callAs}. */
+    private volatile boolean restores;
+    /** What the source reports on a thread on which nobody has set a tenant. */
+    private volatile @Nullable String fallback;
+    /** Set while this thread runs code that began with a tenant, so that the default one means a switch and not a thread without any. */
+    private final ThreadLocal<Boolean> beganWithTenant = ThreadLocal.withInitial(() -> false);
+
+    public void use(TenantSource application) {
+        try {
+            restores = application.getClass().getMethod("callAs", String.class, Callable.class)
+                    .getDeclaringClass() != TenantSource.class;
+            source = application;
+            fallback = CleanThread.call(this::ofApplication);
+        } catch (NoSuchMethodException | SQLException e) {
+            throw new IllegalStateException("the TenantSource cannot be inspected", e);
+        }
+    }
+
+    /** The id of a new branch, with the tenant of this thread if the application has switched away from that of the transaction. */
+    public String branchId(String id, @Nullable String ofTransaction) {
+        String tenant = switched();
+        return tenant == null || tenant.equals(ofTransaction) ? id : BranchTenant.addTo(id, tenant);
+    }
+
+    /** @throws IllegalArgumentException if the gid of a transaction without a tenant looks as if it had one */
+    public void requireNoPrefix(String gid) {
+        String prefix = BranchTenant.ofGid(gid);
+        if (restores && prefix != null && !prefix.equals(ofCaller())) {
+            throw new IllegalArgumentException("gid " + gid + " would run as the tenant \"" + prefix + "\", but this"
+                    + " thread has no tenant. Use another separator than the colon, or make that tenant current");
+        }
+    }
+
+    public boolean areRestorable() {
+        return restores;
+    }
+
+    public boolean areConfigured() {
+        return source != null;
+    }
+
+    /** The tenant that a transaction from this thread belongs to; null for none. */
+    public @Nullable String ofCaller() {
+        Scope scope = Scope.current();
+        return scope == null ? ofApplication() : scope.tenant();
+    }
+
+    /** The tenant of a branch that this thread calls; null for none. */
+    public @Nullable String ofCall() {
+        String tenant = switched();
+        return tenant == null ? ofCaller() : tenant;
+    }
+
+    /**
+     * The tenant that the application has set on this thread, if it can be restored.
+     *
+     * @throws IllegalStateException if it has removed the tenant, which no branch id can express
+     */
+    private @Nullable String switched() {
+        String tenant = restorable();
+        if (!restores || !beganWithTenant.get()) {
+            return isDefault(tenant) ? null : tenant;
+        }
+        if (tenant == null) {
+            throw withoutTenant();
+        }
+        return tenant;
+    }
+
+    private static IllegalStateException withoutTenant() {
+        return new IllegalStateException(
+                "a branch is called without a tenant in a transaction that has one, so it would"
+                        + " run as that tenant. Make a tenant current, for example one that names the default database");
+    }
+
+    /** The application's tenant on this thread; null if it has none, or Holdfast could not make it current again. */
+    public @Nullable String restorable() {
+        return restores ? ofApplication() : null;
+    }
+
+    private boolean isDefault(@Nullable String tenant) {
+        return tenant == null || tenant.equals(fallback);
+    }
+
+    /** Runs later code as the tenant that is current now, in the branch of this thread. */
+    public static Restorer current() {
+        Tenants tenants = OF_BRANCH.get();
+        String tenant = tenants == null ? null : tenants.switched();
+        return code -> tenants == null ? code.call() : tenants.callAs(tenant, code);
+    }
+
+    /** Runs a delivery as its tenant; null for none. */
+    public <T extends @Nullable Object> T deliver(@Nullable String tenant, Callable<T> delivery) throws Exception {
+        Tenants outer = OF_BRANCH.get();
+        OF_BRANCH.set(this);
+        try {
+            return callAs(tenant, () -> watching(delivery));
+        } finally {
+            OF_BRANCH.set(outer);
+        }
+    }
+
+    /** Runs a body or a branch, in which a change of the tenant is deliberate. */
+    public <T extends @Nullable Object> T watching(Callable<T> code) throws Exception {
+        if (!restores || beganWithTenant.get() || isDefault(ofApplication())) {
+            return code.call();
+        }
+        beganWithTenant.set(true);
+        try {
+            return code.call();
+        } finally {
+            beganWithTenant.remove();
+        }
+    }
+
+    /** Plans a call for the tenant that was current when it was added. A plan that was built without any belongs to the tenant that runs it. */
+    public <T> T planning(Capture.Call call, List<List<Capture.Call>> stages, Supplier<T> plan) {
+        String tenant = call.selection().tenant();
+        if (!restores || stages.stream().flatMap(List::stream).map(one -> one.selection().tenant())
+                .allMatch(this::isDefault)) {
+            return plan.get();
+        }
+        if (tenant == null && !isDefault(ofApplication())) {
+            throw withoutTenant();
+        }
+        try {
+            return watching(() -> callAs(tenant, plan::get));
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException("the TenantSource cannot make " + tenant + " current", e);
+        }
+    }
+
+    public boolean isCurrent(String tenant) {
+        return tenant.equals(ofApplication());
+    }
+
+    private @Nullable String ofApplication() {
+        TenantSource application = source;
+        try {
+            String tenant = application == null ? null : application.tenant();
+            return tenant == null || tenant.isEmpty() ? null : tenant;
+        } catch (RuntimeException e) {
+            // A source that reads the web request has none on the threads of the coordinator's calls.
+            return null;
+        }
+    }
+
+    /** Runs work as a call from the coordinator to a branch of a tenant would run: without the thread-locals of this thread. */
+    public <T extends @Nullable Object> T asCoordinator(@Nullable String tenant, Callable<T> work) throws SQLException {
+        BranchScope scope = new BranchScope(new BranchRequest((tenant == null ? "" : tenant + ":") + "probe", "probe",
+                Operation.CANCEL, "", new byte[0], Duration.ofSeconds(1)));
+        return CleanThread.call(() -> Scope.call(scope, () -> callAs(tenant, work)));
+    }
+
+    /** @param tenant null for none */
+    <T extends @Nullable Object> T callAs(@Nullable String tenant, Callable<T> work) throws Exception {
+        TenantSource application = source;
+        return application == null || tenant == null || isCurrent(tenant)
+                ? work.call()
+                : application.callAs(tenant, work);
+    }
+}

@@ -1,0 +1,364 @@
+package io.holdfast.client.internal.remote;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import io.holdfast.api.Operation;
+import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Participant;
+import io.holdfast.rpc.v1.OfferedBranch;
+import io.holdfast.rpc.v1.PoolFrame;
+import io.holdfast.rpc.v1.WorkerCall;
+import io.holdfast.rpc.v1.WorkerDetail;
+import io.holdfast.rpc.v1.WorkerFrame;
+import io.holdfast.rpc.v1.WorkerHandedBack;
+import io.holdfast.rpc.v1.WorkerHello;
+import io.holdfast.rpc.v1.WorkerPing;
+import io.holdfast.rpc.v1.WorkerResult;
+import io.holdfast.rpc.v1.WorkerSuccess;
+import io.holdfast.rpc.v1.WorkerTrouble;
+import io.holdfast.rpc.v1.WorkerUnknown;
+import io.holdfast.rpc.v1.WorkersGrpc;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * The stream with one node. A call begins only within the lease that began when the last acknowledged ping was sent: after that the node may
+ * have given the call to another instance. Everything but the calls happens on one thread.
+ */
+final class ParticipantStream {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ParticipantStream.class);
+    private static final long FIRST_RETRY_MILLIS = 100;
+    private static final long LAST_RETRY_MILLIS = 2_000;
+    private static final int DEFAULT_PING_MILLIS = 500;
+    private static final int MOST_PER_FRAME = 1_000;
+    private static final int MOST_ON_ONE_THREAD = 8;
+    private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Node node;
+    private final RemoteSettings settings;
+    private final Map<String, Participant> participants;
+    private final ExecutorService callers;
+    private final ScheduledExecutorService loop;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private @Nullable Connection connection;
+    private volatile boolean isOpen;
+    private boolean wasOpen;
+    private boolean leaving;
+    private long retryMillis = FIRST_RETRY_MILLIS;
+    private String lastProblem = "";
+
+    ParticipantStream(Node node, RemoteSettings settings, Map<String, Participant> participants,
+            ExecutorService callers, ScheduledExecutorService loop) {
+        this.node = node;
+        this.settings = settings;
+        this.participants = participants;
+        this.callers = callers;
+        this.loop = loop;
+    }
+
+    void start() {
+        onLoop(this::connect);
+    }
+
+    boolean isOpenTo(Node which) {
+        return isOpen && which == node;
+    }
+
+    /** Asks for no more calls. Those that run are answered. */
+    void leave() {
+        onLoop(() -> {
+            leaving = true;
+            if (connection != null) {
+                connection.send(WorkerFrame.newBuilder().setLeaving(true).build());
+            }
+            if (!isOpen) {
+                ended.countDown();
+            }
+        });
+    }
+
+    /**
+     * Waits after {@link #leave} until the node has ended the stream. It does so when it has every response, also to the calls that were on
+     * their way here.
+     */
+    void awaitEnd(long untilNanos) throws InterruptedException {
+        if (!ended.await(untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            LOG.debug("{} has not ended the stream: it repeats the calls whose responses are lost", node);
+        }
+    }
+
+    private void onLoop(Runnable action) {
+        try {
+            loop.execute(action);
+        } catch (RejectedExecutionException e) {
+            // Closed: nobody needs it any more.
+        }
+    }
+
+    private void connect() {
+        if (leaving) {
+            return;
+        }
+        WorkerHello.Builder hello = WorkerHello.newBuilder().setName(settings.name()).setService(settings.name())
+                .setSlots(settings.slots());
+        for (Participant participant : participants.values()) {
+            hello.addBranches(OfferedBranch.newBuilder().setName(participant.branch()).setFence(participant.fence())
+                    .setImplementation(participant.implementation()));
+        }
+        Connection next = new Connection();
+        connection = next;
+        WorkersGrpc.newStub(node.channel()).work(next);
+        next.send(WorkerFrame.newBuilder().setHello(hello).build());
+        next.ping();
+    }
+
+    private void retry(String why) {
+        if (!why.equals(lastProblem)) {
+            lastProblem = why;
+            // Before the first connection this is no news: the coordinator may be started later.
+            LOG.atLevel(wasOpen ? Level.WARN : Level.INFO).addArgument(node).addArgument(why)
+                    .log("the participants of this application get no calls from {}: {}. Trying again");
+        }
+        var unused = loop.schedule(this::connect, retryMillis, TimeUnit.MILLISECONDS);
+        retryMillis = Math.min(LAST_RETRY_MILLIS, retryMillis * 2);
+    }
+
+    private void lost(Connection which, String why) {
+        if (which == connection) {
+            isOpen = false;
+            connection = null;
+            which.isOver = true;
+            if (leaving) {
+                ended.countDown();
+            } else {
+                retry(why);
+            }
+        }
+    }
+
+    /**
+     * Each call gets a thread. Quick ones share one, and their answers a frame: changing threads would take longer than they do. Phase 2 never
+     * shares a thread with a Try or action, which may be waiting for the lock that it releases.
+     */
+    private void begin(Connection from, List<WorkerCall> calls) {
+        List<WorkerCall> phaseOne = new ArrayList<>();
+        List<WorkerCall> phaseTwo = new ArrayList<>();
+        for (WorkerCall call : calls) {
+            Participant participant = participant(call);
+            if (participant == null || !participant.isQuick()) {
+                run(from, List.of(call));
+                continue;
+            }
+            boolean isPhaseOne = call.getOperation() == io.holdfast.rpc.v1.Operation.OPERATION_TRY
+                    || call.getOperation() == io.holdfast.rpc.v1.Operation.OPERATION_ACTION;
+            (isPhaseOne ? phaseOne : phaseTwo).add(call);
+        }
+        runInBatches(from, phaseTwo);
+        runInBatches(from, phaseOne);
+    }
+
+    private void runInBatches(Connection from, List<WorkerCall> quick) {
+        for (int first = 0; first < quick.size(); first += MOST_ON_ONE_THREAD) {
+            run(from, quick.subList(first, Math.min(quick.size(), first + MOST_ON_ONE_THREAD)));
+        }
+    }
+
+    private void run(Connection from, List<WorkerCall> calls) {
+        if (!leaving && from.mayBegin()) {
+            try {
+                // One that takes long after all could let the lease of the next one run out.
+                callers.execute(
+                        () -> from.answer(calls.stream().map(call -> (from.mayBegin() ? result(call) : handedBack())
+                                .setCallId(call.getCallId()).build()).toList()));
+                return;
+            } catch (RejectedExecutionException e) {
+                // It is closing.
+            }
+        }
+        from.answer(calls.stream().map(call -> handedBack().setCallId(call.getCallId()).build()).toList());
+    }
+
+    private static WorkerResult.Builder handedBack() {
+        return WorkerResult.newBuilder().setHandedBack(WorkerHandedBack.getDefaultInstance());
+    }
+
+    private @Nullable Participant participant(WorkerCall call) {
+        BranchAddress address = BranchAddress.tryParse(call.getUrl());
+        return address == null ? null : participants.get(address.name());
+    }
+
+    private WorkerResult.Builder result(WorkerCall call) {
+        Participant participant = participant(call);
+        Operation operation = operation(call);
+        if (participant == null || operation == null) {
+            return unknown("this service does not do " + call.getOperation() + " of " + call.getUrl());
+        }
+        return result(participant.call(new BranchRequest(call.getGid(), call.getBranchId(), operation, call.getUrl(),
+                call.getBody().toByteArray(), Duration.ofMillis(Math.max(1, call.getTimeoutMillis())))));
+    }
+
+    /** Null if this version does not know it. */
+    private static @Nullable Operation operation(WorkerCall call) {
+        for (Operation operation : Operation.values()) {
+            if (call.getOperation().name().equals("OPERATION_" + operation.name())) {
+                return operation;
+            }
+        }
+        return null;
+    }
+
+    private static WorkerResult.Builder unknown(String why) {
+        return WorkerResult.newBuilder().setUnknown(WorkerUnknown.newBuilder()
+                .setTrouble(WorkerTrouble.WORKER_TROUBLE_UNEXPECTED_ANSWER).setDetail(why));
+    }
+
+    private static WorkerResult.Builder result(Answer answer) {
+        if (answer instanceof Answer.Done done) {
+            WorkerSuccess.Builder success = WorkerSuccess.newBuilder().setAlreadyDone(done.before());
+            byte[] value = done.result();
+            if (value != null) {
+                success.setResult(ByteString.copyFrom(value));
+            }
+            return WorkerResult.newBuilder().setSuccess(success);
+        }
+        if (answer instanceof Answer.Rejected no) {
+            return WorkerResult.newBuilder().setFailure(WorkerDetail.newBuilder()
+                    .setCode(no.toldCode()).setDetail(no.why()));
+        }
+        if (answer instanceof Answer.Ongoing ongoing) {
+            Duration askAgain = ongoing.askAgain();
+            return WorkerResult.newBuilder().setOngoing(WorkerDetail.newBuilder()
+                    .setAskAgainMillis(askAgain == null ? 0 : askAgain.toMillis()));
+        }
+        return unknown(((Answer.Failed) answer).why());
+    }
+
+    /** One connection. */
+    private final class Connection implements ClientResponseObserver<WorkerFrame, PoolFrame> {
+        private final Map<Long, Long> pings = new HashMap<>();
+        private final Queue<WorkerResult> results = new ConcurrentLinkedQueue<>();
+        private final AtomicBoolean isFlushDue = new AtomicBoolean();
+        private @Nullable ClientCallStreamObserver<WorkerFrame> to;
+        private long lastPing;
+        private volatile long leaseFromNanos;
+        private volatile int leaseMillis;
+        private int pingMillis = DEFAULT_PING_MILLIS;
+        private long heardNanos = System.nanoTime();
+        private boolean isOver;
+
+        @Override
+        public void beforeStart(ClientCallStreamObserver<WorkerFrame> stream) {
+            to = stream;
+        }
+
+        @Override
+        public void onNext(PoolFrame frame) {
+            onLoop(() -> take(frame));
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            onLoop(() -> lost(this, String.valueOf(failure.getMessage())));
+        }
+
+        @Override
+        public void onCompleted() {
+            onLoop(() -> lost(this, "the node has ended the stream"));
+        }
+
+        private void take(PoolFrame frame) {
+            heardNanos = System.nanoTime();
+            if (frame.hasWelcome()) {
+                isOpen = true;
+                wasOpen = true;
+                leaseMillis = frame.getWelcome().getLeaseMillis();
+                pingMillis = Math.max(1, frame.getWelcome().getPingMillis());
+                retryMillis = FIRST_RETRY_MILLIS;
+                lastProblem = "";
+            }
+            Long sentNanos = pings.get(frame.getHeardPing());
+            if (sentNanos != null) {
+                leaseFromNanos = sentNanos;
+                pings.keySet().removeIf(number -> number <= frame.getHeardPing());
+            }
+            begin(this, frame.getCallsList());
+        }
+
+        private boolean mayBegin() {
+            return leaseFromNanos != 0
+                    && System.nanoTime() - leaseFromNanos < TimeUnit.MILLISECONDS.toNanos(leaseMillis);
+        }
+
+        /** Answers that are there at the same time share a frame. Called by any thread. */
+        private void answer(List<WorkerResult> some) {
+            results.addAll(some);
+            if (isFlushDue.compareAndSet(false, true)) {
+                onLoop(this::flush);
+            }
+        }
+
+        private void flush() {
+            isFlushDue.set(false);
+            while (!results.isEmpty()) {
+                WorkerFrame.Builder frame = WorkerFrame.newBuilder();
+                for (WorkerResult next = results.poll(); next != null; next = results.poll()) {
+                    frame.addResults(next);
+                    if (frame.getResultsCount() == MOST_PER_FRAME) {
+                        break;
+                    }
+                }
+                send(frame.build());
+            }
+        }
+
+        private void ping() {
+            if (isOver) {
+                return;
+            }
+            long now = System.nanoTime();
+            if (now - heardNanos > SILENT_NANOS) {
+                ClientCallStreamObserver<WorkerFrame> open = to;
+                if (open != null) {
+                    open.cancel("nothing was heard", null);
+                }
+                lost(this, "nothing was heard for " + TimeUnit.NANOSECONDS.toSeconds(SILENT_NANOS) + " s");
+                return;
+            }
+            pings.put(++lastPing, now);
+            send(WorkerFrame.newBuilder().setPing(WorkerPing.newBuilder().setNumber(lastPing).setCpuLoad(-1)).build());
+            var unused = loop.schedule(this::ping, pingMillis, TimeUnit.MILLISECONDS);
+        }
+
+        private void send(WorkerFrame frame) {
+            ClientCallStreamObserver<WorkerFrame> open = to;
+            if (open == null || isOver) {
+                return;
+            }
+            try {
+                open.onNext(frame);
+            } catch (IllegalStateException e) {
+                // The stream has ended; the observer gets the reason.
+                isOver = true;
+            }
+        }
+    }
+}

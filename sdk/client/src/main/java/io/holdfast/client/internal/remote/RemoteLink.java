@@ -1,0 +1,584 @@
+package io.holdfast.client.internal.remote;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.holdfast.api.Decision;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Operation;
+import io.holdfast.api.State;
+import io.holdfast.client.internal.link.Answer;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Choice;
+import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.link.NewBranch;
+import io.holdfast.client.internal.link.NewTransaction;
+import io.holdfast.client.internal.link.NoAnswerException;
+import io.holdfast.client.internal.link.NodeStatus;
+import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.link.RefusedException;
+import io.holdfast.client.internal.link.Registration;
+import io.holdfast.client.internal.link.Timeline;
+import io.holdfast.client.internal.link.TransactionStatus;
+import io.holdfast.rpc.v1.BeginRequest;
+import io.holdfast.rpc.v1.BindRequest;
+import io.holdfast.rpc.v1.Branch;
+import io.holdfast.rpc.v1.CoordinatorGrpc;
+import io.holdfast.rpc.v1.CoordinatorGrpc.CoordinatorBlockingStub;
+import io.holdfast.rpc.v1.DecideRequest;
+import io.holdfast.rpc.v1.GetRequest;
+import io.holdfast.rpc.v1.HeartbeatRequest;
+import io.holdfast.rpc.v1.Mode;
+import io.holdfast.rpc.v1.RegisterRequest;
+import io.holdfast.rpc.v1.StreamReply;
+import io.holdfast.rpc.v1.StreamRequest;
+import io.holdfast.rpc.v1.TransactionSummary;
+import io.holdfast.rpc.v1.TriedBranch;
+import io.holdfast.rpc.v1.TryReply;
+import io.holdfast.rpc.v1.TryRequest;
+import io.holdfast.rpc.v1.TryResult;
+import io.holdfast.rpc.v1.VerifyContextRequest;
+import io.holdfast.rpc.v1.WaitRequest;
+import io.holdfast.rpc.v1.WatchRequest;
+import java.math.BigInteger;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A link to the nodes of a coordinator. Any node takes a request and passes it on to the one that leads. Every request is idempotent, so
+ * that it can be sent again to another node. Frequent requests travel over one stream. What it does not answer is sent again as a call of its
+ * own, which looks for a node that takes it.
+ */
+public final class RemoteLink implements Link {
+
+    private static final long NEW_STREAM_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long BETWEEN_ROUNDS_MILLIS = 100;
+    private static final int MAX_WAIT_MILLIS = 40_000;
+    /** An incoming request waits for the verification of its header. */
+    private static final Duration VERIFY_LIMIT = Duration.ofSeconds(3);
+    private static final int GID_BITS = 128;
+    private static final int GID_RADIX = 32;
+    private static final Metadata.Key<String> CODE = Metadata.Key.of("holdfast-code",
+            Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<byte[]> TRANSACTION = Metadata.Key.of("holdfast-transaction-bin",
+            Metadata.BINARY_BYTE_MARSHALLER);
+    /** Refusals of one node that another one, or the same one later, does not give. */
+    private static final Set<String> PASSING = Set.of("starting", "draining", "no_leader");
+    private static final Set<ErrorCode> NOT_ADMITTED = Set.of(ErrorCode.OVERLOADED, ErrorCode.DRAINING,
+            ErrorCode.NO_LEADER, ErrorCode.UNAUTHENTICATED, ErrorCode.FORBIDDEN);
+
+    private final SecureRandom random = new SecureRandom();
+    private final List<Node> nodes;
+    private final ParticipantStreams streams;
+    private final Heartbeats heartbeats = new Heartbeats(this::heartbeat, System::nanoTime);
+    private final ScheduledExecutorService clock = Executors.newScheduledThreadPool(2, task -> {
+        Thread thread = new Thread(task, "holdfast-client");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private volatile @Nullable RequestStream requests;
+    private volatile long streamEndedNanos = System.nanoTime() - NEW_STREAM_NANOS;
+    private volatile int preferred;
+    private final Patience patience = new Patience(System::nanoTime);
+
+    public RemoteLink(RemoteSettings settings) {
+        this.nodes = settings.nodes().stream().map(address -> new Node(address, settings)).toList();
+        this.streams = new ParticipantStreams(nodes, settings);
+        eachSecond(this::check);
+        // On a thread of its own: it waits for answers.
+        eachSecond(heartbeats::beat);
+    }
+
+    private void eachSecond(Runnable task) {
+        var unused = clock.scheduleWithFixedDelay(task, 1, 1, TimeUnit.SECONDS);
+    }
+
+    private void check() {
+        RequestStream open = requests;
+        if (open != null && !open.check()) {
+            // First, because the requests that wait are sent again at once.
+            int silent = nodes.indexOf(open.node());
+            if (preferred == silent) {
+                preferred = (silent + 1) % nodes.size();
+            }
+            open.close("the node does not answer");
+        }
+    }
+
+    /** The stream for requests; null if the last one has just ended. */
+    private @Nullable RequestStream stream() {
+        RequestStream open = requests;
+        if (open != null && !open.hasEnded()) {
+            return open;
+        }
+        synchronized (this) {
+            if (open != requests) {
+                return requests;
+            }
+            if (open != null) {
+                streamEndedNanos = System.nanoTime();
+                requests = null;
+            }
+            if (System.nanoTime() - streamEndedNanos >= NEW_STREAM_NANOS && !clock.isShutdown()) {
+                requests = new RequestStream(nodes.get(preferred % nodes.size()));
+            }
+            return requests;
+        }
+    }
+
+    private TransactionStatus status(Duration limit, StreamRequest.Builder request,
+            Function<CoordinatorBlockingStub, io.holdfast.rpc.v1.TransactionStatus> single) {
+        return status(exchange(limit, request, StreamReply::getStatus, single));
+    }
+
+    /**
+     * Sends a request and returns its response.
+     *
+     * @param request  as it travels on the stream
+     * @param response extracts the response from the reply on the stream
+     * @param single   the same as a call of its own
+     */
+    private <T> T exchange(Duration limit, StreamRequest.Builder request, Function<StreamReply, T> response,
+            Function<CoordinatorBlockingStub, T> single) {
+        long beganNanos = System.nanoTime();
+        boolean mayHaveArrived = false;
+        RequestStream stream = stream();
+        if (stream != null) {
+            StreamReply reply;
+            try {
+                reply = stream.ask(request, limit);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new NoAnswerException(true, "interrupted while waiting for the coordinator", e);
+            }
+            if (reply != null && !reply.hasError()) {
+                patience.answered();
+                return response.apply(reply);
+            }
+            RefusedException refused = reply == null ? null : refused(reply.getError());
+            if (refused != null) {
+                throw refused;
+            }
+            mayHaveArrived = reply == null
+                    ? stream.mayHaveSent()
+                    : !PASSING.contains(reply.getError().getCode());
+        }
+        return ask(limit.minusNanos(System.nanoTime() - beganNanos), true, mayHaveArrived, single);
+    }
+
+    /** Null if the request has to be sent again, perhaps to another node. */
+    private static @Nullable RefusedException refused(io.holdfast.rpc.v1.Error error) {
+        ErrorCode code = PASSING.contains(error.getCode()) ? null : code(error.getCode());
+        return code == null
+                ? null
+                : new RefusedException(code, error.getMessage(),
+                        error.hasTransaction() ? status(error.getTransaction()) : null);
+    }
+
+    /** Null if it says that the outcome is unknown, or is not known to this version. */
+    private static @Nullable ErrorCode code(@Nullable String said) {
+        for (ErrorCode code : ErrorCode.values()) {
+            if (code != ErrorCode.UNKNOWN_OUTCOME && code.wireName().equals(said)) {
+                return code;
+            }
+        }
+        return null;
+    }
+
+    /** Random, so that it needs no request. */
+    @Override
+    public String newGid() {
+        return "j" + new BigInteger(GID_BITS, random).toString(GID_RADIX);
+    }
+
+    private <T> T ask(Duration limit, Function<CoordinatorBlockingStub, T> request) {
+        return ask(limit, true, false, request);
+    }
+
+    /**
+     * @param isRepeatable whether the request may be sent again if it may have arrived
+     * @param wasSent      whether it may have arrived already
+     */
+    private <T> T ask(Duration limit, boolean isRepeatable, boolean wasSent,
+            Function<CoordinatorBlockingStub, T> request) {
+        long giveUpNanos = System.nanoTime() + limit.toNanos();
+        boolean mayHaveArrived = wasSent;
+        while (true) {
+            StatusRuntimeException last = null;
+            for (int i = 0; i < nodes.size(); i++) {
+                int index = (preferred + i) % nodes.size();
+                long leftNanos = giveUpNanos - System.nanoTime();
+                try {
+                    T answer = request.apply(CoordinatorGrpc.newBlockingStub(nodes.get(index).channel())
+                            .withDeadlineAfter(Math.max(1, leftNanos), TimeUnit.NANOSECONDS));
+                    preferred = index;
+                    patience.answered();
+                    return answer;
+                } catch (StatusRuntimeException e) {
+                    if (!isPassing(e)) {
+                        if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+                            // This node may hang: the next request begins with another one.
+                            preferred = (index + 1) % nodes.size();
+                        }
+                        throw mayHaveArrived ? problemOfResend(e) : problem(e);
+                    }
+                    mayHaveArrived |= mayHaveArrived(e);
+                    if (mayHaveArrived && !isRepeatable) {
+                        throw new NoAnswerException(true, reason(e), e);
+                    }
+                    last = e;
+                }
+            }
+            if (patience.isOver() || System.nanoTime() - giveUpNanos > 0) {
+                throw new NoAnswerException(mayHaveArrived, "no node of " + nodes + " takes requests: "
+                        + (last == null ? "" : reason(last)), last);
+            }
+            sleep();
+        }
+    }
+
+    private static void sleep() {
+        try {
+            TimeUnit.MILLISECONDS.sleep(BETWEEN_ROUNDS_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NoAnswerException(true, "interrupted while waiting for the coordinator", e);
+        }
+    }
+
+    private static @Nullable String code(StatusRuntimeException failure) {
+        Metadata trailers = failure.getTrailers();
+        return trailers == null ? null : trailers.get(CODE);
+    }
+
+    private static boolean isPassing(StatusRuntimeException failure) {
+        String code = code(failure);
+        return code == null ? failure.getStatus().getCode() == Status.Code.UNAVAILABLE : PASSING.contains(code);
+    }
+
+    /** A node that refuses has done nothing, and without a connection nothing was sent. A connection that breaks tells nothing. */
+    private static boolean mayHaveArrived(StatusRuntimeException failure) {
+        return code(failure) == null && wasConnected(failure);
+    }
+
+    static boolean wasConnected(StatusRuntimeException failure) {
+        for (Throwable cause = failure.getStatus().getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof ConnectException || cause instanceof NoRouteToHostException
+                    || cause instanceof UnknownHostException || cause instanceof SSLHandshakeException) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    static String reason(StatusRuntimeException failure) {
+        Throwable cause = failure.getStatus().getCause();
+        String said = String.valueOf(failure.getStatus().getDescription());
+        return cause == null ? said : said + " (" + cause.getMessage() + ")";
+    }
+
+    /** A node that does not admit a request says nothing about an earlier send of it. */
+    private static RuntimeException problemOfResend(StatusRuntimeException failure) {
+        RuntimeException problem = problem(failure);
+        return problem instanceof RefusedException refused && refused.transaction() == null
+                && NOT_ADMITTED.contains(refused.code())
+                        ? new NoAnswerException(true, String.valueOf(refused.getMessage()), refused)
+                        : problem;
+    }
+
+    private static RuntimeException problem(StatusRuntimeException failure) {
+        ErrorCode code = code(code(failure));
+        if (code != null) {
+            return new RefusedException(code, reason(failure), transaction(failure));
+        }
+        if (failure.getStatus().getCode() == Status.Code.UNAUTHENTICATED) {
+            return new RefusedException(ErrorCode.UNAUTHENTICATED,
+                    "the coordinator asks for another token: set holdfast.token", null);
+        }
+        if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED || "no_such_endpoint".equals(code(failure))) {
+            return new RefusedException(ErrorCode.UNSUPPORTED,
+                    "the coordinator runs a release that does not support this request: upgrade it", null);
+        }
+        return new NoAnswerException(true, reason(failure), failure);
+    }
+
+    private static @Nullable TransactionStatus transaction(StatusRuntimeException failure) {
+        Metadata trailers = failure.getTrailers();
+        byte[] encoded = trailers == null ? null : trailers.get(TRANSACTION);
+        if (encoded == null) {
+            return null;
+        }
+        try {
+            return status(io.holdfast.rpc.v1.TransactionStatus.parseFrom(encoded));
+        } catch (InvalidProtocolBufferException e) {
+            return null;
+        }
+    }
+
+    private static TransactionStatus status(io.holdfast.rpc.v1.TransactionStatus wire) {
+        return new TransactionStatus(wire.getGid(), state(wire.getState()), wire.getReason(),
+                decision(wire.getDecision()), wire.getChanged());
+    }
+
+    private static @Nullable Decision decision(io.holdfast.rpc.v1.Decision wire) {
+        return switch (wire) {
+            case DECISION_CONFIRM -> Decision.CONFIRM;
+            case DECISION_CANCEL -> Decision.CANCEL;
+            case DECISION_UNSPECIFIED, UNRECOGNIZED -> null;
+        };
+    }
+
+    private static State state(io.holdfast.rpc.v1.State wire) {
+        return State.valueOf(wire.name().substring("STATE_".length()).toUpperCase(Locale.ROOT));
+    }
+
+    @Override
+    public TransactionStatus begin(NewTransaction transaction) {
+        BeginRequest.Builder request = BeginRequest.newBuilder().setGid(transaction.gid())
+                .setMode(transaction.isSaga() ? Mode.MODE_SAGA : Mode.MODE_TCC)
+                .setDeadlineMillis(transaction.deadline().toMillis()).putAllLabels(transaction.labels())
+                .setGraph(transaction.isSaga());
+        transaction.branches().forEach(branch -> request.addBranches(branch(branch, transaction.isSaga())));
+        BeginRequest begin = request.build();
+        TransactionStatus begun = status(transaction.limit(), StreamRequest.newBuilder().setBegin(begin),
+                stub -> stub.begin(begin));
+        if (!transaction.isSaga()) {
+            heartbeats.begun(transaction.gid(), transaction.deadline());
+        }
+        return begun;
+    }
+
+    private static Branch branch(NewBranch branch, boolean isSaga) {
+        return Branch.newBuilder().setBranchId(branch.branchId())
+                .setForwardUrl(branch.address(isSaga ? Operation.ACTION : Operation.CONFIRM))
+                .setBackwardUrl(branch.address(isSaga ? Operation.COMPENSATE : Operation.CANCEL))
+                .setPayload(ByteString.copyFrom(branch.payload())).addAllAfter(branch.after()).build();
+    }
+
+    @Override
+    public TransactionStatus register(String gid, Registration registration) {
+        RegisterRequest.Builder request = RegisterRequest.newBuilder().setGid(gid)
+                .setJoined(registration.isJoined());
+        registration.branches().forEach(branch -> request.addBranches(branch(branch, false)));
+        for (Registration.Tried tried : registration.tried()) {
+            TriedBranch.Builder one = TriedBranch.newBuilder().setBranchId(tried.branchId());
+            byte[] result = tried.result();
+            if (result != null) {
+                one.setResult(ByteString.copyFrom(result));
+            }
+            request.addTried(one);
+        }
+        RegisterRequest register = request.build();
+        return status(registration.limit(), StreamRequest.newBuilder().setRegister(register),
+                stub -> stub.register(register));
+    }
+
+    @Override
+    public String bind(String gid, String branchId, String address) {
+        BindRequest bind = BindRequest.newBuilder().setGid(gid).setBranchId(branchId).setAddress(address).build();
+        try {
+            return exchange(ANSWER_LIMIT, StreamRequest.newBuilder().setBind(bind), StreamReply::getBound,
+                    stub -> stub.bind(bind)).getAddress();
+        } catch (RefusedException e) {
+            if (e.code() != ErrorCode.INVALID || e.transaction() != null) {
+                throw e;
+            }
+            // On a stream, an older server rejects an unknown request as invalid. A single call tells the two apart.
+            return ask(ANSWER_LIMIT, stub -> stub.bind(bind)).getAddress();
+        }
+    }
+
+    @Override
+    public TransactionStatus decide(String gid, Choice choice) {
+        DecideRequest.Builder request = DecideRequest.newBuilder().setGid(gid).setReason(choice.reason())
+                .setDecision(choice.decision() == Decision.CONFIRM
+                        ? io.holdfast.rpc.v1.Decision.DECISION_CONFIRM
+                        : io.holdfast.rpc.v1.Decision.DECISION_CANCEL)
+                .addAllGivenUp(choice.givenUp())
+                .setWaitMillis((int) Math.min(MAX_WAIT_MILLIS, choice.waiting().toMillis()));
+        choice.tryResults().forEach((branchId, result) -> request.addTryResults(
+                TryResult.newBuilder().setBranchId(branchId).setResult(ByteString.copyFrom(result))));
+        DecideRequest decide = request.build();
+        TransactionStatus decided = status(choice.limit().plus(choice.waiting()),
+                StreamRequest.newBuilder().setDecide(decide), stub -> stub.decide(decide));
+        heartbeats.decided(gid);
+        return decided;
+    }
+
+    private List<String> heartbeat(List<String> gids) {
+        try {
+            return ask(ANSWER_LIMIT, stub -> stub.heartbeat(HeartbeatRequest.newBuilder().addAllGids(gids).build()))
+                    .getIgnoredList();
+        } catch (NoAnswerException | RefusedException e) {
+            // The next one may arrive. Without any, the transactions are only marked for attention.
+            return List.of();
+        }
+    }
+
+    @Override
+    public @Nullable String label(String gid, String name) {
+        return ask(ANSWER_LIMIT, stub -> stub.get(GetRequest.newBuilder().setGid(gid).build())).getSummary()
+                .getLabelsMap().get(name);
+    }
+
+    @Override
+    public boolean hasBranch(String gid, String branchId) {
+        return ask(ANSWER_LIMIT, stub -> stub.get(GetRequest.newBuilder().setGid(gid).build())).getBranchesList()
+                .stream().anyMatch(branch -> branch.getBranchId().equals(branchId));
+    }
+
+    @Override
+    public Timeline timeline(String gid) {
+        TransactionSummary summary = ask(ANSWER_LIMIT, stub -> stub.get(GetRequest.newBuilder().setGid(gid).build()))
+                .getSummary();
+        return new Timeline(summary.getCreatedUnixMillis(), summary.getDecidedUnixMillis());
+    }
+
+    @Override
+    public TransactionStatus find(String gid) {
+        return summary(ask(ANSWER_LIMIT, stub -> stub.get(GetRequest.newBuilder().setGid(gid).build())).getSummary());
+    }
+
+    private static TransactionStatus summary(TransactionSummary summary) {
+        return new TransactionStatus(summary.getGid(), state(summary.getState()), summary.getReason(),
+                decision(summary.getDecision()), false);
+    }
+
+    @Override
+    public TransactionStatus await(String gid, Until until, Duration atMost) {
+        if (until == Until.FINISHED) {
+            int millis = (int) Math.min(MAX_WAIT_MILLIS, atMost.toMillis());
+            return status(ask(atMost.plus(ANSWER_LIMIT), stub -> stub.wait(
+                    WaitRequest.newBuilder().setGid(gid).setTimeoutMillis(millis).build())));
+        }
+        int usual = preferred;
+        try {
+            return ask(atMost, stub -> {
+                Iterator<TransactionSummary> states = stub.watch(WatchRequest.newBuilder().setGid(gid).build());
+                TransactionStatus state = summary(states.next());
+                while (state.state().isUndecided() && states.hasNext()) {
+                    state = summary(states.next());
+                }
+                return state;
+            });
+        } catch (NoAnswerException e) {
+            // The time is over, which says nothing about the node.
+            preferred = usual;
+            return find(gid);
+        }
+    }
+
+    @Override
+    public boolean verifyContext(String content, String signature) {
+        try {
+            return ask(VERIFY_LIMIT, stub -> stub.verifyContext(
+                    VerifyContextRequest.newBuilder().setContent(content).setSignature(signature).build())).getValid();
+        } catch (RefusedException e) {
+            if (e.code() == ErrorCode.UNSUPPORTED) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** A participant without a fence would run a repeated Try twice, so a retry is marked, and the coordinator decides. */
+    private TryReply relay(BranchRequest request) {
+        long beganNanos = System.nanoTime();
+        TryRequest.Builder wire = TryRequest.newBuilder().setGid(request.gid()).setBranchId(request.branchId())
+                .setAddress(request.address()).setPayload(ByteString.copyFrom(request.payload()));
+        try {
+            return relay(wire, request.timeout());
+        } catch (NoAnswerException lost) {
+            Duration left = request.timeout().minusNanos(System.nanoTime() - beganNanos);
+            if (!lost.mayHaveBeenDone() || left.toMillis() <= 0 || Thread.currentThread().isInterrupted()) {
+                throw lost;
+            }
+            try {
+                return relay(wire.setIsRetry(true), left);
+            } catch (NoAnswerException | RefusedException e) {
+                // Neither says anything about the first attempt. An older coordinator rejects every retry.
+                lost.addSuppressed(e);
+                throw lost;
+            }
+        }
+    }
+
+    private TryReply relay(TryRequest.Builder wire, Duration timeout) {
+        TryRequest request = wire.setTimeoutMillis((int) Math.min(MAX_WAIT_MILLIS, Math.max(1, timeout.toMillis())))
+                .build();
+        return ask(timeout.plusSeconds(1), request.getIsRetry(), false, stub -> stub.try_(request));
+    }
+
+    @Override
+    public Answer callTry(BranchRequest request) {
+        TryReply reply = relay(request);
+        switch (reply.getAnswerCase()) {
+            case DONE :
+                return new Answer.Done(reply.getDone().getAlreadyDone(),
+                        reply.getDone().hasResult() ? reply.getDone().getResult().toByteArray() : null);
+            case REFUSED :
+                return Answer.Rejected.told(reply.getRefused().getCode(), reply.getRefused().getMessage());
+            case ONGOING :
+                long millis = reply.getOngoing().getAskAgainMillis();
+                return new Answer.Ongoing(millis == 0 ? null : Duration.ofMillis(millis));
+            default :
+                return new Answer.Failed(reply.getUnknown());
+        }
+    }
+
+    @Override
+    public void pause(Duration duration) throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(duration.toNanos());
+    }
+
+    @Override
+    public void offer(Participant participant) {
+        streams.offer(participant);
+    }
+
+    @Override
+    public List<NodeStatus> nodes() {
+        return NodeProbe.ask(nodes, streams::isOpenTo);
+    }
+
+    @Override
+    public void takeCalls() {
+        streams.connect();
+    }
+
+    @Override
+    public boolean isRemote() {
+        return true;
+    }
+
+    @Override
+    public void leave() {
+        streams.leave();
+    }
+
+    @Override
+    public void close() {
+        streams.close();
+        clock.shutdownNow();
+        RequestStream open = requests;
+        if (open != null) {
+            open.close("the client is closed");
+        }
+        nodes.forEach(Node::close);
+    }
+}

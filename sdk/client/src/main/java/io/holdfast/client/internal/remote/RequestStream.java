@@ -1,0 +1,163 @@
+package io.holdfast.client.internal.remote;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import io.holdfast.rpc.v1.ClientFrame;
+import io.holdfast.rpc.v1.CoordinatorGrpc;
+import io.holdfast.rpc.v1.Ping;
+import io.holdfast.rpc.v1.ServerFrame;
+import io.holdfast.rpc.v1.StreamReply;
+import io.holdfast.rpc.v1.StreamRequest;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries the requests of all threads to one node. Requests that are there at the same time share a frame: the thread that finds nobody
+ * sending sends for all. After its end the stream answers nothing. Thread-safe.
+ */
+final class RequestStream {
+
+    private static final int MOST_PER_FRAME = 1_000;
+    private static final int MOST_BYTES = 1 << 20;
+    private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    private final Node node;
+    private final Queue<StreamRequest> unsent = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isSending = new AtomicBoolean();
+    private final Map<Long, CompletableFuture<StreamReply>> waiting = new ConcurrentHashMap<>();
+    private final AtomicLong ids = new AtomicLong();
+    private final Answers answers = new Answers();
+    private volatile @Nullable Throwable end;
+    private volatile long heardNanos = System.nanoTime();
+
+    RequestStream(Node node) {
+        this.node = node;
+        // Answers only wake threads, so the thread of the connection can do it.
+        CoordinatorGrpc.newStub(node.channel()).withExecutor(Runnable::run).connect(answers);
+    }
+
+    boolean hasEnded() {
+        return end != null;
+    }
+
+    /** Whether requests without an answer may have reached the node. */
+    boolean mayHaveSent() {
+        return !(end instanceof StatusRuntimeException failure) || RemoteLink.wasConnected(failure);
+    }
+
+    /** Returns null if the stream has ended or the time is over: the request may have been carried out then. */
+    @Nullable
+    StreamReply ask(StreamRequest.Builder request, Duration limit) throws InterruptedException {
+        long id = ids.incrementAndGet();
+        CompletableFuture<StreamReply> answer = new CompletableFuture<>();
+        waiting.put(id, answer);
+        try {
+            if (hasEnded()) {
+                return null;
+            }
+            unsent.add(request.setRequestId(id).build());
+            send();
+            return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            return null;
+        } finally {
+            waiting.remove(id);
+        }
+    }
+
+    private void send() {
+        while (!unsent.isEmpty() && isSending.compareAndSet(false, true)) {
+            try {
+                answers.to().onNext(nextFrame());
+            } catch (IllegalStateException e) {
+                // The stream has ended; the observer gets the reason.
+                return;
+            } finally {
+                isSending.set(false);
+            }
+        }
+    }
+
+    private ClientFrame nextFrame() {
+        ClientFrame.Builder frame = ClientFrame.newBuilder();
+        long bytes = 0;
+        while (frame.getRequestsCount() < MOST_PER_FRAME && bytes < MOST_BYTES) {
+            StreamRequest next = unsent.poll();
+            if (next == null) {
+                break;
+            }
+            bytes += next.getSerializedSize();
+            frame.addRequests(next);
+        }
+        return frame.build();
+    }
+
+    Node node() {
+        return node;
+    }
+
+    /** Asks the node whether it still hears, if requests wait. Called each second. Returns false if it has been silent for too long. */
+    boolean check() {
+        if (waiting.isEmpty() || hasEnded()) {
+            heardNanos = System.nanoTime();
+        } else if (System.nanoTime() - heardNanos > SILENT_NANOS) {
+            return false;
+        } else {
+            unsent.add(StreamRequest.newBuilder().setRequestId(ids.incrementAndGet()).setPing(Ping.getDefaultInstance())
+                    .build());
+            send();
+        }
+        return true;
+    }
+
+    void close(String why) {
+        answers.to().cancel(why, null);
+    }
+
+    private final class Answers implements ClientResponseObserver<ClientFrame, ServerFrame> {
+        private @Nullable ClientCallStreamObserver<ClientFrame> to;
+
+        ClientCallStreamObserver<ClientFrame> to() {
+            return Objects.requireNonNull(to);
+        }
+
+        @Override
+        public void beforeStart(ClientCallStreamObserver<ClientFrame> stream) {
+            to = stream;
+        }
+
+        @Override
+        public void onNext(ServerFrame frame) {
+            heardNanos = System.nanoTime();
+            for (StreamReply reply : frame.getRepliesList()) {
+                CompletableFuture<StreamReply> answer = waiting.get(reply.getRequestId());
+                if (answer != null) {
+                    answer.complete(reply);
+                }
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            end = failure;
+            waiting.values().forEach(answer -> answer.completeExceptionally(failure));
+        }
+
+        @Override
+        public void onCompleted() {
+            onError(new IllegalStateException("the node has ended the stream"));
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.holdfast.client.internal.workflow;
+
+import io.holdfast.client.internal.payload.Payloads;
+import java.lang.invoke.MethodType;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the result of the step with this name to and from its stored text. */
+record StepResults<T extends @Nullable Object>(String name, Class<T> type) {
+
+    /** Begins the line before the JSON, which would fit other types too: 1050 cents would be read as a decimal amount. */
+    private static final String TYPE = ":";
+
+    /** A result that a later run could not restore is refused in this one. */
+    String write(T result) {
+        try {
+            String json = result == null && type != Void.class
+                    ? "null"
+                    : new String(Payloads.snapshot(result, type).json(), StandardCharsets.UTF_8);
+            // No text at all means a step without a result.
+            return json.isEmpty() ? json : typeLine() + json;
+        } catch (IllegalArgumentException e) {
+            throw unreadable(e);
+        }
+    }
+
+    @SuppressWarnings({"unchecked", "NullAway"}) // a step that returns null has a type that allows it
+    T read(String result) {
+        if (type != Void.class && StepInputs.hadNoResult(result)) {
+            throw new IllegalStateException(
+                    "step \"" + name + "\" had no result when it ran, and has one in this code. It"
+                            + " waits for an instance with the former code. Give a changed workflow another branch");
+        }
+        String text = StepInputs.json(result);
+        int jsonAt = text.startsWith(TYPE) ? text.indexOf('\n') + 1 : 0;
+        if (jsonAt > 0 && type != Void.class && !text.startsWith(typeLine())) {
+            throw new IllegalStateException("step \"" + name + "\" had a result of the type "
+                    + text.substring(TYPE.length(), jsonAt).strip() + " when it ran, and has another in this code. It"
+                    + " waits for an instance with the former code. Give a changed workflow another branch");
+        }
+        try {
+            return (T) Payloads.read(text.substring(jsonAt).getBytes(StandardCharsets.UTF_8), Payloads.type(type));
+        } catch (IllegalArgumentException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private String typeLine() {
+        return TYPE + MethodType.methodType(type).wrap().returnType().getSimpleName() + "\n";
+    }
+
+    private IllegalStateException unreadable(IllegalArgumentException cause) {
+        return new IllegalStateException("the result of step \"" + name + "\" cannot be read: " + cause.getMessage()
+                + (type.getTypeParameters().length > 0 ? ". Wrap a generic type in a record" : ""),
+                cause);
+    }
+}

@@ -1,0 +1,280 @@
+package io.holdfast.client.internal.payload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.holdfast.api.Action;
+import io.holdfast.api.Branch;
+import io.holdfast.api.Compensate;
+import io.holdfast.client.internal.caller.Capture;
+import io.holdfast.client.internal.caller.Selection;
+import io.holdfast.client.internal.caller.StandIn;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.sql.Timestamp;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Date;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** A payload arrives as it was at the call, or is refused by the name of a field. */
+class PayloadSnapshotTest {
+
+    record Ignored(int amount, @JsonIgnore int margin) {}
+
+    record ReadOnly(int amount, @JsonProperty(access = JsonProperty.Access.READ_ONLY) int fee) {}
+
+    record Basket(List<Ignored> lines) {}
+
+    record Untyped(Map<String, Object> values) {}
+
+    record Supported(BigDecimal price, BigDecimal round, Set<Ignored> set, Map<String, List<Long>> map,
+            Optional<String> note, Instant at, ZonedDateTime utc, Duration time, double ratio) {}
+
+    static class Payment {
+        public int amount = 1;
+    }
+
+    static final class CardPayment extends Payment {
+        public int fee = 2;
+    }
+
+    record Order(Payment payment) {}
+
+    static final class WithoutSetter {
+        private int cents;
+
+        public int getAmount() {
+            return cents;
+        }
+    }
+
+    static final class WithoutCreator {
+        public final int amount;
+
+        WithoutCreator(int euros, int cents) {
+            amount = euros * 100 + cents;
+        }
+    }
+
+    @Branch("mail")
+    interface Mail {
+        @Action
+        void send(List<String> lines);
+
+        @Compensate
+        void retract(List<String> lines);
+    }
+
+    private static void assertRefused(Object value, Class<?> declared, String message) {
+        assertThatIllegalArgumentException().isThrownBy(() -> Payloads.snapshot(value, declared))
+                .withMessageContaining(message);
+    }
+
+    /** As Kotlin compiles {@code private var total by Delegates.observable(0)}. */
+    static final class Cart {
+        private final int[] total$delegate = {0};
+        public int lines;
+
+        @SuppressWarnings("UnusedMethod")
+        private int getTotal() {
+            return total$delegate[0];
+        }
+    }
+
+    @Test
+    void aDelegatedPropertyIsComparedToo() {
+        Cart cart = new Cart();
+        cart.total$delegate[0] = 10;
+        assertRefused(cart, Cart.class, "Cart.total is lost");
+    }
+
+    static final class Lines extends ArrayList<Integer> {
+        public int discount;
+    }
+
+    @Test
+    void aFieldOfASubclassOfAListIsNotDropped() {
+        Lines lines = new Lines();
+        lines.add(100);
+        assertThat(Payloads.snapshot(lines, Lines.class).value()).isEqualTo(List.of(100));
+        lines.discount = 30;
+        assertRefused(lines, Lines.class, "Lines.discount");
+    }
+
+    static final class Delegating extends AbstractList<Integer> {
+        public int discount = 0;
+        private final List<Integer> items = new ArrayList<>();
+
+        @Override
+        public void add(int index, Integer item) {
+            items.add(index, item);
+        }
+
+        @Override
+        public Integer get(int index) {
+            return items.get(index);
+        }
+
+        @Override
+        public int size() {
+            return items.size();
+        }
+    }
+
+    @Test
+    void neitherIsOneOfAListThatDelegates() {
+        Delegating lines = new Delegating();
+        lines.add(100);
+        assertThat(Payloads.snapshot(lines, Delegating.class).value()).isEqualTo(List.of(100));
+        lines.discount = 30;
+        assertRefused(lines, Delegating.class, "Delegating.discount");
+    }
+
+    record Wallets(Set<String> names) {}
+
+    record Ranked(SortedSet<String> names) {}
+
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    record Refund(List<Long> lines) {}
+
+    @Test
+    void aSetKeepsItsOrder() {
+        Wallets wallets = new Wallets(new LinkedHashSet<>(List.of("z", "a", "m")));
+        assertThat(Payloads.snapshot(wallets, Wallets.class).value()).hasToString(wallets.toString());
+        SortedSet<String> reversed = new TreeSet<>(Comparator.<String>reverseOrder());
+        reversed.addAll(wallets.names());
+        assertRefused(new Ranked(reversed), Ranked.class, "Ranked.names[0]");
+    }
+
+    @Test
+    void anEmptyListDoesNotArriveAsNull() {
+        assertThat(Payloads.snapshot(new Refund(List.of()), Refund.class).value()).isEqualTo(new Refund(List.of()));
+    }
+
+    @Test
+    void aFieldThatIsLostIsNamed() {
+        assertRefused(new Ignored(30, 2), Ignored.class, "Ignored.margin");
+        assertRefused(new ReadOnly(30, 5), ReadOnly.class, "ReadOnly.fee");
+        assertRefused(new Basket(List.of(new Ignored(1, 0), new Ignored(1, 2))), Basket.class,
+                "Basket.lines[1].margin");
+        WithoutSetter hidden = new WithoutSetter();
+        hidden.cents = 5;
+        assertRefused(hidden, WithoutSetter.class, "WithoutSetter.cents");
+        assertRefused(new WithoutCreator(1, 2), WithoutCreator.class, "amount");
+    }
+
+    @Test
+    void aValueThatChangesItsTypeIsRefused() {
+        assertRefused(new CardPayment(), Payment.class, "CardPayment");
+        assertRefused(new Order(new CardPayment()), Order.class, "Order.payment");
+        assertRefused(new Untyped(Map.of("price", new BigDecimal("4.50"))), Untyped.class, "values[price]");
+        assertRefused(new Untyped(Map.of("cents", 450L)), Untyped.class, "values[cents]");
+    }
+
+    @Test
+    void supportedValuesSurviveInTheStoredFormat() {
+        Supported value = new Supported(new BigDecimal("4.50"), new BigDecimal("1E+3"),
+                Set.of(new Ignored(1, 0), new Ignored(2, 0)), Map.of("a", List.of(1L)), Optional.empty(),
+                Instant.parse("2026-12-24T00:30:00.123456789Z"), ZonedDateTime.parse("2026-12-24T00:30:00Z"),
+                Duration.ofNanos(5), Double.NaN);
+
+        Payloads.Snapshot snapshot = Payloads.snapshot(value, Supported.class);
+
+        assertThat(snapshot.value()).isEqualTo(value);
+        assertThat(snapshot.json()).isEqualTo(Payloads.write(value));
+    }
+
+    record Stamped(Timestamp exact, Date declaredAsDate, Timestamp inMillis) {}
+
+    @Test
+    void aTimestampKeepsItsMicroseconds() {
+        Timestamp exact = Timestamp.from(Instant.parse("2026-12-24T00:30:57.585868Z"));
+        Stamped value = new Stamped(exact, exact, Timestamp.from(Instant.parse("2026-12-24T00:30:57.585Z")));
+
+        byte[] json = Payloads.snapshot(value, Stamped.class).json();
+
+        assertThat(Payloads.read(json, Payloads.type(Stamped.class))).isEqualTo(value);
+        assertThat(json).asString(StandardCharsets.UTF_8).contains("\"inMillis\":\"2026-12-24T00:30:57.585Z\"");
+    }
+
+    @Test
+    void aNewFieldWithoutAValueIsNoOtherContent() {
+        assertThat(Payloads.canonical("[{\"id\":1,\"note\":null},null]".getBytes(StandardCharsets.UTF_8)))
+                .asString(StandardCharsets.UTF_8).isEqualTo("[{\"id\":1},null]");
+    }
+
+    @Test
+    void aPlanKeepsTheValueOfTheCall() {
+        List<String> lines = new ArrayList<>(List.of("pay ann"));
+        Capture.Call call = Capture.of(() -> StandIn.of(Mail.class).send(lines), contract -> Selection.NONE);
+        lines.clear();
+
+        assertThat(call.input()).isEqualTo(List.of("pay ann"));
+        assertThat(call.payload().json()).asString(StandardCharsets.UTF_8).isEqualTo("[\"pay ann\"]");
+    }
+
+    @Test
+    void theCanonicalFormIgnoresTheOrderOfKeys() {
+        assertThat(Payloads.canonical("{\"b\":1.50,\"a\":{\"d\":1,\"c\":2}}".getBytes(StandardCharsets.UTF_8)))
+                .asString(StandardCharsets.UTF_8).isEqualTo("{\"a\":{\"c\":2,\"d\":1},\"b\":1.50}");
+    }
+
+    record Prices(Map<String, Integer> byName, Set<String> codes) {}
+
+    @Test
+    void aMapOrSetThatIgnoresCaseIsRefused() {
+        Map<String, Integer> row = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        row.put("couponoff", 30);
+        Set<String> codes = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        codes.add("SAVE");
+
+        assertThatThrownBy(() -> Payloads.snapshot(new Prices(row, Set.of()), Prices.class))
+                .hasMessageContaining("Prices.byName ignores the case of its keys");
+        assertThatThrownBy(() -> Payloads.snapshot(new Prices(Map.of(), codes), Prices.class))
+                .hasMessageContaining("Prices.codes ignores the case of its keys");
+        Prices bothCases = new Prices(Map.of("a", 1, "A", 2), Set.of("b", "B"));
+        assertThat(Payloads.snapshot(bothCases, Prices.class).value()).isEqualTo(bothCases);
+    }
+
+    static final class WithTransientFields {
+        public int amount = 2;
+        private final transient List<Integer> items = new ArrayList<>();
+        private transient int doubled;
+
+        public List<Integer> getItems() {
+            return List.copyOf(items);
+        }
+
+        public int getDoubled() {
+            doubled = doubled == 0 ? 2 * amount : doubled;
+            return doubled;
+        }
+    }
+
+    @Test
+    void aTransientFieldWithAGetterHasToArriveOrBeDerived() {
+        WithTransientFields order = new WithTransientFields();
+        assertThat(Payloads.snapshot(order, WithTransientFields.class).value()).hasFieldOrPropertyWithValue("doubled",
+                4);
+        order.items.add(3);
+        assertThatThrownBy(() -> Payloads.snapshot(order, WithTransientFields.class))
+                .hasMessageContaining(".items is lost");
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.holdfast.client.internal.remote;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.holdfast.client.remote;
-
-import org.jspecify.annotations.NullMarked;

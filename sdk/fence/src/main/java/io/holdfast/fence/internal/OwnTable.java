@@ -1,0 +1,47 @@
+package io.holdfast.fence.internal;
+
+import io.holdfast.fence.BranchCall;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A table of a fence. All methods work in the transaction of the given connection. Immutable. */
+public interface OwnTable {
+
+    /** The name of the table. */
+    String table();
+
+    /** The statements that create the table if it does not exist, in this order. */
+    List<String> createSql();
+
+    /**
+     * A branch that has finished in this table.
+     *
+     * @param state        as stored; with {@code beforeMillis} it keeps a row that has changed since from being deleted
+     * @param beforeMillis the row was last changed before this time
+     */
+    record Expired(String gid, String branchId, String state, long beforeMillis) {
+
+        /** All instances delete in this order, so that they wait for each other instead of deadlocking. */
+        static final Comparator<Expired> BY_KEY = Comparator.comparing(Expired::gid).thenComparing(Expired::branchId);
+    }
+
+    /** Up to {@code limit} branches that have finished and have not changed for so long. Their transactions may still be open. */
+    List<Expired> expired(Connection connection, Duration keep, int limit) throws SQLException;
+
+    /** Deletes the rows of branches, each by its key; returns the number of branches. */
+    int delete(Connection connection, List<Expired> branches) throws SQLException;
+
+    /** Whether a call of this branch has committed a row. */
+    boolean hasRow(Connection connection, BranchCall call) throws SQLException;
+
+    /** The random id of this table; null if it has none yet. */
+    @Nullable
+    String findId(Connection connection) throws SQLException;
+
+    /** @throws SQLException of {@link SqlErrors#isDuplicate} if the table has an id */
+    void insertId(Connection connection, String id) throws SQLException;
+}

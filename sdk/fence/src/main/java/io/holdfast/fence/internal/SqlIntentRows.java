@@ -1,0 +1,90 @@
+package io.holdfast.fence.internal;
+
+import static io.holdfast.fence.internal.BranchState.TRYING;
+
+import io.holdfast.api.Operation;
+import io.holdfast.fence.BranchCall;
+import io.holdfast.fence.Delivery;
+import io.holdfast.fence.Transactions;
+import io.holdfast.fence.internal.routing.Routed;
+import io.holdfast.fence.internal.routing.Routes;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Rows in a {@link FenceTable}; each step is a transaction. Thread-safe. */
+public final class SqlIntentRows extends InDatabase<FenceTable> implements IntentRows, Routed {
+    /** An existing row takes a second attempt, also for a Try that begins just before its deadline. */
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
+
+    private final Transactions transactions;
+
+    public SqlIntentRows(FenceDatabase<FenceTable> database, Transactions transactions) {
+        super(database);
+        this.transactions = transactions;
+    }
+
+    @Override
+    public Found begin(Delivery delivery, Map<String, String> next, Duration runs) throws Exception {
+        FenceTable table = database.rows();
+        BranchCall call = delivery.call();
+        return transaction(delivery, (connection, met) -> {
+            @Nullable
+            BranchState found = table.enter(connection, call, met, System.currentTimeMillis());
+            String state = found == null ? "" : found.column();
+            if (found == TRYING) {
+                long leftMillis = table.leftMillis(connection, call);
+                if (leftMillis > 0) {
+                    return new Found(state, Duration.ofMillis(leftMillis));
+                }
+            }
+            if (call.operation() == Operation.CONFIRM && found == BranchState.TRIED) {
+                table.markIntentToConfirm(connection, call);
+            }
+            String column = next.get(state);
+            if (column != null) {
+                // A new row has the state that a fence with a transaction gives it.
+                BranchState present = found == null
+                        ? Objects.requireNonNull(Transition.of(call.operation(), null).next())
+                        : found;
+                BranchState to = BranchState.ofColumn(column);
+                if (to == TRYING) {
+                    table.changeIntent(connection, call, present, to, runs.toMillis());
+                } else if (to != present) {
+                    table.changeIntent(connection, call, present, to, 0);
+                }
+            }
+            return new Found(state, Duration.ZERO);
+        });
+    }
+
+    @Override
+    public String end(Delivery delivery, String from, String next) throws Exception {
+        FenceTable table = database.rows();
+        return transaction(delivery, (connection, met) -> {
+            if (table.changeIntent(connection, delivery.call(), BranchState.ofColumn(from), BranchState.ofColumn(next),
+                    0)) {
+                return from;
+            }
+            @Nullable
+            BranchState found = table.lockState(connection, delivery.call());
+            return found == null ? "" : found.column();
+        });
+    }
+
+    private <T> T transaction(Delivery delivery, Attempts.Body<T> body) throws Exception {
+        Duration timeout = delivery.timeout().compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : delivery.timeout();
+        return Attempts.run(transactions, timeout, () -> false, body);
+    }
+
+    @Override
+    public @Nullable Routes routes() {
+        return Routes.of(database, transactions);
+    }
+
+    @Override
+    public String kind() {
+        return "intent";
+    }
+}

@@ -1,0 +1,35 @@
+package io.holdfast.fence.internal;
+
+import io.holdfast.fence.Dialect;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+
+/**
+ * Makes the commit of a fence row durable where PostgreSQL has {@code synchronous_commit=off}. A crash would otherwise lose operations that the
+ * coordinator has recorded as done. A server, role or session may have that setting, so each transaction tests it, within a statement that it
+ * runs anyway.
+ */
+public final class SynchronousCommit {
+
+    /** Raises the setting for the current transaction. It does not make the commit wait for a standby. */
+    static final String EXPRESSION = "case when current_setting('synchronous_commit') = 'off'"
+            + " then set_config('synchronous_commit', 'local', true) else '' end";
+
+    private SynchronousCommit() {
+    }
+
+    /** A suffix for the where clause of an update. It is true for every row. */
+    public static String condition(Dialect dialect) {
+        return dialect == Dialect.POSTGRESQL ? " and " + EXPRESSION + " <> 'off'" : "";
+    }
+
+    /** For a transaction without such an update. */
+    static void enforce(Connection transaction, Dialect dialect) throws SQLException {
+        if (dialect == Dialect.POSTGRESQL) {
+            try (Statement statement = transaction.createStatement()) {
+                statement.execute("select " + EXPRESSION);
+            }
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package io.holdfast.fence.internal.routing;
+
+import io.holdfast.fence.internal.ShardedConnections;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** Where a connection leads, as this process and thread reach it. The shard is empty unless a hint selects one. */
+record Location(String url, String catalog, String schema, String shard) {
+
+    static Location of(Connection connection) throws SQLException {
+        // ShardingSphere reports the URL of a random shard.
+        String url = ShardedConnections.isSharded(connection)
+                ? ""
+                : String.valueOf(connection.getMetaData().getURL());
+        return new Location(url, String.valueOf(connection.getCatalog()), String.valueOf(connection.getSchema()),
+                ShardedConnections.hintedShard(connection));
+    }
+}

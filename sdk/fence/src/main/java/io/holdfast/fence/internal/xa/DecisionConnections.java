@@ -1,0 +1,109 @@
+package io.holdfast.fence.internal.xa;
+
+import io.holdfast.fence.FenceResult;
+import io.holdfast.fence.internal.FenceDatabase;
+import io.holdfast.fence.internal.HikariAccess;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.Set;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides the connection that ends a prepared transaction. It must not wait for the pool: every connection of the pool may belong to a
+ * statement that waits for the locks of that transaction. Created for one call, on its thread, because a data source may route by thread.
+ */
+public final class DecisionConnections {
+    private final DataSource source;
+    private final @Nullable HikariAccess hikari;
+
+    public DecisionConnections(DataSource source) {
+        this.source = source;
+        this.hikari = HikariAccess.behind(source);
+    }
+
+    public @Nullable HikariAccess hikari() {
+        return hikari;
+    }
+
+    /** Whether a Try has to leave its connection to {@link RetainedConnection}. */
+    boolean needsRetained() throws SQLException {
+        return hikari == null || !hikari.isDirect() && hikari.size() > 1;
+    }
+
+    /**
+     * @param end    commits or rolls back, and tells whether it has found the transaction. Harmless in another database
+     * @param verify reads or writes the fence row, and so needs the database of the branch
+     */
+    FenceResult decide(Xid xid, FenceDatabase.Use<Boolean> end, Verification verify) throws SQLException {
+        FenceDatabase.Use<FenceResult> both = connection -> verify.with(connection, end.with(connection));
+        Optional<FenceResult> result = onRetained(xid, both);
+        if (result.isPresent()) {
+            return result.get();
+        }
+        if (hikari == null) {
+            return autoCommitting(source.getConnection(), both);
+        }
+        if (hikari.isDirect()) {
+            return autoCommitting(hikari.connectNow(), both);
+        }
+        // This releases the locks, and with them the pool.
+        boolean wasPrepared = withoutPool(xid, end);
+        return autoCommitting(source.getConnection(),
+                connection -> verify.with(connection, wasPrepared || end.with(connection)));
+    }
+
+    /** Returns false if no connection is available at once. It may lead to another database than that of the branch. */
+    boolean withoutPool(Xid xid, FenceDatabase.Use<Boolean> end) throws SQLException {
+        Optional<RetainedConnection> retained = RetainedConnection.of(source, xid::equals);
+        return retained.isPresent()
+                ? retained.get().use(end).orElse(false)
+                : hikari != null && autoCommitting(hikari.connectNow(), end);
+    }
+
+    interface Verification {
+        FenceResult with(Connection connection, boolean wasPrepared) throws SQLException;
+    }
+
+    private Optional<FenceResult> onRetained(Xid xid, FenceDatabase.Use<FenceResult> use) throws SQLException {
+        RetainedConnection retained = RetainedConnection.of(source, xid::equals).orElse(null);
+        if (retained == null) {
+            return Optional.empty();
+        }
+        try {
+            Optional<FenceResult> result = retained.use(use);
+            retained.forget(Set.of(xid));
+            return result;
+        } catch (SQLException e) {
+            // The retry takes another connection.
+            retained.forget(Set.of(xid));
+            throw e;
+        }
+    }
+
+    /** Runs queries, from any thread, on the server where a sibling of this branch is prepared. */
+    boolean inspect(Xid xid, FenceDatabase.Use<Boolean> use) throws SQLException {
+        if (hikari != null) {
+            return autoCommitting(hikari.connectNow(), use);
+        }
+        Optional<RetainedConnection> retained = RetainedConnection.of(source, xid::isSiblingOf);
+        return retained.isPresent()
+                ? retained.get().use(use).orElse(false)
+                : autoCommitting(source.getConnection(), use);
+    }
+
+    private static <T> T autoCommitting(Connection connection, FenceDatabase.Use<T> use) throws SQLException {
+        try (connection) {
+            if (connection.getAutoCommit()) {
+                return use.with(connection);
+            }
+            connection.setAutoCommit(true);
+            try {
+                return use.with(connection);
+            } finally {
+                connection.setAutoCommit(false);
+            }
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.holdfast.fence.internal.xa;
+
+import io.holdfast.api.OngoingException;
+import io.holdfast.api.Operation;
+import io.holdfast.fence.BranchCall;
+import io.holdfast.fence.FenceResult;
+import io.holdfast.fence.internal.BranchState;
+import io.holdfast.fence.internal.CommitVerification;
+import io.holdfast.fence.internal.FenceTable;
+import io.holdfast.fence.internal.SqlErrors;
+import io.holdfast.fence.internal.TimedConnection;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/**
+ * One Confirm or Cancel of an XA branch. Its result is read from the fence row, never from the database's reply to the commit or rollback.
+ * It does not wait for a running Try, which may itself wait for a lock: it asks the coordinator to retry.
+ */
+public record XaDecision(XaDatabase xa, Xid xid, FenceTable rows, BranchCall call) {
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+    /** For the row of a Cancel, which only a Try that has just begun or a lost transaction can have locked. */
+    private static final Duration LOCK_WAIT = Duration.ofSeconds(1);
+
+    public FenceResult apply(DecisionConnections connections) throws SQLException {
+        return connections.decide(xid, this::end, this::verify);
+    }
+
+    private FenceResult verify(Connection connection, boolean wasPrepared) throws SQLException {
+        FenceResult result = call.operation() == Operation.CONFIRM
+                ? verifyCommit(connection, wasPrepared)
+                : verifyRollback(connection, wasPrepared);
+        if ((!wasPrepared || call.operation() == Operation.CANCEL) && result.isSuccess()) {
+            // Without a timeout: PostgreSQL reports success if one interrupts the wait for its standby.
+            rows.rewrite(connection, call);
+        }
+        return result;
+    }
+
+    /** Ends the transaction if that is possible without the pool, and verifies nothing. */
+    public void releaseLocks(DecisionConnections connections) throws SQLException {
+        connections.withoutPool(xid, this::end);
+    }
+
+    /** Returns whether the transaction was prepared. */
+    private boolean end(Connection connection) throws SQLException {
+        if (!isPrepared(connection)) {
+            return false;
+        }
+        if (!xa.isDetached(connection, xid)) {
+            throw new OngoingException(RETRY_DELAY);
+        }
+        if (call.operation() == Operation.CONFIRM) {
+            xa.commit(connection, xid);
+        } else {
+            xa.rollBack(connection, xid);
+        }
+        return true;
+    }
+
+    private boolean isPrepared(Connection connection) throws SQLException {
+        return xa.prepared(connection).contains(xid);
+    }
+
+    private FenceResult verifyCommit(Connection connection, boolean wasPrepared) throws SQLException {
+        BranchState found = rows.committedState(connection, call);
+        if (found == null) {
+            if (wasPrepared) {
+                throw notEnded(connection);
+            }
+            return FenceResult.NOT_TRIED;
+        }
+        if (found != BranchState.CONFIRMED) {
+            return FenceResult.CONFLICT;
+        }
+        return wasPrepared ? FenceResult.RAN : FenceResult.ALREADY_DONE;
+    }
+
+    private FenceResult verifyRollback(Connection connection, boolean wasPrepared) throws SQLException {
+        BranchState found = rows.committedState(connection, call);
+        if (found == null) {
+            found = writeCancelled(connection, wasPrepared);
+        }
+        return switch (found) {
+            case CANCELLED, NEVER_TRIED -> wasPrepared
+                    ? FenceResult.RAN
+                    : found == BranchState.CANCELLED ? FenceResult.ALREADY_DONE : FenceResult.EMPTY;
+            case RUNNING -> throw CommitVerification.partiallyCommitted(call, rows.table());
+            default -> FenceResult.CONFLICT;
+        };
+    }
+
+    /** The insert succeeds only if no transaction of a Try holds the row, so it proves the rollback. Returns the state of the row. */
+    private BranchState writeCancelled(Connection connection, boolean wasPrepared) throws SQLException {
+        if (!wasPrepared && xa.isClaimed(connection, xid)) {
+            throw new OngoingException(RETRY_DELAY);
+        }
+        BranchState next = wasPrepared ? BranchState.CANCELLED : BranchState.NEVER_TRIED;
+        try {
+            BranchState found = rows.insertOrLock(
+                    TimedConnection.of(connection, System.nanoTime() + LOCK_WAIT.toNanos()), call, next,
+                    System.currentTimeMillis());
+            return found == null ? next : found;
+        } catch (SQLException e) {
+            if (!SqlErrors.isTimeout(e) && !SqlErrors.isRetryable(e)) {
+                throw e;
+            }
+            if (!SqlErrors.isTimeout(e) || xa.isClaimed(connection, xid) || !wasPrepared && isPrepared(connection)) {
+                throw new OngoingException(RETRY_DELAY);
+            }
+            SQLException failure = notEnded(connection);
+            failure.addSuppressed(e);
+            throw failure;
+        }
+    }
+
+    private SQLException notEnded(Connection connection) throws SQLException {
+        return new SQLException("the database has not ended the transaction of " + call + ": " + (isPrepared(connection)
+                ? "another session still owns it. If this persists, kill the session of the host that prepared it"
+                : "it is not listed as prepared, and its row in " + rows.table()
+                        + " is not committed. If this persists,"
+                        + " look for its session or restart the database server, which lists it again")
+                + " (docs/guides/xa.md#in-doubt-transactions)");
+    }
+}
