@@ -61,18 +61,17 @@ public final class ResultTable {
         if (!results.isEmpty()) {
             Machine machine = results.getFirst().conditions().machine();
             text.append(
-                    String.format(Locale.ROOT, "Taken on %s: %d processors, %,d MiB, %s, Java %s.%n%n", LocalDate.now(),
+                    String.format(Locale.ROOT, "Measured on %s: %d CPUs, %,d MiB, %s, Java %s.%n%n", LocalDate.now(),
                             machine.processors(), machine.memoryBytes() >> 20, machine.fileSystem(), machine.java()));
         }
-        text.append("| | floor | Holdfast | ratio | goal | p50 us | p99 us | CPU us | sync p50/p99 us | load |\n");
-        text.append("|---|---|---|---|---|---|---|---|---|---|\n");
+        text.append("| Benchmark | Baseline | Holdfast | Ratio | p50 (us) | p99 (us) | CPU (us) | Sync p50/p99 (us) | Load |\n");
+        text.append("|---|---|---|---|---|---|---|---|---|\n");
         for (BenchResult result : results) {
-            Goal goal = result.goal();
             Conditions under = result.conditions();
             text.append(String.format(Locale.ROOT,
-                    "| `%s` | %s | %s | %.2f | %s | %s | %s | %s | %.0f / %.0f | %.1f to %.1f |%n", result.name(),
+                    "| `%s` | %s | %s | %.2f | %s | %s | %s | %.0f / %.0f | %.1f to %.1f |%n", result.name(),
                     result.floor().shown(), result.product().shown(), result.ratio(),
-                    goal == null ? "" : goal.text() + (goal.reached() ? ": yes" : ": **no**"), cell(result, "p50_us"),
+                    cell(result, "p50_us"),
                     cell(result, "p99_us"), cell(result, "cpu_us"), under.sync().p50Micros(), under.sync().p99Micros(),
                     under.loadStart(), under.loadEnd()));
         }
