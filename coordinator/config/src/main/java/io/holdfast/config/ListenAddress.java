@@ -30,12 +30,12 @@ public final class ListenAddress {
         InetAddress address = resolve(setting, listen);
         if (!address.isLoopbackAddress()) {
             if (token == null) {
-                throw ConfigException.of(setting, listen, "a loopback address as long as no token is configured"
+                throw ConfigException.of(setting, listen, "a loopback address, unless a token is configured"
                         + " (token, tokenFile or the environment variable HOLDFAST_TOKEN)");
             }
             if (!isEncrypted) {
-                throw ConfigException.of(setting, listen, "a loopback address as long as TLS is not configured"
-                        + " (tls.certificate and tls.key), unless --insecure says that something else encrypts");
+                throw ConfigException.of(setting, listen, "a loopback address, unless TLS is configured"
+                        + " (tls.certificate and tls.key) or --insecure is set because traffic is encrypted externally");
             }
         }
         return address;

@@ -54,7 +54,7 @@ public final class YamlText {
                     continue;
                 }
                 if (only != null) {
-                    throw at(document, "a second document begins here (after ---); allowed: one");
+                    throw at(document, "a second document begins here (after ---); allowed: one YAML document");
                 }
                 only = document;
             }
@@ -64,7 +64,7 @@ public final class YamlText {
             // Such a character hides the end of a key, and YAML reports the error some lines later.
             String invisible = TextFile.invisibleIn(String.join("\n", text.lines().limit(line + 1L).toList()));
             throw new ConfigException(name + " line " + (line + 1) + " is not valid YAML: " + e.getProblem()
-                    + (invisible.isEmpty() ? "" : "; above it is an invisible character (" + invisible + ")"));
+                    + (invisible.isEmpty() ? "" : "; an invisible character (" + invisible + ") precedes the error"));
         } catch (YAMLException e) {
             throw new ConfigException(name + " is not valid YAML: " + e.getMessage());
         }

@@ -36,12 +36,12 @@ public final class TextFile {
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(MAX_BYTES + 1);
         } catch (NoSuchFileException e) {
-            throw new IOException("there is no such file", e);
+            throw new IOException("no such file", e);
         } catch (AccessDeniedException e) {
-            throw new IOException("this user may not read it", e);
+            throw new IOException("permission denied", e);
         }
         if (bytes.length > MAX_BYTES) {
-            throw new IOException("it is larger than " + MAX_BYTES + " bytes");
+            throw new IOException("the file is larger than " + MAX_BYTES + " bytes");
         }
         return decode(bytes);
     }
@@ -68,7 +68,7 @@ public final class TextFile {
         text.flip();
         if (result.isError()) {
             long line = 1 + text.chars().filter(c -> c == '\n').count();
-            throw new IOException("line " + line + " is not " + charset + ": save the file as UTF-8");
+            throw new IOException("line " + line + " is not valid " + charset + ": save the file as UTF-8");
         }
         return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK
                 ? text.subSequence(1, text.length()).toString()

@@ -82,7 +82,7 @@ public final class FileLog implements Log {
         try (Disk.Lock lock = disk.lock()) {
             SegmentSet segments = new SegmentSet(disk, options, random, null);
             segments.open();
-            Check.that(segments.isNew(), "there is a log in %s", disk.directory());
+            Check.that(segments.isNew(), "a log exists in %s", disk.directory());
             try {
                 segments.start(1, sequence + 1);
             } finally {
@@ -98,14 +98,14 @@ public final class FileLog implements Log {
      */
     @Override
     public long recover(long after, EntryVisitor visitor) throws StorageException {
-        Check.that(state == State.NEW, "recover is called once, first");
+        Check.that(state == State.NEW, "recover must be called exactly once, before any other method");
         state = State.FAILED;
         failure = "recovery did not succeed";
         lock = disk.lock();
         segments.open();
         if (segments.inUse().isEmpty()) {
             if (after > 0) {
-                throw Damage.in(disk, "it holds no entries, but the store holds the effects of entries up to " + after
+                throw Damage.in(disk, "it contains no entries, but the store has applied entries up to " + after
                         + segments.blankFiles());
             }
             segments.start(nextFrame, lastSequence + 1);
@@ -138,15 +138,15 @@ public final class FileLog implements Log {
         Check.that(sequence == lastSequence + 1, "sequence=%s follows %s", sequence, lastSequence);
         if (payload.remaining() > maxEntryBytes()) {
             throw new StorageException(Kind.FULL,
-                    "an entry of " + payload.remaining() + " bytes does not fit into the log in "
-                            + disk.directory() + "; the largest may have " + maxEntryBytes());
+                    "an entry of " + payload.remaining() + " bytes does not fit into the log in " + disk.directory()
+                            + "; the maximum size is " + maxEntryBytes());
         }
         boolean afterCleanStop = lastType == FrameType.CLOSED;
         int blocks = Layout.blocksFor(payload.remaining()) + (afterCleanStop ? 1 : 0);
         boolean nextSegment = segments.current().freeBlocks() < blocks;
         if (nextSegment && !segments.hasFree()) {
-            throw new StorageException(Kind.FULL, "the log in " + disk.directory() + " is full: all of its files hold"
-                    + " entries that are still needed");
+            throw new StorageException(Kind.FULL, "the log in " + disk.directory()
+                    + " is full: all of its files contain entries that are still needed");
         }
         write(() -> {
             if (nextSegment) {
@@ -175,7 +175,7 @@ public final class FileLog implements Log {
     /** The log counts as failed during a write, so that only a successful write leaves it open. */
     private void write(Writes writes) throws StorageException {
         state = State.FAILED;
-        failure = "a write did not return";
+        failure = "a write did not complete";
         try {
             writes.run();
             state = State.OPEN;
@@ -246,10 +246,10 @@ public final class FileLog implements Log {
 
     private void requireOpen() throws StorageException {
         switch (state) {
-            case NEW -> throw new IllegalStateException("recover comes first");
+            case NEW -> throw new IllegalStateException("recover must be called first");
             case CLOSED -> throw new IllegalStateException("the log is closed");
-            case FAILED -> throw new StorageException(Kind.FAILED, "the log in " + disk.directory()
-                    + " has failed before and accepts nothing more: " + failure);
+            case FAILED -> throw new StorageException(Kind.FAILED,
+                    "the log in " + disk.directory() + " rejects writes after an earlier failure: " + failure);
             case OPEN -> {
             }
         }

@@ -56,15 +56,16 @@ public final class NioDisk implements Disk {
             try {
                 lock.close();
             } catch (IOException e) {
-                throw new StorageException(Kind.FAILED, "cannot give back the lock of a log: " + e, e);
+                throw new StorageException(Kind.FAILED, "cannot release the log lock: " + e, e);
             }
         };
     }
 
     static StorageException notLocked(Path directory, IOException why) {
         return why instanceof InUseException inUse
-                ? new StorageException(Kind.LOCKED, "directory " + directory + " is in use by " + inUse.owner()
-                        + "; stop that first or use another directory")
+                ? new StorageException(Kind.LOCKED,
+                        "directory " + directory + " is in use by " + inUse.owner()
+                                + "; stop that process or use another directory")
                 : failed("cannot lock", directory.resolve(LOCK_FILE), why);
     }
 

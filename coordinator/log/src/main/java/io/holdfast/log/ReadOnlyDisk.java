@@ -21,7 +21,7 @@ public final class ReadOnlyDisk implements Disk {
     public static ReadOnlyDisk open(Path directory) throws StorageException {
         try {
             if (!Files.isDirectory(directory)) {
-                throw new StorageException(Kind.FAILED, "there is no directory " + directory);
+                throw new StorageException(Kind.FAILED, "directory " + directory + " does not exist");
             }
             return new ReadOnlyDisk(directory.toRealPath());
         } catch (IOException e) {
@@ -56,11 +56,11 @@ public final class ReadOnlyDisk implements Disk {
 
     @Override
     public DiskFile create(String name) {
-        throw new IllegalStateException(directory + " is open for reading");
+        throw new IllegalStateException(directory + " is open read-only");
     }
 
     @Override
     public void syncDirectory() {
-        throw new IllegalStateException(directory + " is open for reading");
+        throw new IllegalStateException(directory + " is open read-only");
     }
 }

@@ -103,12 +103,12 @@ final class Recovery {
         Segment before = beforeTheLast();
         boolean isUsed = current.nextBlock() > Layout.FIRST_FRAME_BLOCK || tornBlocks > 0;
         if (before != null && isUsed && before.header().successor().equals(Successor.NONE)) {
-            throw damage(before, 0, "it does not say that the log goes on in " + current.file().path()
-                    + ", which holds entries");
+            throw damage(before, 0,
+                    "it has no link to the next file " + current.file().path() + ", which contains entries");
         }
         if (lastSequence < after) {
-            throw damage(current, current.nextBlock(), "the log ends with entry " + lastSequence
-                    + ", but the store holds the effects of entries up to " + after);
+            throw damage(current, current.nextBlock(),
+                    "the log ends with entry " + lastSequence + ", but the store has applied entries up to " + after);
         }
     }
 

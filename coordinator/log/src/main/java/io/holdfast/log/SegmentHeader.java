@@ -80,7 +80,7 @@ record SegmentHeader(int blocks, long storeId, long incarnation, long salt, long
         file.read(0, start);
         if (isBlank(start)) {
             if (!Stamp.isZero(start, Layout.BLOCK_BYTES)) {
-                throw Damage.at(file, 0, "the header is gone, but there are entries behind it");
+                throw Damage.at(file, 0, "the header is missing, but the file contains entries");
             }
             return null;
         }
@@ -89,7 +89,8 @@ record SegmentHeader(int blocks, long storeId, long incarnation, long salt, long
                 start.getLong(INCARNATION), start.getLong(SALT), start.getLong(FIRST_FRAME),
                 start.getLong(FIRST_SEQUENCE), start.getLong(OLDEST_FRAME), successor(start));
         if (file.size() < Layout.offsetOf(header.blocks)) {
-            throw Damage.at(file, file.size(), "the file should have " + Layout.offsetOf(header.blocks) + " bytes");
+            throw Damage.at(file, file.size(),
+                    "the expected file size is " + Layout.offsetOf(header.blocks) + " bytes");
         }
         return header;
     }
@@ -97,8 +98,8 @@ record SegmentHeader(int blocks, long storeId, long incarnation, long salt, long
     private static void checkIsHeader(DiskFile file, ByteBuffer start, Checksum checksum) throws StorageException {
         int version = start.getInt(VERSION);
         if (start.getLong(0) == MAGIC && version != VERSION_ONE && version != FORMAT_VERSION) {
-            throw Damage.at(file, VERSION, "format version " + version + " is unknown; this program knows "
-                    + VERSION_ONE + " and " + FORMAT_VERSION + ": a newer one wrote it, or it is damaged");
+            throw Damage.at(file, VERSION, "format version " + version + " is not supported (supported: " + VERSION_ONE
+                    + " and " + FORMAT_VERSION + "): the file was written by a newer version or is damaged");
         }
         int crcAt = version == VERSION_ONE ? CRC_VERSION_ONE : CRC;
         if (start.getLong(0) != MAGIC || start.getInt(crcAt) != checksum.start().add(start, 0, crcAt).value()) {

@@ -44,7 +44,7 @@ final class SegmentReader {
             int bytes = segment.file().read(Layout.offsetOf(block), window);
             window.clear();
             if (bytes < count * Layout.BLOCK_BYTES) {
-                throw Damage.at(segment.file(), Layout.offsetOf(block) + bytes, "the file ends too early");
+                throw Damage.at(segment.file(), Layout.offsetOf(block) + bytes, "unexpected end of file");
             }
             windowStart = block;
             windowEnd = block + count;
@@ -66,8 +66,8 @@ final class SegmentReader {
         }
         int payloadBytes = window.getInt(at + Layout.FRAME_PAYLOAD_BYTES);
         if (payloadBytes < 0 || payloadBytes > Layout.capacityOf(header.blocks() - block)) {
-            throw Damage.at(segment.file(), Layout.offsetOf(block), "an entry of " + payloadBytes
-                    + " bytes cannot be here");
+            throw Damage.at(segment.file(), Layout.offsetOf(block),
+                    "an entry size of " + payloadBytes + " bytes is invalid at this position");
         }
         return Layout.blocksFor(payloadBytes);
     }

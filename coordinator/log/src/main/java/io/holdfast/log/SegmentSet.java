@@ -74,7 +74,7 @@ final class SegmentSet {
         for (int i = 0; i < names.size(); i++) {
             String name = names.get(i);
             if (name == null) {
-                throw Damage.in(disk, "file " + name(i) + " is missing, but there is " + names.get(names.lastKey()));
+                throw Damage.in(disk, "file " + name(i) + " is missing, but " + names.get(names.lastKey()) + " exists");
             }
             DiskFile file = disk.open(name);
             files.add(file);
@@ -97,9 +97,10 @@ final class SegmentSet {
         SortedMap<Integer, String> names = new TreeMap<>();
         for (String name : disk.list()) {
             if (name.startsWith(PREFIX) && name.endsWith(SUFFIX) && name.contains(UNREADABLE)) {
-                throw new StorageException(Kind.FAILED, "the log in " + disk.directory() + " has a file " + name
-                        + " whose name this process cannot read. Nothing was changed. Start it with the environment"
-                        + " variable LC_ALL=C.UTF-8");
+                throw new StorageException(Kind.FAILED,
+                        "the log in " + disk.directory() + " contains a file " + name
+                                + " whose name cannot be decoded. Nothing was changed. Restart with the environment"
+                                + " variable LC_ALL=C.UTF-8");
             }
             if (isSegment(name)) {
                 String same = names.put(number(name), name);
@@ -134,7 +135,7 @@ final class SegmentSet {
     private static void checkFits(Segment segment, Segment newest) throws StorageException {
         SegmentHeader header = segment.header();
         if (header.storeId() != newest.header().storeId()) {
-            throw Damage.at(segment.file(), 0, "it belongs to another log than " + newest.file().path());
+            throw Damage.at(segment.file(), 0, "it belongs to a different log than " + newest.file().path());
         }
         if (header.blocks() != newest.header().blocks()) {
             throw Damage.at(segment.file(), 0, "its size differs from that of " + newest.file().path());
@@ -153,8 +154,8 @@ final class SegmentSet {
     }
 
     private StorageException isGone(Segment before, Successor next) {
-        return Damage.in(disk, "file " + name(next.file()) + " is not the successor that " + before.file().path()
-                + " names, with incarnation " + next.incarnation());
+        return Damage.in(disk, "file " + name(next.file()) + " is not the successor recorded in " + before.file().path()
+                + " (incarnation " + next.incarnation() + ")");
     }
 
     private void checkFollows(Segment segment, long oldestFrame) throws StorageException {
@@ -171,18 +172,18 @@ final class SegmentSet {
             }
         }
         if (!inUse.isEmpty() && first <= inUse.getLast().header().firstFrame()) {
-            throw Damage.at(segment.file(), 0, "it begins with frame " + first + " like or before "
-                    + inUse.getLast().file().path() + ", which is older");
+            throw Damage.at(segment.file(), 0, "its first frame " + first
+                    + " is not after the first frame of the older file " + inUse.getLast().file().path());
         }
     }
 
     /** For messages: a file in use that has lost its frames is among these, if its name still exists. */
     String blankFiles() {
         if (files.isEmpty()) {
-            return "; there is no file " + name(0);
+            return "; file " + name(0) + " does not exist";
         }
         List<String> blank = free.stream().filter(FreeFile::blank).map(file -> file.file().path()).toList();
-        return blank.isEmpty() ? "" : "; nothing is in " + String.join(", ", blank);
+        return blank.isEmpty() ? "" : "; empty files: " + String.join(", ", blank);
     }
 
     static boolean isSegment(String name) {

@@ -49,14 +49,14 @@ final class TailScan {
                 continue;
             }
             if (!Stamp.isWellFormed(reader.window(), at, reader.checksum())) {
-                throw damage(block, "the stamp of the block does not match its checksum");
+                throw damage(block, "the block stamp does not match its checksum");
             }
             long stamped = Stamp.incarnation(reader.window(), at);
             if (stamped < incarnation) {
                 continue;
             }
             if (!Stamp.is(reader.window(), at, incarnation, expectedFrame, block - start, reader.checksum())) {
-                throw damage(block, "frame " + expectedFrame + " is not valid, but here is a block of frame "
+                throw damage(block, "frame " + expectedFrame + " is not valid, but is followed by a block of frame "
                         + Stamp.frame(reader.window(), at) + ", incarnation " + stamped);
             }
             newBlocks++;
@@ -66,7 +66,7 @@ final class TailScan {
 
     private void requireTorn(FrameType lastType) throws StorageException {
         if (lastType == FrameType.CLOSED) {
-            throw damage(start, "frame " + expectedFrame + " is not valid, but it follows a clean stop");
+            throw damage(start, "frame " + expectedFrame + " is not valid, although it follows a clean shutdown");
         }
         if (!Stamp.is(reader.window(), reader.load(start), reader.segment().header().incarnation(), expectedFrame, 0,
                 reader.checksum())) {

@@ -44,7 +44,8 @@ record EntryHeader(Kind kind, long life, long number) {
      */
     static EntryHeader read(ByteBuffer from) {
         if (from.remaining() < BYTES) {
-            throw new IllegalArgumentException("an entry of " + from.remaining() + " bytes is no entry of Holdfast");
+            throw new IllegalArgumentException(
+                    "an entry of " + from.remaining() + " bytes is not a valid Holdfast entry");
         }
         byte format = from.get();
         byte code = from.get();
@@ -53,7 +54,7 @@ record EntryHeader(Kind kind, long life, long number) {
                 return new EntryHeader(kind, from.getLong(), from.getLong());
             }
         }
-        throw new IllegalArgumentException("an entry of format " + format + " and kind " + code
-                + " is unknown to this version");
+        throw new IllegalArgumentException(
+                "this version does not support entries of format " + format + " and kind " + code);
     }
 }

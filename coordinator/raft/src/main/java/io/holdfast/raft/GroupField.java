@@ -46,7 +46,7 @@ final class GroupField {
     /** @throws IllegalArgumentException if these are not the bytes of a group */
     static GroupId group(ByteBuffer from) {
         if (from.remaining() != BYTES) {
-            throw new IllegalArgumentException(from.remaining() + " bytes are no id of a group");
+            throw new IllegalArgumentException("invalid cluster ID length: " + from.remaining() + " bytes");
         }
         return new GroupId(new UUID(from.getLong(), from.getLong()));
     }

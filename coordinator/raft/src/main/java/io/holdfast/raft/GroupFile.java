@@ -41,7 +41,7 @@ final class GroupFile {
                     : SummedText.text(Files.readString(file, StandardCharsets.ISO_8859_1));
             Matcher matcher = TEXT.matcher(text == null ? "" : text);
             if (!matcher.matches()) {
-                throw directory.damaged(file, 0, "it is not what was written");
+                throw directory.damaged(file, 0, "its checksum or format is invalid");
             }
             return GroupId.parse(matcher.group(1));
         } catch (IllegalArgumentException e) {

@@ -177,7 +177,7 @@ final class GroupLog extends BaseStateMachine {
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         if (!request.getClientId().equals(client)) {
-            throw new IOException("entries come from the node itself only, not from " + request.getClientId());
+            throw new IOException("only the local node may submit entries; rejected client " + request.getClientId());
         }
         return super.startTransaction(request);
     }
@@ -252,7 +252,7 @@ final class GroupLog extends BaseStateMachine {
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failedEntry) {
         listener.failed(failedEntry == null
                 ? "a file cannot be written"
-                : "entry " + failedEntry.getIndex() + " of the group cannot be written", cause);
+                : "Raft entry " + failedEntry.getIndex() + " cannot be written", cause);
     }
 
     /** Never completes: a node that lacks entries restarts with a newer snapshot. */

@@ -67,11 +67,11 @@ final class HandOver {
     CompletableFuture<Void> to(String id, int withinMillis) {
         List<MemberProgress> members = leader.progress();
         if (members.isEmpty()) {
-            return refused(Reason.NO_LEADER, "this node does not lead");
+            return refused(Reason.NO_LEADER, "this node is not the leader");
         }
         Optional<MemberProgress> found = members.stream().filter(member -> member.id().equals(id)).findFirst();
         if (found.isEmpty()) {
-            return refused(Reason.UNKNOWN_MEMBER, "no member is called " + id + "; there are "
+            return refused(Reason.UNKNOWN_MEMBER, "unknown member " + id + "; the members are "
                     + String.join(", ", members.stream().map(MemberProgress::id).sorted().toList()));
         }
         if (id.equals(self)) {
@@ -79,20 +79,22 @@ final class HandOver {
         }
         MemberProgress next = found.get();
         if (!next.isUp()) {
-            return refused(Reason.NOT_REACHED, id + " was last heard " + next.silentMillis() / 1_000 + " s ago");
+            return refused(Reason.NOT_REACHED, id + " last responded " + next.silentMillis() / 1_000 + " s ago");
         }
         if (next.missingEntries() > MOST_MISSING_ENTRIES || next.missingEntries() == MemberProgress.UNKNOWN) {
-            return refused(Reason.NOT_REACHED, id + " has not caught up: "
-                    + (next.missingEntries() == MemberProgress.UNKNOWN ? "all" : next.missingEntries())
-                    + " entries of the log are missing there");
+            return refused(Reason.NOT_REACHED,
+                    id + " has not caught up: it is "
+                            + (next.missingEntries() == MemberProgress.UNKNOWN ? "all" : next.missingEntries())
+                            + " log entries behind");
         }
         if (leader.isChangingMembers()) {
-            return refused(Reason.UNDER_WAY, "the members are being changed");
+            return refused(Reason.UNDER_WAY, "a membership change is in progress");
         }
         return transfer(RaftPeerId.valueOf(id), withinMillis).handle((nothing, failure) -> failure)
                 .thenCompose(failure -> failure == null
                         ? CompletableFuture.<Void>completedFuture(null)
-                        : refused(Reason.NOT_REACHED, id + " has not taken over within " + withinMillis + " ms"));
+                        : refused(Reason.NOT_REACHED,
+                                id + " did not become the leader within " + withinMillis + " ms"));
     }
 
     /** Stops leading. The others elect a new leader when they miss one. */

@@ -71,8 +71,8 @@ final class LogScan {
                                 + " are missing before it");
             }
             if (torn != null) {
-                throw directory.damaged(torn.path(), tornAt, "it ends within an entry, and " + segment.path()
-                        + " follows");
+                throw directory.damaged(torn.path(), tornAt,
+                        "it ends with an incomplete entry, but is followed by " + segment.path());
             }
             tornAt = segment.read(directory, (entry, offset) -> visit(entry));
             torn = tornAt < 0 ? null : segment;
@@ -103,7 +103,7 @@ final class LogScan {
             firstIndex = entry.getIndex();
         }
         if (entry.getTerm() < lastTerm) {
-            throw directory.damaged("entry " + entry.getIndex() + " is of an older term than the one before");
+            throw directory.damaged("entry " + entry.getIndex() + " has a lower term than the preceding entry");
         }
         lastIndex = entry.getIndex();
         lastTerm = entry.getTerm();
@@ -166,7 +166,7 @@ final class LogScan {
             }
             DurableFiles.syncDirectory(directory.current());
         } catch (IOException e) {
-            throw directory.failed("entries that a snapshot replaces cannot be deleted", e);
+            throw directory.failed("cannot delete the entries that a snapshot replaces", e);
         }
     }
 }

@@ -28,8 +28,8 @@ public record Mark(long term, long index, String leader, long sequence, Members 
      */
     public SnapshotPosition notBefore(SnapshotPosition snapshot) {
         if (snapshot.sequence() < sequence) {
-            throw new IllegalArgumentException("the snapshot holds entries up to " + snapshot.sequence()
-                    + ", and those up to " + sequence + " are needed");
+            throw new IllegalArgumentException("the snapshot covers entries up to " + snapshot.sequence()
+                    + ", but entries up to " + sequence + " are required");
         }
         return snapshot.sequence() == sequence ? new SnapshotPosition(sequence, term, index, members) : snapshot;
     }

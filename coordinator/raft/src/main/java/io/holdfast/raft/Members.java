@@ -33,7 +33,8 @@ public record Members(long term, long index, List<Peer> peers, List<Peer> previo
         peers = List.copyOf(peers);
         previous = List.copyOf(previous);
         if (term < 0 || index < -1 || peers.isEmpty()) {
-            throw new IllegalArgumentException("no such members: term=" + term + " index=" + index + " peers=" + peers);
+            throw new IllegalArgumentException(
+                    "invalid membership: term=" + term + " index=" + index + " peers=" + peers);
         }
     }
 
@@ -91,7 +92,7 @@ public record Members(long term, long index, List<Peer> peers, List<Peer> previo
     public static Members parse(String text) {
         Matcher parts = TEXT.matcher(text);
         if (text.length() > MAX_CHARS || !parts.matches()) {
-            throw new IllegalArgumentException("these are no members");
+            throw new IllegalArgumentException("invalid member list");
         }
         return new Members(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)), parse(parts.group(3), false),
                 parse(parts.group(4), true));
@@ -105,7 +106,7 @@ public record Members(long term, long index, List<Peer> peers, List<Peer> previo
         for (String each : text.split(BETWEEN_PEERS, -1)) {
             String[] parts = each.split(BETWEEN_PARTS, -1);
             if (parts.length != PARTS) {
-                throw new IllegalArgumentException(each + " is no member");
+                throw new IllegalArgumentException("invalid member: " + each);
             }
             peers.add(Peer.of(parts[0], parts[1], parts[2]));
         }

@@ -55,7 +55,7 @@ final class OwnGroupOnly implements ServerInterceptor {
                     return;
                 }
                 isClosed = true;
-                refused.accept("a message from " + from + " was refused: " + why);
+                refused.accept("rejected a message from " + from + ": " + why);
                 call.close(Status.FAILED_PRECONDITION.withDescription(why), new Metadata());
                 // Ends the processing of earlier messages; no more will follow.
                 super.onCancel();

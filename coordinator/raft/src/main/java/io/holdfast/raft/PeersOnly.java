@@ -20,7 +20,9 @@ final class PeersOnly implements ServerInterceptor {
         if (RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(service)) {
             return next.startCall(call, headers);
         }
-        call.close(Status.PERMISSION_DENIED.withDescription(service + " is not served here: this port is for peers"),
+        call.close(
+                Status.PERMISSION_DENIED
+                        .withDescription(service + " is not available on this port, which only serves Raft peers"),
                 new Metadata());
         return new ServerCall.Listener<>() {
         };

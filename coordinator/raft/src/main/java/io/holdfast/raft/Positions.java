@@ -54,7 +54,7 @@ final class Positions {
     /** @param sequence an entry that was added and not released */
     synchronized TermIndex at(long sequence) {
         if (sequence > lastSequence || runs.isEmpty() || sequence < runs.getFirst().firstSequence) {
-            throw new IllegalStateException("entry " + sequence + " is not among those from "
+            throw new IllegalStateException("entry " + sequence + " is outside the range "
                     + (runs.isEmpty() ? "none" : runs.getFirst().firstSequence) + " to " + lastSequence);
         }
         Run run = runs.get(runOf(sequence));

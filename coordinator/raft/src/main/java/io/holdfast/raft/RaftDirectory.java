@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 /** The files of one node's part of the log. One process at a time locks them. */
 final class RaftDirectory implements AutoCloseable {
 
-    private static final String ADVICE = ". Nothing was changed. Keep a copy of the directory; the node has to join the group anew";
+    private static final String ADVICE = ". Nothing was changed. Keep a copy of the directory; the node must rejoin the cluster with an"
+            + " empty data directory";
 
     private static final String VOTE = "raft-meta";
     private static final String MEMBERS = "raft-meta.conf";
@@ -43,9 +44,9 @@ final class RaftDirectory implements AutoCloseable {
             return opened;
         } catch (InUseException e) {
             throw new StorageException(Kind.LOCKED, "the raft log in " + root + " is in use by " + e.owner()
-                    + "; stop that first or use another directory");
+                    + "; stop that process or use another directory");
         } catch (IOException e) {
-            throw failed(root, "it cannot be opened", e);
+            throw failed(root, "cannot open the directory", e);
         }
     }
 
@@ -119,7 +120,7 @@ final class RaftDirectory implements AutoCloseable {
             DurableFiles.syncDirectory(ratisRoot());
             DurableFiles.syncDirectory(root);
         } catch (IOException e) {
-            throw failed("its vote cannot be written", e);
+            throw failed("cannot write the vote", e);
         }
     }
 
@@ -137,7 +138,7 @@ final class RaftDirectory implements AutoCloseable {
             Files.createDirectories(current());
             DurableFiles.replace(file, members.entry().toByteArray());
         } catch (IOException e) {
-            throw failed("the members of the group cannot be written", e);
+            throw failed("cannot write the cluster membership", e);
         }
     }
 
@@ -163,8 +164,8 @@ final class RaftDirectory implements AutoCloseable {
 
     StorageException removed(String node) {
         return new StorageException(Kind.FAILED,
-                "node " + node + " was removed from its group, and can no longer take part. "
-                        + "To bring it back, begin with an empty data directory and add it again");
+                "node " + node + " was removed from its cluster. To rejoin, start it with an empty data directory"
+                        + " and add it again");
     }
 
     /** Whether there are any files of Ratis. */
@@ -175,7 +176,7 @@ final class RaftDirectory implements AutoCloseable {
         try (Stream<Path> files = Files.walk(ratisRoot())) {
             return files.anyMatch(Files::isRegularFile);
         } catch (IOException e) {
-            throw failed("it cannot be listed", e);
+            throw failed("cannot list the directory", e);
         }
     }
 
@@ -186,12 +187,12 @@ final class RaftDirectory implements AutoCloseable {
                     .filter(name -> !OWN.contains(name))
                     .sorted().findFirst();
             if (other.isPresent()) {
-                throw new StorageException(Kind.DAMAGED, "the directory " + root + " holds " + other.get()
-                        + ", which does not belong to the log of a group. Nothing was changed. A group begins with empty directories, or"
-                        + " with what was restored for it from a backup: docs/operations/cluster.md says how");
+                throw new StorageException(Kind.DAMAGED, "the directory " + root + " contains " + other.get()
+                        + ", which is not part of a cluster log. Nothing was changed. A new cluster requires empty"
+                        + " data directories or a backup restored with --cluster: see docs/operations/cluster.md");
             }
         } catch (IOException e) {
-            throw failed("it cannot be listed", e);
+            throw failed("cannot list the directory", e);
         }
     }
 
@@ -218,7 +219,7 @@ final class RaftDirectory implements AutoCloseable {
         try {
             lock.close();
         } catch (IOException e) {
-            throw failed("its lock cannot be given back", e);
+            throw failed("cannot release the lock", e);
         }
     }
 }

@@ -84,8 +84,8 @@ public final class RaftLog implements ReplicatedLog {
             SnapshotFile.Content before = file.read();
             requireOwn(settings, directory, before);
             if (before != null && before.snapshot().sequence() > snapshot.sequence()) {
-                throw directory.damaged("a snapshot at entry " + snapshot.sequence() + " is offered, and entries up to "
-                        + before.snapshot().sequence() + " are released");
+                throw directory.damaged("the offered snapshot is at entry " + snapshot.sequence()
+                        + ", but entries up to " + before.snapshot().sequence() + " are already released");
             }
             if (!directory.hasVote()) {
                 throw directory.damaged("the term and the vote of this node are missing");
@@ -120,7 +120,7 @@ public final class RaftLog implements ReplicatedLog {
     public static void beginIn(RaftSettings settings, GroupId group) throws StorageException {
         try (RaftDirectory directory = RaftDirectory.open(settings)) {
             if (directory.hasAnything()) {
-                throw directory.damaged("there is a log of group " + directory.group() + " already");
+                throw directory.damaged("a log of cluster " + directory.group() + " already exists");
             }
             directory.writeGroup(group);
         }
@@ -164,7 +164,7 @@ public final class RaftLog implements ReplicatedLog {
             SnapshotFile.Content begun = new SnapshotFile.Content(begin, SnapshotFile.Origin.ACCEPTED, settings.id());
             boolean isBegun = begun.equals(before);
             if (before == null ? directory.hasAnything() : !isBegun) {
-                throw directory.damaged("there is a log of this node already, so it cannot begin anew");
+                throw directory.damaged("this node already has a log and cannot be initialized again");
             }
             if (isBegun && directory.hasVote()) {
                 return;
@@ -179,10 +179,10 @@ public final class RaftLog implements ReplicatedLog {
             SnapshotFile.@Nullable Content content)
             throws StorageException {
         if (content != null && !content.node().equals(settings.id())) {
-            throw new StorageException(Kind.DAMAGED, "the raft log in " + directory.root() + " is that of node "
-                    + content.node() + ", and this is node " + settings.id()
-                    + ". Nothing was changed. If the directories"
-                    + " or disks of two nodes were swapped, swap them back; if cluster.node is wrong, correct it");
+            throw new StorageException(Kind.DAMAGED, "the raft log in " + directory.root() + " belongs to node "
+                    + content.node() + ", but this is node " + settings.id()
+                    + ". Nothing was changed. If the directories or disks of two nodes were swapped, swap them back;"
+                    + " if cluster.node is wrong, correct it");
         }
     }
 
@@ -193,7 +193,7 @@ public final class RaftLog implements ReplicatedLog {
      */
     @Override
     public long recover(long after, Log.EntryVisitor visitor) throws StorageException {
-        Check.that(state == State.NEW, "recover is called once, first");
+        Check.that(state == State.NEW, "recover must be called exactly once, before any other method");
         RaftDirectory opened = RaftDirectory.open(settings);
         directory = opened;
         state = State.OPEN;
@@ -233,30 +233,28 @@ public final class RaftLog implements ReplicatedLog {
         requireVote(opened, after, content);
         if (after < snapshot.sequence()) {
             throw opened.damaged(
-                    "entries up to " + snapshot.sequence()
-                            + " are released, but the store holds the effects of entries up to "
+                    "entries up to " + snapshot.sequence() + " are released, but the store has applied entries up to "
                             + after);
         }
         LogScan scan = LogScan.of(opened, snapshot);
         boolean released = content != null && content.origin() == SnapshotFile.Origin.RELEASED && snapshot.index() >= 0;
         if (released && !scan.holdsSnapshot()) {
-            throw opened.damaged("entry " + snapshot.sequence() + ", the last one that was released, is not in it");
+            throw opened.damaged("the last released entry, " + snapshot.sequence() + ", is missing");
         }
         if (!released && !scan.fits()) {
             requireAccepted(opened, content, scan);
             if (scan.firstIndex() > snapshot.index() + 1) {
                 // Entries that a snapshot replaces end before it, or belong to another history. They never begin after
                 // it.
-                throw opened.damaged("entries from " + (snapshot.index() + 1) + " to " + (scan.firstIndex() - 1)
-                        + " of the group are missing");
+                throw opened.damaged("Raft entries from " + (snapshot.index() + 1) + " to " + (scan.firstIndex() - 1)
+                        + " are missing");
             }
             scan.discard();
             scan = LogScan.of(opened, snapshot);
         }
         if (scan.lastSequence() < after) {
             throw opened
-                    .damaged("it ends with entry " + scan.lastSequence()
-                            + ", but the store holds the effects of entries up to "
+                    .damaged("it ends with entry " + scan.lastSequence() + ", but the store has applied entries up to "
                             + after);
         }
         scan.settle();
@@ -283,10 +281,10 @@ public final class RaftLog implements ReplicatedLog {
             throw opened.damaged("the term and the vote of this node are missing");
         }
         if (after > 0) {
-            throw opened.damaged("it is new, but the store holds the effects of entries up to " + after);
+            throw opened.damaged("it is new, but the store has applied entries up to " + after);
         }
         if (opened.hasAnything()) {
-            throw opened.damaged("the term and the vote of this node are missing, and other files are there");
+            throw opened.damaged("the term and the vote of this node are missing, but other log files exist");
         }
     }
 
@@ -294,7 +292,7 @@ public final class RaftLog implements ReplicatedLog {
             throws StorageException {
         if (content == null || content.snapshot().index() < 0) {
             throw opened
-                    .damaged("it begins with entry " + scan.firstIndex() + " of the group, and nothing was released");
+                    .damaged("it begins with Raft entry " + scan.firstIndex() + ", although no entries were released");
         }
     }
 
@@ -347,9 +345,9 @@ public final class RaftLog implements ReplicatedLog {
         Check.that(proposed == NO_PROPOSAL, "one proposal at a time");
         Check.that(sequence == lastTold + 1, "sequence=%s follows %s", sequence, lastTold);
         if (payload.remaining() > maxEntryBytes()) {
-            throw new StorageException(Kind.FULL, "an entry of " + payload.remaining()
-                    + " bytes does not fit into the raft log in " + settings.directory() + "; the largest may have "
-                    + maxEntryBytes());
+            throw new StorageException(Kind.FULL,
+                    "an entry of " + payload.remaining() + " bytes does not fit into the raft log in "
+                            + settings.directory() + "; the maximum size is " + maxEntryBytes());
         }
         proposed = open.propose(leadership, payload);
     }

@@ -203,8 +203,8 @@ final class RaftMember implements GroupLog.Listener, ReadConfirmations.Member, A
 
         @Override
         public void forgotten(String peer, long first, long last) {
-            installer.warned("node " + peer + " lacks the entries " + first + " to " + last
-                    + " of the group, which it had acknowledged: its disk is an older copy. It gets them again");
+            installer.warned("node " + peer + " has lost the acknowledged Raft entries " + first + " to " + last
+                    + ": its disk is an older copy. Replicating them again");
         }
     }
 
@@ -423,10 +423,10 @@ final class RaftMember implements GroupLog.Listener, ReadConfirmations.Member, A
         DivisionInfo now = division().getInfo();
         Members members = log.membersAt(at.getIndex());
         if (!now.isLeader() || now.getCurrentTerm() != at.getTerm()) {
-            asked.completeExceptionally(new IOException("this node no longer leads"));
+            asked.completeExceptionally(new IOException("this node is no longer the leader"));
         } else if (!members.isStable() || members.index() != configuration().getLogEntryIndex()) {
             // Only while no change is under way is it certain that the promises of a node without a log have ended.
-            asked.completeExceptionally(new IOException("the members of the group are being changed"));
+            asked.completeExceptionally(new IOException("a membership change is in progress"));
         } else {
             asked.complete(new Mark(at.getTerm(), at.getIndex(), self.toString(), sequence, members));
         }
@@ -535,7 +535,7 @@ final class RaftMember implements GroupLog.Listener, ReadConfirmations.Member, A
             directory.markRemoved();
             events.fail(directory.removed(self.toString()));
         } catch (IOException e) {
-            events.fail(directory.failed("it cannot be written that this node was removed from its group", e));
+            events.fail(directory.failed("cannot record that this node was removed from its cluster", e));
         }
     }
 
@@ -555,7 +555,7 @@ final class RaftMember implements GroupLog.Listener, ReadConfirmations.Member, A
             try {
                 var unused = timer.schedule(() -> {
                     if (!isDismissed) {
-                        failed("Ratis has ended by itself", null);
+                        failed("Ratis stopped unexpectedly", null);
                     }
                 }, END_REASON_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
@@ -633,10 +633,10 @@ final class RaftMember implements GroupLog.Listener, ReadConfirmations.Member, A
             server.close();
             if (!submitter.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
                 throw new StorageException(Kind.FAILED,
-                        "the raft log in " + directory.root() + " does not stop: Ratis blocks a proposal");
+                        "the raft log in " + directory.root() + " failed to stop: a proposal is blocked in Ratis");
             }
         } catch (IOException e) {
-            throw directory.failed("Ratis does not stop", e);
+            throw directory.failed("Ratis failed to stop", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

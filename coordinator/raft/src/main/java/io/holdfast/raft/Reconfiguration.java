@@ -74,17 +74,17 @@ final class Reconfiguration {
                     return now;
                 }
                 if (peer.id().equals(added.id())) {
-                    throw new MembersRefused(Reason.DUPLICATE, "member " + peer.id() + " is at " + peer.address()
-                            + " and " + peer.api() + ": remove it first, and take a new id for another address");
+                    throw new MembersRefused(Reason.DUPLICATE, "member " + peer.id() + " already uses " + peer.address()
+                            + " and " + peer.api() + ": to change its address, remove it and add it with a new ID");
                 }
                 if (peer.address().equals(added.address()) || peer.api().equals(added.api()) && !peer.api().isEmpty()) {
-                    throw new MembersRefused(Reason.DUPLICATE, "member " + peer.id() + " is at " + peer.address()
-                            + " and " + peer.api());
+                    throw new MembersRefused(Reason.DUPLICATE,
+                            "member " + peer.id() + " already uses " + peer.address() + " and " + peer.api());
                 }
             }
             if (now.size() >= MAX_MEMBERS) {
-                throw new MembersRefused(Reason.TOO_MANY, "there are " + now.size() + " members, and not more than "
-                        + MAX_MEMBERS + " may be");
+                throw new MembersRefused(Reason.TOO_MANY,
+                        "the cluster already has " + now.size() + " members; the maximum is " + MAX_MEMBERS);
             }
             List<Peer> next = new ArrayList<>(now);
             next.add(added);
@@ -97,19 +97,21 @@ final class Reconfiguration {
         return change(now -> {
             List<Peer> next = now.stream().filter(peer -> !peer.id().equals(id)).toList();
             if (next.size() == now.size()) {
-                throw new MembersRefused(Reason.UNKNOWN_MEMBER, "no member is called " + id + "; there are "
-                        + ids(now));
+                throw new MembersRefused(Reason.UNKNOWN_MEMBER,
+                        "unknown member " + id + "; the members are " + ids(now));
             }
             if (next.isEmpty()) {
                 throw new MembersRefused(Reason.LAST_MEMBER, id + " is the only member");
             }
             if (id.equals(self)) {
-                throw new MembersRefused(Reason.LEADS, id + " leads: another node has to lead first");
+                throw new MembersRefused(Reason.LEADS,
+                        id + " is the leader: transfer leadership to another node first");
             }
             List<String> reachable = next.stream().map(Peer::id).filter(this::isReachable).toList();
             if (reachable.size() <= next.size() / 2) {
-                throw new MembersRefused(Reason.NO_MAJORITY, "without " + id + " the members are " + ids(next)
-                        + ", and of these only " + reachable + " can be reached: no majority");
+                throw new MembersRefused(Reason.NO_MAJORITY,
+                        "removing " + id + " would lose the quorum: the remaining members are " + ids(next)
+                                + "; reachable: " + reachable);
             }
             return next;
         });
@@ -128,7 +130,7 @@ final class Reconfiguration {
         try {
             executor.execute(() -> begin(step, answer, false));
         } catch (RuntimeException e) {
-            answer.completeExceptionally(new MembersRefused(Reason.NO_LEADER, "this node is stopping"));
+            answer.completeExceptionally(new MembersRefused(Reason.NO_LEADER, "this node is shutting down"));
         }
         return answer.orTimeout(2 * WAIT_SECONDS, TimeUnit.SECONDS);
     }
@@ -136,11 +138,11 @@ final class Reconfiguration {
     private void begin(Step step, CompletableFuture<List<Peer>> answer, boolean isSecond) {
         try {
             if (!leader.division().getInfo().isLeaderReady()) {
-                throw new MembersRefused(Reason.NO_LEADER, "this node does not lead");
+                throw new MembersRefused(Reason.NO_LEADER, "this node is not the leader");
             }
             RaftConfiguration current = leader.division().getRaftConf();
             if (!current.getPreviousPeers().isEmpty()) {
-                throw new MembersRefused(Reason.UNDER_WAY, "another change is under way");
+                throw new MembersRefused(Reason.UNDER_WAY, "another membership change is in progress");
             }
             List<Peer> now = peers(current.getCurrentPeers());
             List<Peer> next = step.from(now);
@@ -200,13 +202,14 @@ final class Reconfiguration {
                 : failure;
         return switch (cause) {
             case ReconfigurationInProgressException busy ->
-                new MembersRefused(Reason.UNDER_WAY, "another change is under way");
+                new MembersRefused(Reason.UNDER_WAY, "another membership change is in progress");
             case SetConfigurationException changed ->
-                new MembersRefused(Reason.UNDER_WAY, "the members have changed meanwhile");
+                new MembersRefused(Reason.UNDER_WAY, "the membership was changed concurrently");
             case ReconfigurationTimeoutException late -> new MembersRefused(Reason.NOT_REACHED,
-                    "the new node takes no entries of the log: is it running, and can the leader reach that address?");
+                    "cannot replicate the log to the new node: check that it is running and that the leader"
+                            + " can reach its address");
             case null, default -> new MembersRefused(Reason.UNKNOWN_OUTCOME,
-                    "it is not known whether the members were changed: " + cause);
+                    "the outcome of the membership change is unknown: " + cause);
         };
     }
 

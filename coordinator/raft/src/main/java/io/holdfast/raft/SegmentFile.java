@@ -70,7 +70,7 @@ record SegmentFile(Path path, long startIndex, @Nullable Long endIndex) {
             if (isOpen() && written < HEADER.length && prefixMatches(file, written)) {
                 return 0;
             }
-            throw directory.damaged(path, 0, "it does not begin as a file of the log");
+            throw directory.damaged(path, 0, "the file header is invalid");
         }
         int offset = HEADER.length;
         long nextIndex = startIndex;
@@ -80,18 +80,19 @@ record SegmentFile(Path path, long startIndex, @Nullable Long endIndex) {
                 if (isOpen() && isTorn(file, offset, written)) {
                     return offset;
                 }
-                throw directory.damaged(path, offset, "entry " + nextIndex + " is not what was written");
+                throw directory.damaged(path, offset, "entry " + nextIndex + " is corrupt");
             }
             if (frame.entry.getIndex() != nextIndex) {
                 throw directory.damaged(path, offset,
-                        "entry " + frame.entry.getIndex() + " is where " + nextIndex + " should be");
+                        "found entry " + frame.entry.getIndex() + ", expected entry " + nextIndex);
             }
             visitor.entry(frame.entry, offset);
             nextIndex++;
             offset = frame.end;
         }
         if (endIndex != null && nextIndex != endIndex + 1) {
-            throw directory.damaged(path, offset, "it ends after entry " + (nextIndex - 1) + " of " + endIndex);
+            throw directory.damaged(path, offset,
+                    "it ends after entry " + (nextIndex - 1) + ", but should end with entry " + endIndex);
         }
         return -1;
     }

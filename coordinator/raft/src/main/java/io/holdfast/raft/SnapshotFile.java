@@ -54,7 +54,7 @@ final class SnapshotFile {
         }
         try {
             if (Files.size(file) > MAX_BYTES) {
-                throw directory.damaged(file, MAX_BYTES, "it is too long");
+                throw directory.damaged(file, MAX_BYTES, "the file is too large");
             }
             return parse(file, Files.readString(file, StandardCharsets.ISO_8859_1));
         } catch (IOException e) {
@@ -66,7 +66,7 @@ final class SnapshotFile {
         String text = SummedText.text(content);
         Matcher matcher = TEXT.matcher(text == null ? "" : text);
         if (!matcher.matches()) {
-            throw directory.damaged(file, 0, "it is not what was written");
+            throw directory.damaged(file, 0, "its checksum or format is invalid");
         }
         try {
             SnapshotPosition snapshot = new SnapshotPosition(Long.parseLong(matcher.group(3)),

@@ -15,8 +15,8 @@ public record SnapshotPosition(long sequence, long term, long index, Members mem
     public SnapshotPosition {
         if (sequence < 0 || term < 0 || index < sequence - 1 || members.index() > index) {
             throw new IllegalArgumentException(
-                    "no such snapshot: sequence=" + sequence + " term=" + term + " index=" + index + " members="
-                            + members);
+                    "invalid snapshot position: sequence=" + sequence + " term=" + term + " index=" + index
+                            + " members=" + members);
         }
     }
 

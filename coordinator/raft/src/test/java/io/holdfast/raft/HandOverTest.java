@@ -62,9 +62,9 @@ class HandOverTest {
         assertRefused("n4", Reason.NOT_REACHED, "has not caught up");
         isChanging = true;
         members = List.of(up("n1", 0), up("n2", 0));
-        assertRefused("n2", Reason.UNDER_WAY, "being changed");
+        assertRefused("n2", Reason.UNDER_WAY, "membership change is in progress");
         members = List.of();
-        assertRefused("n2", Reason.NO_LEADER, "does not lead");
+        assertRefused("n2", Reason.NO_LEADER, "is not the leader");
         assertThat(asked).isEmpty();
     }
 
@@ -76,7 +76,7 @@ class HandOverTest {
 
     @Test
     void aNodeThatDoesNotTakeOverInTimeIsAReason() {
-        assertRefused("n2", Reason.NOT_REACHED, "n2 has not taken over within 100 ms");
+        assertRefused("n2", Reason.NOT_REACHED, "n2 did not become the leader within 100 ms");
         assertThat(asked).containsExactly("n2");
     }
 

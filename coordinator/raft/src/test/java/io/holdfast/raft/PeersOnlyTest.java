@@ -34,11 +34,12 @@ class PeersOnlyTest {
                 RaftClient client = RaftClient.newBuilder().setProperties(patient)
                         .setRetryPolicy(RetryPolicies.noRetry()).setRaftGroup(groupOf(settings)).build()) {
             recover(log);
-            assertThatThrownBy(() -> client.io().send(Message.valueOf("mine"))).hasStackTraceContaining("for peers");
+            assertThatThrownBy(() -> client.io().send(Message.valueOf("mine")))
+                    .hasStackTraceContaining("only serves Raft peers");
             assertThatThrownBy(
                     () -> client.getGroupManagementApi(groupOf(settings).getPeers().iterator().next().getId())
                             .remove(RaftGroupId.valueOf(settings.group()), true, false))
-                    .hasStackTraceContaining("for peers");
+                    .hasStackTraceContaining("only serves Raft peers");
         }
     }
 

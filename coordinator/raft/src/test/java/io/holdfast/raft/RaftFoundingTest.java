@@ -167,7 +167,7 @@ class RaftFoundingTest {
         RaftLog.found(settings, FOUNDED_AT);
         assertThatExceptionOfType(StorageException.class).isThrownBy(() -> RaftLog.found(settings, FOUNDED_AT + 1))
                 .satisfies(refused -> assertThat(refused.kind()).isEqualTo(Kind.DAMAGED))
-                .withMessageContaining("a log of this node already");
+                .withMessageContaining("this node already has a log");
         assertThatIllegalArgumentException().isThrownBy(() -> RaftLog.found(group.settings(1), 0));
     }
 

@@ -89,12 +89,12 @@ class RaftJoinTest {
         assertThatExceptionOfType(StorageException.class)
                 .isThrownBy(() -> RaftLog.join(group.settings(other.number), snapshot, mark))
                 .satisfies(refused -> assertThat(refused.kind()).isEqualTo(Kind.DAMAGED))
-                .withMessageContaining("a log of this node already");
+                .withMessageContaining("this node already has a log");
         nodes.loseEverything(other);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RaftLog.join(group.settings(other.number),
                         SnapshotPosition.nothing(Members.founding(group.settings(0).peers())), mark))
-                .withMessageContaining("are needed");
+                .withMessageContaining("are required");
     }
 
     @Test

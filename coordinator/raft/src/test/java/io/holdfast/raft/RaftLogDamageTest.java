@@ -200,7 +200,7 @@ class RaftLogDamageTest {
         Files.write(closed, Arrays.copyOf(good, good.length - 10_050));
         assertDamaged(0, closed.toString());
         Files.delete(closed);
-        assertDamaged(0, "nothing was released");
+        assertDamaged(0, "no entries were released");
         Files.write(closed, good);
         start(0);
         write(1);
@@ -226,7 +226,7 @@ class RaftLogDamageTest {
         // Nor if only the mark of its first start tells.
         assertDamaged(0, "vote");
         Files.delete(directory.resolve("cut"));
-        assertDamaged(3, "the store holds");
+        assertDamaged(3, "the store has applied");
         start(0);
         write(1);
         assertThat(told).isEqualTo(1);
@@ -276,7 +276,7 @@ class RaftLogDamageTest {
     void logOfAnotherNodeIsNotTaken() throws Exception {
         writeAndStop(1);
         settings = settings("two");
-        assertDamaged(1, "that of node one");
+        assertDamaged(1, "belongs to node one");
     }
 
     @Test

@@ -139,13 +139,13 @@ class RaftMembersTest {
         Node gone = nodes.other(leader);
         remove(gone.number);
         nodes.await("that it knows", () -> gone.failure != null);
-        assertThat(gone.failure).hasMessageContaining("was removed from its group");
+        assertThat(gone.failure).hasMessageContaining("was removed from its cluster");
         assertThat(leader.leads).as("still leads").isTrue();
         commitAndAwaitAll();
         assertThat(nodes.leader()).isSameAs(leader);
         gone.stop();
         assertThatExceptionOfType(StorageException.class).isThrownBy(gone::startAgain)
-                .withMessageContaining("was removed from its group");
+                .withMessageContaining("was removed from its cluster");
     }
 
     @Test
@@ -159,7 +159,7 @@ class RaftMembersTest {
         commitAndAwaitAll();
         gone.startAgain();
         nodes.await("that it knows", () -> gone.failure != null);
-        assertThat(gone.failure).hasMessageContaining("was removed from its group");
+        assertThat(gone.failure).hasMessageContaining("was removed from its cluster");
         assertThat(nodes.leader()).isSameAs(leader);
     }
 

@@ -35,22 +35,21 @@ final class FirstStart {
     /** Why the server refuses to start, and what the operator can do. */
     String refusal() {
         return "there is no store in " + data
-                + ", and store.mustExist is configured: check that its disk is mounted and that the path is right."
-                + " To begin with an empty store on purpose, make the file " + data.resolve(ON_PURPOSE)
-                + " and start the server again";
+                + ", but store.mustExist is set: check that the disk is mounted and the path is correct. To create an"
+                + " empty store, create the file " + data.resolve(ON_PURPOSE) + " and restart the server";
     }
 
     /** Logs the start on an empty store, or uses up the permission: the next loss of the store needs a new one. */
     void announce() {
         if (isNew) {
-            LOG.atWarn().addKeyValue("data", data).log("new, empty store: nothing was in the data directory");
+            LOG.atWarn().addKeyValue("data", data).log("creating a new, empty store: the data directory is empty");
             return;
         }
         try {
             Files.deleteIfExists(data.resolve(ON_PURPOSE));
         } catch (IOException e) {
             LOG.atWarn().addKeyValue("file", data.resolve(ON_PURPOSE)).addKeyValue("why", e.toString())
-                    .log("this file allows an empty store and is no longer needed: delete it");
+                    .log("the marker file that allows an empty store is no longer needed: delete it");
         }
     }
 }

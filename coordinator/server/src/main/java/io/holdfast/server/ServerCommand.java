@@ -52,43 +52,43 @@ public final class ServerCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "Directory of the store (default: ./data).")
+    @Option(names = "--data", paramLabel = "DIR", description = "Data directory (default: ./data).")
     private @Nullable String data;
 
-    @Option(names = "--port", paramLabel = "PORT", description = "Port for requests; 0 takes any free one (default: 36789).")
+    @Option(names = "--port", paramLabel = "PORT", description = "API port; 0 selects a free port (default: 36789).")
     private @Nullable String port;
 
-    @Option(names = "--listen", paramLabel = "ADDRESS", description = "Address to bind (default: 127.0.0.1). Other addresses than loopback need a token and TLS.")
+    @Option(names = "--listen", paramLabel = "ADDRESS", description = "Bind address (default: 127.0.0.1). A non-loopback address requires a token and TLS.")
     private @Nullable String listen;
 
-    @Option(names = "--dtm-grpc-port", paramLabel = "PORT", description = "A second port, for clients of dtm that look for gRPC on 36790 (default: none).")
+    @Option(names = "--dtm-grpc-port", paramLabel = "PORT", description = "Additional API port for dtm clients, which expect gRPC on 36790 (default: none).")
     private @Nullable String dtmGrpcPort;
 
-    @Option(names = "--config", paramLabel = "FILE", description = "Configuration in YAML; options of the command line override it.")
+    @Option(names = "--config", paramLabel = "FILE", description = "YAML configuration file. Command-line options take precedence.")
     private @Nullable Path config;
 
-    @Option(names = "--allow", paramLabel = "HOST-OR-CIDR", split = ",", description = "Hosts and networks of the participants that may be called (default: loopback).")
+    @Option(names = "--allow", paramLabel = "HOST-OR-CIDR", split = ",", description = "Participant hosts and networks that the server may call (default: loopback).")
     private @Nullable List<String> allow;
 
-    @Option(names = "--token-file", paramLabel = "FILE", description = "File with the token that clients have to send. The variable HOLDFAST_TOKEN does the same.")
+    @Option(names = "--token-file", paramLabel = "FILE", description = "File containing the token that clients must send. Alternatively, set HOLDFAST_TOKEN.")
     private @Nullable String tokenFile;
 
-    @Option(names = "--tls-cert", paramLabel = "FILE", description = "Certificate of the server with its chain, PEM.")
+    @Option(names = "--tls-cert", paramLabel = "FILE", description = "Server certificate chain in PEM format.")
     private @Nullable String tlsCertificate;
 
-    @Option(names = "--tls-key", paramLabel = "FILE", description = "Its private key, PEM (PKCS#8 or PKCS#1).")
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "Server private key in PEM format (PKCS#8 or PKCS#1).")
     private @Nullable String tlsKey;
 
-    @Option(names = "--backups", paramLabel = "DIR", description = "Directory for backups; without it the server takes none.")
+    @Option(names = "--backups", paramLabel = "DIR", description = "Backup directory. Required for online backups.")
     private @Nullable String backups;
 
-    @Option(names = "--insecure", description = "Allows other addresses than loopback without TLS.")
+    @Option(names = "--insecure", description = "Allows binding to a non-loopback address without TLS.")
     private boolean insecure;
 
     @Option(names = "--node", paramLabel = "ID", description = "ID of this server in cluster.members.")
     private @Nullable String node;
 
-    @Option(names = "--paused", description = "Calls no participant, so that the transactions can be inspected after a restore.")
+    @Option(names = "--paused", description = "Suspends all participant calls, so that you can inspect transactions after a restore.")
     private boolean paused;
 
     private final EngineStarter engine;
@@ -118,11 +118,11 @@ public final class ServerCommand implements Callable<Integer> {
             Files.createDirectories(settings.data());
         } catch (IOException e) {
             return complain(MACHINE_LACKS, "the data directory " + settings.data() + " cannot be created (" + e
-                    + "): give another with --data");
+                    + "): specify another directory with --data");
         }
         if (!Files.isWritable(settings.data())) {
             return complain(MACHINE_LACKS, "the data directory " + settings.data()
-                    + " is not writable: change its owner or give another with --data");
+                    + " is not writable: change its owner or specify another directory with --data");
         }
         first.announce();
         return run(settings);
@@ -161,16 +161,14 @@ public final class ServerCommand implements Callable<Integer> {
         OpenFiles files = OpenFiles.ofThisProcess();
         if (files.allowed() < OpenFiles.LEAST) {
             return complain(MACHINE_LACKS,
-                    "this process may have only " + files.allowed() + " open files, and at least "
-                            + OpenFiles.LEAST + " are needed, better " + OpenFiles.ENOUGH
-                            + ": raise ulimit -n, or LimitNOFILE of"
-                            + " systemd");
+                    "the open file limit is " + files.allowed() + ", but at least " + OpenFiles.LEAST + " is required ("
+                            + OpenFiles.ENOUGH + " recommended): raise ulimit -n, or LimitNOFILE under systemd");
         }
         if (files.areFew()) {
             LOG.atWarn().addKeyValue("openFiles", files.allowed()).addKeyValue("connections", files.connections())
                     .addKeyValue("calls", files.calls())
-                    .log("few open files are allowed, so fewer connections and calls are made at the same time: raise"
-                            + " ulimit -n to " + OpenFiles.ENOUGH);
+                    .log("the open file limit is low, which restricts concurrent connections and calls:"
+                            + " raise ulimit -n to " + OpenFiles.ENOUGH);
         }
         try (StopSignal stop = new StopSignal();
                 ServerMetrics metrics = new ServerMetrics();
@@ -179,7 +177,8 @@ public final class ServerCommand implements Callable<Integer> {
             WorkerPool workers = new WorkerPool(participants, settings.workers().required());
             if (settings.workers().isPaused()) {
                 workers.pause();
-                LOG.warn("the server is paused: it calls no participant until it is started without --paused");
+                LOG.warn(
+                        "the server is paused: participant calls are suspended until it is restarted without --paused");
             }
             FutureTask<RunningEngine> starting = new FutureTask<>(() -> engine.start(settings, workers));
             Thread.ofPlatform().name("holdfast-start").start(starting);
@@ -220,13 +219,13 @@ public final class ServerCommand implements Callable<Integer> {
         try {
             ServerConfig now = ConfigLoader.load(config, options());
             server.renew(now);
-            LOG.info("SIGHUP: tokens and certificates were read again");
+            LOG.info("SIGHUP: reloaded tokens and certificates");
             if (!before.differsInSecretsOnly(now)) {
-                LOG.warn("SIGHUP: other settings have changed too: they need a restart");
+                LOG.warn("SIGHUP: other changed settings require a restart");
             }
         } catch (RuntimeException e) {
             LOG.atError().addKeyValue("why", e.getMessage())
-                    .log("SIGHUP: the new configuration cannot be used: the previous one stays in force");
+                    .log("SIGHUP: the new configuration is invalid: keeping the previous configuration");
         }
     }
 
@@ -283,13 +282,13 @@ public final class ServerCommand implements Callable<Integer> {
             return complain(FAILED, "the engine failed: " + failure);
         }
         running.handOver();
-        LOG.info("stopping: new requests are refused");
+        LOG.info("stopping: new requests are rejected");
         // A request that waits for the end of a transaction needs the calls to participants, so the interfaces are drained before the
         // engine.
         int unanswered = server.drain();
         if (unanswered > 0) {
             LOG.atWarn().addKeyValue("requests", unanswered)
-                    .log("stopping before every request is answered: the time is up");
+                    .log("stopping with requests still in progress: the drain timeout has expired");
         }
         running.drain();
         server.close();

@@ -69,7 +69,7 @@ class ServerCommandTest {
         String[] start = {"--config", file.toString(), "--data", data()};
 
         assertThat(run(refusing(), start)).isEqualTo(3);
-        assertThat(err.toString()).contains("there is no store in " + data(), "check that its disk is mounted",
+        assertThat(err.toString()).contains("there is no store in " + data(), "check that the disk is mounted",
                 marker.toString());
         assertThat(Path.of(data())).as("nothing is made on the disk below").doesNotExist();
 

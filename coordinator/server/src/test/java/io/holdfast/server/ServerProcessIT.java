@@ -53,7 +53,7 @@ class ServerProcessIT {
             TestServer.eventually(() -> get(url + "/api/ping", NEW) == 200);
             Files.writeString(token, "short");
             hangUp(process);
-            TestServer.eventually(() -> said(log).contains("the previous one stays in force"));
+            TestServer.eventually(() -> said(log).contains("keeping the previous configuration"));
             assertThat(get(url + "/api/ping", OLD)).isEqualTo(200);
 
             process.destroy();
@@ -66,7 +66,7 @@ class ServerProcessIT {
         List<String> lines = Files.readAllLines(directory.resolve("stderr"));
         assertThat(lines).allSatisfy(line -> assertThat(Answers.JSON.readTree(line).isObject()).isTrue())
                 .noneMatch(line -> line.contains("not-logged"))
-                .anyMatch(line -> line.contains("stopping: new requests are refused"));
+                .anyMatch(line -> line.contains("stopping: new requests are rejected"));
         JsonNode started = Answers.JSON.readTree(
                 lines.stream().filter(line -> line.contains("engine started")).findFirst().orElseThrow());
         assertThat(started.path("level").asText()).isEqualTo("INFO");

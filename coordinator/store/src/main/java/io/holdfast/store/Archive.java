@@ -83,7 +83,7 @@ final class Archive {
             return 0;
         }
         if (value.length != Sealed.CRC_BYTES + Long.BYTES || !sealed.isWhole(key, value, value.length)) {
-            throw errors.damaged("the expiry position of " + family.storedName() + " has a wrong checksum");
+            throw errors.damaged("the expiry position of " + family.storedName() + " has an invalid checksum");
         }
         long keptFrom = ByteBuffer.wrap(value).getLong(Sealed.CRC_BYTES);
         if (keptFrom < 0 || keptFrom > finishedOrdinals) {
@@ -114,8 +114,8 @@ final class Archive {
         for (int i = 0; i < finished.size(); i++) {
             Finished row = finished.get(i);
             if (row.finishedOrdinal() != nextOrdinal) {
-                throw new IllegalStateException("finished " + row.transaction().gid() + " has the position "
-                        + row.finishedOrdinal() + "; the archive waits for " + nextOrdinal);
+                throw new IllegalStateException("finished transaction " + row.transaction().gid() + " has position "
+                        + row.finishedOrdinal() + ", but the archive expects " + nextOrdinal);
             }
             nextOrdinal++;
             Family family = Family.of(row.transaction().state());
@@ -210,7 +210,7 @@ final class Archive {
             return null;
         }
         if (found.length != PLACE_BYTES || found[0] < 0 || found[0] >= Family.OUTCOMES.size()) {
-            throw errors.damaged("the place of " + name + " is invalid");
+            throw errors.damaged("the archive location of " + name + " is invalid");
         }
         Family family = Family.OUTCOMES.get(found[0]);
         Chunk chunk = chunk(family, Arrays.copyOfRange(found, 1, PLACE_BYTES - 1));

@@ -86,7 +86,7 @@ final class ArchiveCheck {
         boolean isForgotten = ordinal < Objects.requireNonNull(keptFrom.get(cursor.family));
         if (ordinal < header.finishedOrdinals() && !isForgotten) {
             if (ordinal < next) {
-                findings.damaged(cursor.name() + ": another outcome holds the position " + ordinal + " too");
+                findings.damaged(cursor.name() + ": position " + ordinal + " is also used by another outcome");
             } else {
                 goneBefore(ordinal);
                 next = ordinal + 1;
@@ -101,7 +101,7 @@ final class ArchiveCheck {
 
     private void goneBefore(long ordinal) {
         if (next < ordinal && ordinal > mayBeMissingBefore) {
-            findings.damaged("the archive lacks the transactions that finished at the positions "
+            findings.damaged("the archive is missing the transactions at positions "
                     + Math.max(next, mayBeMissingBefore) + " to " + (ordinal - 1));
         }
     }
@@ -124,15 +124,14 @@ final class ArchiveCheck {
             findings.damaged(RowChecks.nameOf(Family.GIDS, key) + ": "
                     + (place == null
                             ? "it is missing"
-                            : "it leads to "
-                                    + place(place))
+                            : "it points to " + place(place))
                     + "; the transaction is at " + place(due));
         }
     }
 
     private static String place(byte[] place) {
         if (place.length != Archive.PLACE_BYTES || place[0] < 0 || place[0] >= Family.OUTCOMES.size()) {
-            return "no place";
+            return "an invalid location";
         }
         return Family.OUTCOMES.get(place[0]).storedName() + " at " + ByteBuffer.wrap(place).getLong(1) + ", row "
                 + place[Archive.PLACE_BYTES - 1];
@@ -146,7 +145,7 @@ final class ArchiveCheck {
         long[] places = {0};
         rows.forEach(Family.GIDS, (key, value) -> {
             if (value.length != Archive.PLACE_BYTES || value[0] < 0 || value[0] >= Family.OUTCOMES.size()) {
-                findings.damaged(RowChecks.nameOf(Family.GIDS, key) + ": it holds no place");
+                findings.damaged(RowChecks.nameOf(Family.GIDS, key) + ": it contains no valid location");
             } else if (isUpToTheSnapshot(value)) {
                 places[0]++;
             }
@@ -176,8 +175,8 @@ final class ArchiveCheck {
                         rows.errors);
         if (row == null || !Arrays.equals(Keys.gid(row.transaction().gid()), named)
                 && !Arrays.equals(Keys.businessKey(Archive.businessKey(row)), named)) {
-            findings.damaged(RowChecks.nameOf(Family.GIDS, named) + ": it leads to " + place(place)
-                    + ", where it is not stored");
+            findings.damaged(RowChecks.nameOf(Family.GIDS, named) + ": it points to " + place(place)
+                    + ", but the transaction is not stored there");
         }
     }
 

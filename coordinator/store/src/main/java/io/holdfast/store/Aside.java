@@ -36,9 +36,9 @@ final class Aside {
             file.write(aside);
             return aside;
         } catch (RocksDBException e) {
-            throw errors.of("keep a snapshot aside", e);
+            throw errors.of("create a snapshot checkpoint", e);
         } catch (IOException e) {
-            throw errors.failed("keep a snapshot aside", e);
+            throw errors.failed("create a snapshot checkpoint", e);
         }
     }
 

@@ -43,7 +43,7 @@ record Chunk(Family outcome, byte[] key, byte[] value) {
     static Chunk of(Family outcome, byte[] key, byte[] value, Sealed sealed, StoreErrors errors)
             throws StorageException {
         if (key.length != Long.BYTES || value.length < HEADER_BYTES || !sealed.isWhole(key, value, value.length)) {
-            throw errors.damaged(name(outcome, key) + " has a wrong checksum");
+            throw errors.damaged(name(outcome, key) + " has an invalid checksum");
         }
         return new Chunk(outcome, key, value);
     }
@@ -78,7 +78,7 @@ record Chunk(Family outcome, byte[] key, byte[] value) {
         for (Finished row : rows) {
             if (row.finishedOrdinal() < next || !row.transaction().state().isFinished()
                     || Family.of(row.transaction().state()) != outcome) {
-                throw errors.damaged(name(outcome, key) + " holds " + row.transaction().gid() + " at "
+                throw errors.damaged(name(outcome, key) + " contains " + row.transaction().gid() + " at "
                         + row.finishedOrdinal() + " with state " + row.transaction().state());
             }
             next = row.finishedOrdinal() + 1;
@@ -86,7 +86,7 @@ record Chunk(Family outcome, byte[] key, byte[] value) {
         }
         if (rows.isEmpty() || rows.getFirst().finishedOrdinal() != first() || next != last() + 1
                 || rows.size() != ByteBuffer.wrap(value).getInt(COUNT_AT) || latestEnd != latestEndMillis()) {
-            throw errors.damaged(name(outcome, key) + " does not hold what its header says");
+            throw errors.damaged(name(outcome, key) + " does not match its header");
         }
     }
 

@@ -227,7 +227,7 @@ final class Database implements AutoCloseable {
         text.setProperty("memtable_prefix_bloom_size_ratio", "0.03");
         ColumnFamilyOptions to = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(text);
         if (to == null) {
-            throw new IllegalStateException("RocksDB does not take the settings " + text);
+            throw new IllegalStateException("RocksDB rejects the settings " + text);
         }
         return to.setCompressionType(CompressionType.NO_COMPRESSION);
     }

@@ -31,18 +31,18 @@ final class DatabaseFiles {
         try {
             name = Files.readString(current, StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException e) {
-            throw errors.damaged("there is no file " + current);
+            throw errors.damaged("the file " + current + " is missing");
         } catch (IOException e) {
             throw errors.failed("read " + current, e);
         }
         if (!name.matches("MANIFEST-\\d{6,20}\n")) {
-            throw errors.damaged(current + " is not what RocksDB writes");
+            throw errors.damaged(current + " is not a valid RocksDB file");
         }
         Path manifest = directory.resolve(name.strip());
         if (!Files.exists(manifest)) {
-            throw errors.damaged(current + " names " + manifest + ", which is not there");
+            throw errors.damaged(current + " refers to " + manifest + ", which is missing");
         }
-        return "the database that " + current + " and " + manifest + " describe";
+        return "the database described by " + current + " and " + manifest;
     }
 
     /** Tables that cannot be opened, for a message that names none; empty if there are none. */

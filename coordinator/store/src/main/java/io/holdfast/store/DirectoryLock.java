@@ -34,6 +34,6 @@ final class DirectoryLock {
 
     private static StorageException locked(Path directory, InUseException inUse) {
         return new StorageException(Kind.LOCKED, "directory " + directory + " is in use by " + inUse.owner()
-                + "; stop that first or use another directory");
+                + "; stop that process or use another directory");
     }
 }

@@ -49,7 +49,7 @@ enum Family {
             case CANCELLED -> CANCELLED;
             case SETTLED_BY_HAND -> SETTLED_BY_HAND;
             case TRYING, CONFIRMING, CANCELLING, RUNNING, COMPENSATING ->
-                throw new IllegalArgumentException("state " + outcome + " is not a finished one");
+                throw new IllegalArgumentException("state " + outcome + " is not a final state");
         };
     }
 

@@ -25,14 +25,14 @@ final class LastSnapshot {
         Sealed sealed = new Sealed();
         byte[] id = db.get(Family.META, Keys.STORE_ID);
         if (!Arrays.equals(id, sealed.sealed(Keys.STORE_ID, Keys.ordinal(file.storeId())))) {
-            throw errors.damaged(db.described() + " is not the one that " + directory.resolve(StoreFile.NAME)
-                    + " was written for");
+            throw errors.damaged(db.described() + " does not belong to the store identified by "
+                    + directory.resolve(StoreFile.NAME));
         }
         Snapshot.Header last = read(db, sealed, errors);
         long reached = last == null ? 0 : last.sequence();
         if (reached < file.snapshot()) {
             throw errors.damaged(db.described() + " is at snapshot " + reached + ", but "
-                    + directory.resolve(StoreFile.NAME) + " says that it had reached " + file.snapshot());
+                    + directory.resolve(StoreFile.NAME) + " records that it had reached " + file.snapshot());
         }
         return last;
     }
@@ -44,12 +44,12 @@ final class LastSnapshot {
             return null;
         }
         if (!sealed.isWhole(Keys.SNAPSHOT, value, value.length)) {
-            throw errors.damaged("the header of the snapshot has a wrong checksum");
+            throw errors.damaged("the snapshot header has an invalid checksum");
         }
         try {
             return new StoredDecoder().header(value, Sealed.CRC_BYTES, value.length - Sealed.CRC_BYTES);
         } catch (InvalidProtocolBufferException | IllegalStateException e) {
-            throw errors.damaged("the header of the snapshot", e);
+            throw errors.damaged("the snapshot header", e);
         }
     }
 

@@ -65,9 +65,8 @@ final class LiveRows {
             end(readers);
         }
         if (found != unfinished) {
-            throw errors.damaged(Family.LIVE.storedName() + " has " + found + " rows, but of "
-                    + header.createdOrdinals() + " transactions created " + header.finishedOrdinals()
-                    + " have finished");
+            throw errors.damaged(Family.LIVE.storedName() + " has " + found + " rows, but " + header.createdOrdinals()
+                    + " transactions were created and " + header.finishedOrdinals() + " have finished");
         }
     }
 
@@ -158,7 +157,7 @@ final class LiveRows {
             throws StorageException {
         String name = Family.LIVE.storedName() + " at " + Keys.ordinal(key);
         if (!sealed.isWhole(key, value, size)) {
-            throw errors.damaged(name + " has a wrong checksum");
+            throw errors.damaged(name + " has an invalid checksum");
         }
         Unfinished row;
         try {
@@ -167,7 +166,7 @@ final class LiveRows {
             throw errors.damaged(name, e);
         }
         if (row.ordinal() != Keys.ordinal(key)) {
-            throw errors.damaged(name + " says that it is at " + row.ordinal());
+            throw errors.damaged(name + " records a different position, " + row.ordinal());
         }
         return row;
     }

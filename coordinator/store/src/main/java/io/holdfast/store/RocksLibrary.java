@@ -53,10 +53,10 @@ final class RocksLibrary {
                 refusals.add(place + ": " + e.getMessage());
             }
         }
-        throw new StorageException(Kind.FAILED, "the library of RocksDB cannot be loaded ("
+        throw new StorageException(Kind.FAILED, "the RocksDB native library cannot be loaded ("
                 + String.join("; ", refusals)
-                + "). It needs a directory with 20 MB free that is not mounted noexec: name one in the environment variable "
-                + DIRECTORY_VARIABLE);
+                + "). It requires a directory with 20 MB of free space that is not mounted noexec: specify one in the"
+                + " environment variable " + DIRECTORY_VARIABLE);
     }
 
     private static void unpackAndLoad(Path place) throws IOException {

@@ -75,7 +75,7 @@ public final class RocksStore implements Store {
     @Override
     public Core recover() throws StorageException {
         if (lock != null || closed) {
-            throw new IllegalStateException("a store recovers once");
+            throw new IllegalStateException("a store can be recovered only once");
         }
         failed = true;
         Database opened = open();
@@ -92,7 +92,7 @@ public final class RocksStore implements Store {
             Files.createDirectories(directory);
             lock = DirectoryLock.take(directory.toRealPath());
             if (Files.exists(directory.resolve(RESTORING))) {
-                throw errors.damaged("a restore did not end here: empty the data directory and restore again");
+                throw errors.damaged("a restore was interrupted: empty the data directory and restore again");
             }
             file = StoreFile.existsIn(directory) ? StoreFile.read(directory, errors) : null;
             if (file == null) {
@@ -118,7 +118,7 @@ public final class RocksStore implements Store {
             List<String> foreign = files.map(file -> String.valueOf(file.getFileName()))
                     .filter(name -> !StoreFile.isOwn(name)).sorted().toList();
             if (!foreign.isEmpty()) {
-                throw errors.damaged("it holds " + foreign + ", but the file " + directory.resolve(StoreFile.NAME)
+                throw errors.damaged("it contains " + foreign + ", but the file " + directory.resolve(StoreFile.NAME)
                         + " is missing");
             }
         }
@@ -195,8 +195,8 @@ public final class RocksStore implements Store {
     private void check(Snapshot.Header header, long archived) {
         Snapshot.Header before = lastSnapshot;
         if (header.finishedOrdinals() > archived) {
-            throw new IllegalStateException("the snapshot says that " + header.finishedOrdinals()
-                    + " transactions have finished; the archive was given " + archived);
+            throw new IllegalStateException("the snapshot records " + header.finishedOrdinals()
+                    + " finished transactions, but the archive received " + archived);
         }
         if (before != null && header.sequence() < before.sequence()) {
             throw new IllegalStateException(
@@ -302,7 +302,8 @@ public final class RocksStore implements Store {
             return null;
         }
         if (!new Sealed().isWhole(key, value, value.length)) {
-            throw errors.damaged("the " + kind + " of branch " + branchIndex + " of " + gid + " has a wrong checksum");
+            throw errors
+                    .damaged("the " + kind + " of branch " + branchIndex + " of " + gid + " has an invalid checksum");
         }
         return Payload.of(Arrays.copyOfRange(value, Sealed.CRC_BYTES, value.length));
     }
@@ -317,7 +318,7 @@ public final class RocksStore implements Store {
         recovered();
         Snapshot.Header header = lastSnapshot;
         if (header == null) {
-            throw new IllegalStateException("there was no snapshot yet");
+            throw new IllegalStateException("no snapshot exists yet");
         }
         return Aside.make(open(db), new StoreFile(storeId, header.sequence()), directory, errors);
     }

@@ -57,7 +57,7 @@ final class RowChecks {
         try {
             db.check(iterator, family);
         } catch (StorageException e) {
-            findings.damaged(family.storedName() + " cannot be read to its end: " + e.getMessage());
+            findings.damaged(family.storedName() + " cannot be read completely: " + e.getMessage());
         }
     }
 
@@ -66,7 +66,7 @@ final class RowChecks {
         for (Family family : Family.values()) {
             forEach(family, (key, value) -> {
                 if (family == Family.META && !Arrays.equals(key, Keys.STORE_ID)) {
-                    findings.damaged(nameOf(family, key) + ": there was no snapshot yet that could have written it");
+                    findings.damaged(nameOf(family, key) + ": the row exists although no snapshot has been written");
                 }
             });
         }
@@ -77,7 +77,7 @@ final class RowChecks {
         if (sealed.isWhole(key, value, value.length)) {
             return true;
         }
-        findings.damaged(nameOf(family, key) + ": its checksum is wrong");
+        findings.damaged(nameOf(family, key) + ": invalid checksum");
         return false;
     }
 
@@ -90,7 +90,7 @@ final class RowChecks {
                 .forEach(outcome -> known.add(new String(Keys.keptFrom(outcome), StandardCharsets.US_ASCII)));
         forEach(Family.META, (key, value) -> {
             if (isWhole(Family.META, key, value) && !known.contains(new String(key, StandardCharsets.ISO_8859_1))) {
-                findings.damaged(nameOf(Family.META, key) + ": no version of a store writes such a key");
+                findings.damaged(nameOf(Family.META, key) + ": unknown key");
             }
         });
     }
@@ -106,7 +106,7 @@ final class RowChecks {
             if (key.length == Long.BYTES && row.ordinal() == Keys.ordinal(key)) {
                 return row;
             }
-            findings.damaged(nameOf(Family.LIVE, key) + ": it says that it is at " + row.ordinal());
+            findings.damaged(nameOf(Family.LIVE, key) + ": it records a different position, " + row.ordinal());
         } catch (InvalidProtocolBufferException e) {
             findings.damaged(nameOf(Family.LIVE, key) + ": it cannot be read: " + e.getMessage());
         }

@@ -41,8 +41,8 @@ final class SnapshotCheck {
         rows.meta();
         rows.forEach(Family.LIVE, this::live);
         if (unfinished != header.createdOrdinals() - header.finishedOrdinals()) {
-            findings.damaged("live has " + unfinished + " rows, but of " + header.createdOrdinals()
-                    + " transactions created " + header.finishedOrdinals() + " have finished");
+            findings.damaged("live has " + unfinished + " rows, but " + header.createdOrdinals()
+                    + " transactions were created and " + header.finishedOrdinals() + " have finished");
             isRestorable = false;
         }
         List<Finished> kept = new ArrayList<>();
@@ -68,7 +68,8 @@ final class SnapshotCheck {
         }
         if (row.ordinal() >= header.createdOrdinals()) {
             findings.damaged(
-                    RowChecks.nameOf(Family.LIVE, key) + ": only " + header.createdOrdinals() + " were created");
+                    RowChecks.nameOf(Family.LIVE, key) + ": only " + header.createdOrdinals()
+                            + " transactions were created");
         }
         try {
             restoration.unfinished(row);
@@ -117,7 +118,7 @@ final class SnapshotCheck {
             case TRY_RESULT -> branch.tryResultBytes();
         };
         if (bytes != due) {
-            return "it has " + bytes + " bytes, its branch says " + due;
+            return "it has " + bytes + " bytes, but its branch records " + due;
         }
         crc.reset();
         crc.update(value, Sealed.CRC_BYTES, bytes);
@@ -125,7 +126,7 @@ final class SnapshotCheck {
             case PAYLOAD ->
                 (int) crc.getValue() == branch.payloadCrc32c()
                         ? null
-                        : "it differs from the payload that its branch was given";
+                        : "it does not match the payload of its branch";
             // The branch knows only the size; the checksum of the row was right.
             case TRY_RESULT -> null;
         };

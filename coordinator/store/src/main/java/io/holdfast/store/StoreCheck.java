@@ -70,7 +70,8 @@ public final class StoreCheck implements AutoCloseable {
         }
         StoreFile file = StoreFile.read(directory, errors);
         if (file.snapshot() == StoreFile.CREATING) {
-            findings.looked("snapshots (the store was never completed: the next start creates it)", 0);
+            findings.looked("snapshots (the store was never fully initialized and will be created at the next startup)",
+                    0);
             return new Core();
         }
         Database opened = Database.openToRead(directory.resolve(RocksStore.DATABASE), options, errors);

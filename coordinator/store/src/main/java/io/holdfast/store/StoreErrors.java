@@ -27,7 +27,8 @@ record StoreErrors(Path directory) {
 
     /** After a failure, it is unknown what was written. */
     StorageException failedBefore() {
-        return new StorageException(Kind.FAILED, "store in " + directory + " failed before and accepts nothing more");
+        return new StorageException(Kind.FAILED,
+                "store in " + directory + " rejects operations after an earlier failure");
     }
 
     /** RocksDB names the file in its message if it knows it. */

@@ -47,7 +47,7 @@ record StoreFile(long storeId, long snapshot) {
         Path file = directory.resolve(NAME);
         try {
             if (Files.size(file) > MAX_BYTES) {
-                throw errors.damaged(file + " is too long");
+                throw errors.damaged(file + " is too large");
             }
             return parse(Files.readString(file, StandardCharsets.ISO_8859_1), file, errors);
         } catch (IOException e) {
@@ -63,15 +63,16 @@ record StoreFile(long storeId, long snapshot) {
         }
         Matcher line = LINE.matcher(text);
         if (!line.matches()) {
-            throw errors.damaged(file + " is not what a store writes");
+            throw errors.damaged(file + " is not a valid store file");
         }
         if (Integer.parseInt(line.group(1)) != FORMAT) {
-            throw new StorageException(Kind.DAMAGED, file + " says format " + line.group(1) + "; this build reads "
-                    + FORMAT + ": the store was written by a newer one, or the file is damaged");
+            throw new StorageException(Kind.DAMAGED,
+                    file + " has format " + line.group(1) + ", but this version supports format " + FORMAT
+                            + ": the store was written by a newer version, or the file is damaged");
         }
         if (line.group(2) == null
                 || !hexCrc32c(line.group(2)).equals(line.group(5))) {
-            throw errors.damaged(file + " has a wrong checksum");
+            throw errors.damaged(file + " has an invalid checksum");
         }
         return new StoreFile(Long.parseUnsignedLong(line.group(3), 16), Long.parseLong(line.group(4)));
     }

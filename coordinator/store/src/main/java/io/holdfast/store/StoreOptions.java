@@ -28,7 +28,8 @@ public record StoreOptions(long blockCacheBytes, long writeBufferBytes, double f
     private static void check(String name, double value, double least, double most) {
         if (!(value >= least && value <= most)) {
             throw new IllegalArgumentException(
-                    String.format(Locale.ROOT, "%s=%.0f: allowed are %.0f to %.0f", name, value, least, most));
+                    String.format(Locale.ROOT, "%s=%.0f is out of range; allowed: %.0f to %.0f", name, value, least,
+                            most));
         }
     }
 }

@@ -45,7 +45,7 @@ final class TableFiles {
             }
             findings.looking("tables", ++files);
         }
-        findings.looked("tables, of " + bytes + " bytes", files);
+        findings.looked("tables (" + bytes + " bytes)", files);
     }
 
     private List<Path> files() throws StorageException {

@@ -197,10 +197,10 @@ class StoreCheckTest {
         byte[] other = sealed.sealed(body, new byte[valueOf(store, Family.BODIES, body).length - Sealed.CRC_BYTES]);
         assertThat(damages(changed(store, Family.BODIES, body, other)))
                 .containsExactly(RowChecks.nameOf(Family.BODIES, body)
-                        + ": it differs from the payload that its branch was given");
+                        + ": it does not match the payload of its branch");
         byte[] longer = sealed.sealed(body, new byte[100]);
         assertThat(damages(changed(store, Family.BODIES, body, longer))).singleElement().asString()
-                .contains("it has 100 bytes, its branch says ");
+                .contains("it has 100 bytes, but its branch records ");
         byte[] stray = Keys.body("nobody", 0, Outcome.PayloadKind.PAYLOAD);
         assertThat(damages(changed(store, Family.BODIES, stray, sealed.sealed(stray, new byte[1])))).singleElement()
                 .asString().contains("(BodyKey[gid=nobody, branchIndex=0, kind=PAYLOAD])",
@@ -210,21 +210,21 @@ class StoreCheckTest {
         byte[] place = valueOf(store, Family.GIDS, gid);
         place[Archive.PLACE_BYTES - 1]++;
         assertThat(damages(changed(store, Family.GIDS, gid, place)))
-                .anyMatch(damage -> damage.startsWith(RowChecks.nameOf(Family.GIDS, gid) + ": it leads to "));
+                .anyMatch(damage -> damage.startsWith(RowChecks.nameOf(Family.GIDS, gid) + ": it points to "));
         byte[] strayGid = Keys.gid("stray");
         assertThat(damages(changed(store, Family.GIDS, strayGid, place))).singleElement().asString()
-                .startsWith(RowChecks.nameOf(Family.GIDS, strayGid)).contains("where it is not stored");
+                .startsWith(RowChecks.nameOf(Family.GIDS, strayGid)).contains("is not stored there");
 
         byte[] unknown = {'x'};
         assertThat(damages(changed(store, Family.META, unknown, sealed.sealed(unknown, new byte[1])))).singleElement()
-                .asString().startsWith("default, key 78 (x)").contains("no version of a store writes such a key");
+                .asString().startsWith("default, key 78 (x)").contains("unknown key");
         byte[] live = aKeyOf(store, Family.LIVE);
         byte[] elsewhere = Keys.ordinal(Keys.ordinal(live) + 1_000_000);
         byte[] contents = valueOf(store, Family.LIVE, live);
         byte[] moved = sealed.sealed(elsewhere, Arrays.copyOfRange(contents, Sealed.CRC_BYTES, contents.length));
         assertThat(damages(changed(store, Family.LIVE, elsewhere, moved)))
                 .anyMatch(damage -> damage
-                        .startsWith(RowChecks.nameOf(Family.LIVE, elsewhere) + ": it says that it is at"));
+                        .startsWith(RowChecks.nameOf(Family.LIVE, elsewhere) + ": it records a different position,"));
     }
 
     @Test

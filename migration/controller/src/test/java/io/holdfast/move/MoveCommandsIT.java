@@ -45,8 +45,8 @@ class MoveCommandsIT {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"advance 7x | 2 | a share such as 5%", "back -5% | 2 | Unknown option",
             "status --merchant m | 2 | need --key", "finish --key k --quiet soon | 2 | --quiet: \"soon\" is no time",
-            "finish --key k | 1 | the key k cannot be read: there is no such file",
-            "rules nothing.json | 1 | nothing.json cannot be read: there is no such file",
+            "finish --key k | 1 | the key k cannot be read: no such file",
+            "rules nothing.json | 1 | nothing.json cannot be read: no such file",
             "'settle g --reason ' | 2 | --reason is empty", "'advance --reason ' | 2 | --reason is empty",
             "back 20% | 1 | 20% is no way back from the old side",
             "settle g --reason r | 1 | the journal has no request g",

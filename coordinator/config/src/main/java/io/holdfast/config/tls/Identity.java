@@ -42,14 +42,14 @@ public record Identity(List<X509Certificate> chain, PrivateKey key) {
     public void requireUsable() throws IOException {
         if (!belongsTo(chain.getFirst())) {
             throw new IOException(chain.stream().anyMatch(this::belongsTo)
-                    ? "the certificate of the key has to be the first one in its file"
-                    : "certificate and key do not belong together");
+                    ? "the certificate that matches the key must come first in the file"
+                    : "the certificate does not match the key");
         }
         Instant end = chain.getFirst().getNotAfter().toInstant();
         if (end.isBefore(Instant.now())) {
             LOG.atError().addKeyValue("certificate", chain.getFirst().getSubjectX500Principal().getName())
                     .addKeyValue("expired", end)
-                    .log("a certificate has expired: clients that check it cannot connect. Replace it");
+                    .log("a certificate has expired: clients that verify it cannot connect. Replace it");
         }
     }
 

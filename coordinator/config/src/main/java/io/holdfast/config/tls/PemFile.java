@@ -56,8 +56,8 @@ public final class PemFile {
                 .forEach(block -> certificates.append(block.group()).append('\n'));
         if (certificates.isEmpty()) {
             throw new IOException(text.contains(PKCS8 + "-----")
-                    ? "it holds a key: the files of certificate and key may be swapped"
-                    : "there is no certificate in it");
+                    ? "the file contains a key: the certificate and key files may be swapped"
+                    : "the file contains no certificate");
         }
         return parse(new ByteArrayInputStream(certificates.toString().getBytes(StandardCharsets.US_ASCII)));
     }
@@ -67,7 +67,7 @@ public final class PemFile {
             return CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
                     .map(X509Certificate.class::cast).toList();
         } catch (CertificateException e) {
-            throw new IOException("its content is not a valid certificate", e);
+            throw new IOException("the file is not a valid certificate", e);
         }
     }
 
@@ -82,7 +82,7 @@ public final class PemFile {
         try {
             content = Base64.getMimeDecoder().decode(block.group(2).strip());
         } catch (IllegalArgumentException e) {
-            throw new IOException("the key in it is damaged", e);
+            throw new IOException("the key is damaged", e);
         }
         PKCS8EncodedKeySpec key = new PKCS8EncodedKeySpec(
                 block.group(1).equals(PKCS1) ? der(SEQUENCE, RSA, der(OCTETS, content)) : content);
@@ -94,9 +94,9 @@ public final class PemFile {
             }
         }
         throw new IOException(
-                "the key in it is damaged, or neither for RSA nor for an elliptic curve: make another one with openssl"
-                        + " genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out " + file + ".pem"
-                        + ", and have a certificate signed for it");
+                "the key is damaged, or is neither an RSA nor an EC key: generate a new key with openssl"
+                        + " genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out " + file
+                        + ".pem, and obtain a certificate for it");
     }
 
     /**
@@ -106,7 +106,7 @@ public final class PemFile {
      */
     public static void requirePkcs8(Path file) throws IOException {
         if (keyIn(file).group(1).equals(PKCS1)) {
-            throw new IOException("it is in PKCS#1: " + convert(file, ""));
+            throw new IOException("the key is in PKCS#1 format; convert it: " + convert(file, ""));
         }
         requirePlainText(file);
     }
@@ -118,19 +118,20 @@ public final class PemFile {
      */
     public static void requirePlainText(Path file) throws IOException {
         if (isBinary(file)) {
-            throw new IOException("it is in DER: openssl x509 -inform DER -in " + file + " -out " + file + ".pem");
+            throw new IOException("the file is in DER format; convert it: openssl x509 -inform DER -in " + file
+                    + " -out " + file + ".pem");
         }
         if (!Files.readString(file, StandardCharsets.ISO_8859_1).contains("-----BEGIN ")) {
-            throw new IOException("it is not in UTF-8: save it so");
+            throw new IOException("the file has an unsupported encoding: save it as UTF-8");
         }
     }
 
     /** Finds the key, in a readable form. */
     private static Matcher keyIn(Path file) throws IOException {
         if (isBinary(file)) {
-            throw new IOException("it is in DER or PKCS#12, not in PEM: " + convert(file, "-inform DER ")
-                    + ", or openssl pkcs12 -nodes"
-                    + " -nocerts -in " + file + " -out " + file + ".pem");
+            throw new IOException(
+                    "the file is in DER or PKCS#12 format; convert it to PEM: " + convert(file, "-inform DER ")
+                            + ", or openssl pkcs12 -nodes -nocerts -in " + file + " -out " + file + ".pem");
         }
         String text = text(file);
         Matcher block = BLOCK.matcher(text);
@@ -140,7 +141,8 @@ public final class PemFile {
             boolean isEncrypted = kind.startsWith("ENCRYPTED") || block.group(2).contains("ENCRYPTED");
             if (isEncrypted) {
                 throw new IOException(
-                        "it is encrypted, and a server cannot ask for the password: " + convert(file, ""));
+                        "the key is encrypted, and the server cannot prompt for a password; decrypt it: "
+                                + convert(file, ""));
             }
             if (kind.equals(PKCS8) || kind.equals(PKCS1)) {
                 return block;
@@ -152,11 +154,11 @@ public final class PemFile {
 
     private static String problem(Path file, String text, @Nullable String other) {
         if (other != null) {
-            return "it holds an " + other + ", not one in PKCS#8: " + convert(file, "");
+            return "the file contains an " + other + "; convert it to PKCS#8: " + convert(file, "");
         }
         return text.contains(CERTIFICATE + "-----")
-                ? "it holds a certificate: the files of certificate and key may be swapped"
-                : "there is no -----BEGIN PRIVATE KEY----- in it";
+                ? "the file contains a certificate: the certificate and key files may be swapped"
+                : "the file contains no -----BEGIN PRIVATE KEY----- block";
     }
 
     private static String convert(Path file, String form) {
@@ -166,7 +168,7 @@ public final class PemFile {
     private static String text(Path file) throws IOException {
         String text = TextFile.read(file);
         if (text.isBlank()) {
-            throw new IOException("it is empty");
+            throw new IOException("the file is empty");
         }
         return text;
     }

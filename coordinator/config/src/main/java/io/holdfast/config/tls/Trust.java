@@ -41,7 +41,7 @@ public final class Trust {
             }
             return managerOf(store);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java cannot check certificates", e);
+            throw new IllegalStateException("this Java runtime cannot verify certificates", e);
         }
     }
 
@@ -51,7 +51,7 @@ public final class Trust {
         factory.init(store);
         return Arrays.stream(factory.getTrustManagers()).filter(X509TrustManager.class::isInstance)
                 .map(X509TrustManager.class::cast).findFirst()
-                .orElseThrow(() -> new GeneralSecurityException("there is no trust manager for certificates"));
+                .orElseThrow(() -> new GeneralSecurityException("no X.509 trust manager is available"));
     }
 
     /** Creates a context for clients that need one. */
@@ -61,7 +61,7 @@ public final class Trust {
             context.init(null, new TrustManager[]{trust}, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no TLS", e);
+            throw new IllegalStateException("this Java runtime does not support TLS", e);
         }
     }
 }

@@ -186,7 +186,8 @@ public final class Diagnosis {
                     + ".";
         }
         return name(Objects.requireNonNull(transaction.state().operation())) + " is called " + nextAttempt()
-                + ", then repeated with pauses of at most " + Durations.describe(transaction.terms().policy().retryCapMillis())
+                + ", then repeated with pauses of at most "
+                + Durations.describe(transaction.terms().policy().retryCapMillis())
                 + " until it is answered" + (transaction.state() == State.RUNNING
                         ? runningEnds()
                         : "; the decision stands")
@@ -217,7 +218,9 @@ public final class Diagnosis {
     }
 
     private String deadlineStillDecides() {
-        return hasDeadline() ? "; in " + Durations.describe(deadlineInMillis()) + " its deadline makes it compensate" : "";
+        return hasDeadline()
+                ? "; in " + Durations.describe(deadlineInMillis()) + " its deadline makes it compensate"
+                : "";
     }
 
     private boolean hasDeadline() {

@@ -70,11 +70,11 @@ final class Backup implements Runnable {
         try {
             return source.keepAside().get();
         } catch (ExecutionException e) {
-            throw new BackupException("no snapshot could be taken and kept aside: " + (e.getCause() == null
+            throw new BackupException("cannot create a snapshot for the backup: " + (e.getCause() == null
                     ? e.getMessage()
                     : e.getCause().getMessage()), e);
         } catch (InterruptedException e) {
-            throw new BackupException("the server is stopping", e);
+            throw new BackupException("the server is shutting down", e);
         }
     }
 
@@ -121,16 +121,17 @@ final class Backup implements Runnable {
             }
         });
         if (!damages.isEmpty()) {
-            throw new BackupException("the store of the server is damaged, so no backup is made: "
-                    + damages.getFirst().replace(incomplete.toString(), "...") + (damages.size() == 1
-                            ? ""
-                            : ", and " + (damages.size() - 1) + " more tables"));
+            throw new BackupException(
+                    "cannot back up a damaged store: " + damages.getFirst().replace(incomplete.toString(), "...")
+                            + (damages.size() == 1
+                                    ? ""
+                                    : ", and " + (damages.size() - 1) + " more tables"));
         }
     }
 
     private void step(long more) throws BackupException {
         if (Thread.currentThread().isInterrupted()) {
-            throw new BackupException("the server is stopping");
+            throw new BackupException("the server is shutting down");
         }
         requireRoom(more);
         copied.addAndGet(more);
@@ -139,9 +140,9 @@ final class Backup implements Runnable {
     private void requireRoom(long more) throws BackupException {
         long free = incomplete.toFile().getUsableSpace();
         if (free - more < keepFreeBytes) {
-            throw new BackupException("no room for the backup: " + more + " bytes more are needed, the disk of "
-                    + incomplete.getParent() + " has " + free + " left"
-                    + (keepFreeBytes == 0 ? "" : ", of which " + keepFreeBytes + " are kept for the server"));
+            throw new BackupException("not enough disk space for the backup: " + more + " more bytes are required, but "
+                    + incomplete.getParent() + " has " + free + " available"
+                    + (keepFreeBytes == 0 ? "" : ", of which " + keepFreeBytes + " are reserved for the server"));
         }
     }
 
@@ -152,7 +153,7 @@ final class Backup implements Runnable {
         try {
             DurableFiles.deleteAll(incomplete);
         } catch (IOException e) {
-            why += "; its remains are in " + incomplete + ": delete them";
+            why += "; delete the incomplete backup in " + incomplete;
         }
         failure = why;
         phase = Phase.FAILED;

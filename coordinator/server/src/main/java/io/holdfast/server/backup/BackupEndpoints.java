@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class BackupEndpoints implements AutoCloseable {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
-    private static final String ALLOWED_NAME = "1 to 100 of A-Z a-z 0-9 . _ -, the first a letter or digit, not ending with "
+    private static final String ALLOWED_NAME = "1 to 100 characters from A-Z a-z 0-9 . _ -, starting with a letter or digit and not ending with "
             + Backup.INCOMPLETE;
 
     private final ServerConfig config;
@@ -65,21 +65,21 @@ public final class BackupEndpoints implements AutoCloseable {
         Backups to = backups;
         if (config.backups() == null) {
             return Answers.error(HttpStatus.CONFLICT, "backups_off",
-                    "this server has no directory for backups: start it with --backups DIR, or set backup.directory",
+                    "no backup directory is configured: start the server with --backups DIR, or set backup.directory",
                     null);
         }
         if (to == null) {
             return Answers.error(HttpStatus.SERVICE_UNAVAILABLE, "starting",
-                    "the log is still being read: try again later",
+                    "the server is still replaying its log: try again later",
                     null);
         }
         if (!NAME.matcher(name).matches() || name.endsWith(Backup.INCOMPLETE)) {
-            return Answers.error(ErrorCode.INVALID, "this is no name for a backup", ALLOWED_NAME);
+            return Answers.error(ErrorCode.INVALID, "invalid backup name", ALLOWED_NAME);
         }
         try {
             Backup begun = to.begin(name);
             return begun == null
-                    ? Answers.error(HttpStatus.CONFLICT, "backup_exists", "there is a backup " + name + " already",
+                    ? Answers.error(HttpStatus.CONFLICT, "backup_exists", "backup " + name + " already exists",
                             null)
                     : answer(HttpStatus.ACCEPTED, begun);
         } catch (BackupException e) {
@@ -92,7 +92,7 @@ public final class BackupEndpoints implements AutoCloseable {
         Backup found = from == null ? null : from.find(name);
         return found == null
                 ? Answers.error(ErrorCode.NOT_FOUND,
-                        "the last backup of this process has another name, or there was none",
+                        "no status for this backup: only the most recent backup since the server started is tracked",
                         null)
                 : answer(HttpStatus.OK, found);
     }

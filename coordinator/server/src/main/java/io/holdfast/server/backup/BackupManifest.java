@@ -62,22 +62,22 @@ record BackupManifest(long snapshot, long wallMillis, long unfinished, Map<Strin
         Path file = directory.resolve(NAME);
         if (!Files.isRegularFile(file)) {
             throw new BackupException(
-                    directory + " is no backup, or one that was never completed: there is no file " + file);
+                    directory + " is not a complete backup: the file " + file + " is missing");
         }
         if (Files.size(file) > MAX_BYTES) {
-            throw damaged(file, "it is too long");
+            throw damaged(file, "the file is too large");
         }
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
         List<String> lines = text.lines().toList();
         Matcher tail = TAIL.matcher(lines.isEmpty() ? "" : lines.getLast());
         if (!text.endsWith("\n") || !tail.matches()
                 || !sum(text.substring(0, text.lastIndexOf(lines.getLast()))).equals(tail.group(1))) {
-            throw damaged(file, "it does not end with its own SHA-256");
+            throw damaged(file, "its trailing SHA-256 checksum is missing or does not match");
         }
         Matcher head = HEAD.matcher(lines.getFirst());
         if (!head.matches() || Integer.parseInt(head.group(1)) != FORMAT || head.group(2) == null) {
             throw new BackupException(
-                    file + " is not of format " + FORMAT + ", which this build reads: \"" + lines.getFirst()
+                    file + " has an unsupported format (supported: format " + FORMAT + "): \"" + lines.getFirst()
                             + "\"");
         }
         return new BackupManifest(Long.parseLong(head.group(2)), Long.parseLong(head.group(3)),
@@ -90,7 +90,7 @@ record BackupManifest(long snapshot, long wallMillis, long unfinished, Map<Strin
         for (String line : lines) {
             Matcher parts = LINE.matcher(line);
             if (!parts.matches() || parts.group(2).contains("..")) {
-                throw damaged(file, "a line is \"" + line + "\"");
+                throw damaged(file, "invalid line \"" + line + "\"");
             }
             files.put(parts.group(2), parts.group(1));
         }

@@ -43,7 +43,8 @@ final class Backups implements AutoCloseable {
      */
     synchronized @Nullable Backup begin(String name) throws BackupException {
         if (last != null && last.phase() == Phase.RUNNING) {
-            throw new BackupException("the backup " + last.directory().getFileName() + " is running: wait for its end");
+            throw new BackupException(
+                    "backup " + last.directory().getFileName() + " is in progress: wait for it to finish");
         }
         Path target = directory.resolve(name);
         try {
@@ -54,7 +55,7 @@ final class Backups implements AutoCloseable {
             boolean sameDisk = Files.getFileStore(directory).equals(Files.getFileStore(data));
             last = new Backup(source, target, sameDisk ? reserveBytes : 0);
         } catch (IOException e) {
-            throw new BackupException("the directory for backups " + directory + " cannot be used: " + e, e);
+            throw new BackupException("the backup directory " + directory + " cannot be used: " + e, e);
         }
         Backup begun = last;
         thread = Thread.ofPlatform().daemon().name("holdfast-backup").start(() -> run(begun));

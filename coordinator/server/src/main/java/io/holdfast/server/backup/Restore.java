@@ -65,18 +65,18 @@ final class Restore {
 
     void run() throws BackupException, IOException, StorageException {
         BackupManifest manifest = BackupManifest.read(backup);
-        say.accept("backup of everything up to entry " + manifest.snapshot() + ", of "
-                + Instant.ofEpochMilli(manifest.wallMillis())
-                + ", with " + manifest.unfinished() + " unfinished transactions");
+        say.accept("backup up to entry " + manifest.snapshot() + ", taken at "
+                + Instant.ofEpochMilli(manifest.wallMillis()) + ", with " + manifest.unfinished()
+                + " unfinished transactions");
         long bytes = checkAll(manifest);
-        say.accept(manifest.files().size() + " files, " + bytes + " bytes: every checksum is right");
+        say.accept(manifest.files().size() + " files, " + bytes + " bytes: all checksums match");
         requireEmptyTarget();
         requireRoom(bytes + FileLogOptions.DEFAULT.segmentBytes());
         try {
             write(manifest);
         } catch (IOException | StorageException | BackupException e) {
             throw new BackupException("the restore failed: " + (e instanceof IOException ? e : e.getMessage())
-                    + ". No server starts on what is in " + data.root() + " now: delete it", e);
+                    + ". The data directory " + data.root() + " is unusable: delete it", e);
         }
         OwnerOnly.warningAbout(data.root()).ifPresent(say);
         warn(manifest);
@@ -107,12 +107,13 @@ final class Restore {
     private long checkAll(BackupManifest manifest) throws IOException, BackupException {
         long bytes = 0;
         if (manifest.files().isEmpty()) {
-            throw new BackupException("the backup is damaged: it lists no files");
+            throw new BackupException("the backup is damaged: its manifest lists no files");
         }
         for (Map.Entry<String, String> file : new TreeMap<>(manifest.files()).entrySet()) {
             Path path = backup.resolve(file.getKey());
             if (!file.getKey().startsWith(STORE)) {
-                throw new BackupException("the backup is damaged: it lists " + file.getKey());
+                throw new BackupException(
+                        "the backup is damaged: its manifest lists the invalid path " + file.getKey());
             }
             if (!Files.isRegularFile(path)) {
                 throw new BackupException("the backup is damaged: " + path + " is missing");
@@ -134,8 +135,8 @@ final class Restore {
             List<String> there = files.map(file -> String.valueOf(file.getFileName()))
                     .filter(name -> !name.equals("lost+found")).sorted().toList();
             if (!there.isEmpty()) {
-                throw new BackupException(data.root() + " is not empty, it holds " + there
-                        + ": restore into an empty directory, or move away what is there");
+                throw new BackupException(data.root() + " is not empty (it contains " + there
+                        + "): restore into an empty directory, or move the contents elsewhere");
             }
         }
     }
@@ -144,8 +145,8 @@ final class Restore {
         Files.createDirectories(data.root());
         long free = data.root().toFile().getUsableSpace();
         if (free < bytes) {
-            throw new BackupException("no room for the data: " + bytes + " bytes are needed, the disk of " + data.root()
-                    + " has " + free + " left");
+            throw new BackupException("not enough disk space to restore: " + bytes + " bytes are required, but "
+                    + data.root() + " has " + free + " available");
         }
     }
 
@@ -154,7 +155,7 @@ final class Restore {
             Path to = data.root().resolve(file.getKey());
             Files.createDirectories(to.resolveSibling("."));
             if (!SummedFiles.copy(backup.resolve(file.getKey()), to, NO_STEPS).equals(file.getValue())) {
-                throw new BackupException(backup.resolve(file.getKey()) + " has changed while it was copied");
+                throw new BackupException(backup.resolve(file.getKey()) + " changed while it was being copied");
             }
         }
     }
@@ -164,8 +165,8 @@ final class Restore {
             Core core = check.run();
             if (!report.end() || core == null || core.sequence() != manifest.snapshot()) {
                 throw new BackupException(
-                        "the store of the backup is damaged, though every checksum of the backup is right."
-                                + " Nothing can start on " + data.root() + ": delete it");
+                        "the store in the backup is damaged, although all backup checksums match. The"
+                                + " data directory " + data.root() + " is unusable: delete it");
             }
             return core;
         }
@@ -196,20 +197,19 @@ final class Restore {
     private void warn(BackupManifest manifest) {
         say.accept("restored to " + data.root() + switch (purpose) {
             case SINGLE_SERVER -> "";
-            case GROUP -> " for a node of a group that begins with backup " + manifest.sha256()
-                    + ". Restore the same backup for every other node, then start them all: docs/operations/cluster.md";
+            case GROUP -> " for a cluster node that bootstraps from backup " + manifest.sha256()
+                    + ". Restore the same backup on every other node, then start all nodes: see"
+                    + " docs/operations/cluster.md";
         });
-        say.accept("BEWARE: a server on this data has lost everything that happened after entry " + manifest.snapshot()
-                + ", that is after "
-                + Instant.ofEpochMilli(manifest.wallMillis()) + ".");
-        say.accept("Transactions begun since are unknown. Of the " + manifest.unfinished()
-                + " that were unfinished then, decisions"
-                + " made since are forgotten:");
+        say.accept("WARNING: the restored data does not include anything that happened after entry "
+                + manifest.snapshot() + " (" + Instant.ofEpochMilli(manifest.wallMillis()) + ").");
+        say.accept("Later transactions are lost, as are later decisions on the " + manifest.unfinished()
+                + " transactions that were unfinished at that time.");
         say.accept(
-                "they will be called again, and what was undecided may be decided the other way. Guarantees 1 and 2 do not"
-                        + " hold across a restore.");
+                "Their participants will be called again, and undecided transactions may get a different"
+                        + " outcome. Guarantees 1 and 2 do not hold across a restore.");
         say.accept(
-                "Never run it beside the server that the backup was taken of. Read docs/operations/backup.md, \"After a restore\","
-                        + " before you start it.");
+                "Never run the restored server and the original server at the same time. Before you start"
+                        + " it, read \"After a restore\" in docs/operations/backup.md.");
     }
 }

@@ -18,17 +18,17 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast store restore}. */
-@Command(name = "restore", description = {"Creates a data directory from a backup, after comparing every checksum.",
-        "A server on this directory does not know what was begun, decided or finished after the backup was taken."}, mixinStandardHelpOptions = true)
+@Command(name = "restore", description = {"Verifies the checksums of a backup and restores it to a new data directory.",
+        "Transactions and decisions that are newer than the backup are lost."}, mixinStandardHelpOptions = true)
 public final class RestoreCommand implements Callable<Integer> {
 
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--from", paramLabel = "DIR", required = true, description = "The backup.")
+    @Option(names = "--from", paramLabel = "DIR", required = true, description = "Directory of the backup to restore.")
     private Path from = Path.of(".");
 
-    @Option(names = "--data", paramLabel = "DIR", defaultValue = DataDirectory.DEFAULT, description = "The new data directory; it must be empty or not exist (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--data", paramLabel = "DIR", defaultValue = DataDirectory.DEFAULT, description = "Target data directory; must be empty or not exist (default: ${DEFAULT-VALUE}).")
     private Path data = Path.of(DataDirectory.DEFAULT);
 
     @Option(names = "--cluster", description = "Restores the data directory of a cluster node. Restore the same backup on every node; the cluster bootstraps from it once all nodes have started.")

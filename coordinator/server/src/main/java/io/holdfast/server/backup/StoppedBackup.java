@@ -29,7 +29,7 @@ public record StoppedBackup(long lastEntry, long bytes) {
         OwnerOnly.fromNowOn();
         Path directory = to.toAbsolutePath().normalize();
         if (Files.exists(directory)) {
-            throw new BackupException(directory + " exists: name a directory that does not");
+            throw new BackupException(directory + " already exists: specify a new directory");
         }
         try (StoppedServer server = StoppedServer.open(new DataDirectory(data.toAbsolutePath().normalize()))) {
             Backup backup = new Backup(server, directory, 0);

@@ -39,8 +39,9 @@ final class StoppedServer implements BackupSource, AutoCloseable {
         data.requireLogAndStore();
         if (Files.exists(data.log().resolve("ratis"))) {
             throw new BackupException(
-                    data.root() + " is that of a node of a group, whose log does not say what the group"
-                            + " has agreed on. Start the node and take a backup of it then, with --server");
+                    data.root()
+                            + " belongs to a cluster node, whose log alone does not show which entries are committed."
+                            + " Start the node and take an online backup with --server");
         }
         ReadOnlyDisk disk = ReadOnlyDisk.open(data.log());
         Disk.Lock log = disk.lock();
@@ -51,9 +52,10 @@ final class StoppedServer implements BackupSource, AutoCloseable {
             }).readLocked();
             Core core = store.recover();
             if (end.torn() != null || end.lastSequence() != core.sequence()) {
-                throw new BackupException("the server on " + data.root() + " was not stopped cleanly: its store has"
-                        + " everything up to entry " + core.sequence() + ", and its log ends with entry "
-                        + end.lastSequence() + ". Start it once more, end it with SIGTERM, and wait for its end");
+                throw new BackupException(
+                        "the server on " + data.root() + " was not stopped cleanly: its store is at entry "
+                                + core.sequence() + ", but its log ends with entry " + end.lastSequence()
+                                + ". Start the server, stop it with SIGTERM, and wait for it to exit");
             }
             opened = true;
             return new StoppedServer(log, store, core.snapshot().header());

@@ -107,16 +107,16 @@ public final class Admission {
                 MemberClient.Member answer = asker.ask(other.api());
                 String foreign = answer.standing().hasLog() ? ForeignGroup.reason(cluster, answer) : null;
                 if (!answer.node().equals(other.id())) {
-                    mistaken = "at " + other.api() + " is node " + answer.node() + ", not " + other.id()
+                    mistaken = "the node at " + other.api() + " is " + answer.node() + ", not " + other.id()
                             + ": correct cluster.members";
                 } else if (foreign != null) {
-                    mistaken = "at " + other.api() + " is node " + answer.node() + " of another group, "
+                    mistaken = "the node at " + other.api() + " is " + answer.node() + " of another cluster, "
                             + answer.groupOrNone() + ": " + foreign + ". Correct cluster.members";
                 } else {
                     answers.put(other.id(), answer);
                 }
             } catch (IOException e) {
-                LOG.atDebug().addKeyValue("node", other.id()).addKeyValue("cause", e.toString()).log("no answer");
+                LOG.atDebug().addKeyValue("node", other.id()).addKeyValue("cause", e.toString()).log("no response");
             }
         }
         return answers;
@@ -132,7 +132,7 @@ public final class Admission {
                     return true;
                 } catch (IOException e) {
                     LOG.atWarn().addKeyValue("leader", leader.id()).addKeyValue("cause", e.toString())
-                            .log("no snapshot yet: asking again");
+                            .log("no snapshot is available yet: retrying");
                     return false;
                 }
             }
@@ -146,23 +146,24 @@ public final class Admission {
         } else if (!others.noneHasLog()) {
             if (others.allowToTakeSnapshot()) {
                 say(Level.INFO,
-                        "this node has no log, and its group has begun: waiting for a leader that gives it a snapshot");
+                        "this node has no log and its cluster already exists: waiting for a snapshot from the leader");
             } else {
-                say(Level.WARN, "the group of this node has begun, but not with the data of this node: "
+                say(Level.WARN, "the cluster was bootstrapped from different data than this node has: "
                         + others.foundations()
-                        + ". To join the group as it is, stop this node, empty its data directory and start it again");
+                        + ". To join the existing cluster, stop this node, empty its data directory and restart it");
             }
         } else if (!others.haveSameMembers()) {
-            say(Level.WARN, "no group begins, because its nodes are not configured with the same members: "
+            say(Level.WARN, "cannot bootstrap the cluster, because cluster.members differs between the nodes: "
                     + others.memberships());
         } else if (!others.haveSameFoundation()) {
             say(Level.WARN,
-                    "no group begins, because its nodes do not begin with the same data: " + others.foundations()
-                            + ". Restore the same backup on each of them, or empty the data directories of all");
+                    "cannot bootstrap the cluster, because the nodes have different initial data: "
+                            + others.foundations()
+                            + ". Restore the same backup on every node, or empty all data directories");
         } else {
             say(Level.INFO, others.silent().isEmpty()
-                    ? "waiting until every node is ready to begin the group"
-                    : "no answer from " + others.silent() + ": a new group begins when every node has started");
+                    ? "waiting until every node is ready to bootstrap the cluster"
+                    : "no response from " + others.silent() + ": all nodes must be running to bootstrap a new cluster");
         }
     }
 

@@ -100,7 +100,8 @@ public final class ClusterEndpoints {
 
     static HttpResponse alone() {
         return Answers.error(HttpStatus.NOT_FOUND, "no_cluster",
-                "this server is alone: cluster.node and cluster.members are not configured", null).toHttpResponse();
+                "this is a standalone server: cluster.node and cluster.members are not configured", null)
+                .toHttpResponse();
     }
 
     private HttpResponse snapshot(ServiceRequestContext context) {
@@ -111,12 +112,13 @@ public final class ClusterEndpoints {
         boolean withMark = Boolean.parseBoolean(context.queryParam(WITH_MARK));
         String foreign = foreign(known, context.request().headers(), withMark);
         if (foreign != null) {
-            LOG.atWarn().addKeyValue("from", context.remoteAddress()).log("a snapshot was refused: " + foreign);
+            LOG.atWarn().addKeyValue("from", context.remoteAddress()).log("rejected a snapshot request: " + foreign);
             return Answers.error(HttpStatus.CONFLICT, "wrong_group", foreign, null).toHttpResponse();
         }
         if (!busy.compareAndSet(false, true)) {
             return Answers
-                    .error(HttpStatus.SERVICE_UNAVAILABLE, "cut_busy", "another node is being sent a snapshot", null)
+                    .error(HttpStatus.SERVICE_UNAVAILABLE, "cut_busy",
+                            "a snapshot transfer to another node is in progress", null)
                     .toHttpResponse();
         }
         // The transfer takes as long as the network needs; the client closes the connection if it no longer wants the snapshot.
@@ -138,24 +140,24 @@ public final class ClusterEndpoints {
         String asking = request.get(ASKING);
         if (asking == null) {
             return group.isKnown()
-                    ? "a node without an id asks for the store of group " + group
-                            + ": it belongs to another group, or runs a version before groups had ids"
+                    ? "a node without an ID requested a snapshot of cluster " + group
+                            + ": it belongs to another cluster, or runs a version that predates cluster IDs"
                     : null;
         }
         try {
             ClusterConfig.Member asks = ClusterConfig.Member.parse(asking);
             ClusterConfig.Member namesake = part.members().find(asks.id()).orElse(asks);
             if (ForeignGroup.isElsewhere(namesake, asks)) {
-                return "node " + asks.id() + " of group " + group + " is at " + namesake.log()
-                        + ", and the one that asks is at " + asks.log();
+                return "node " + asks.id() + " of cluster " + group + " is at " + namesake.log()
+                        + ", but the requesting node is at " + asks.log();
             }
             String said = request.get(GroupHeaders.GROUP);
             // A member with a log may have missed the entry that gave its group an id.
             boolean mayNotKnow = said == null && !withMark;
             return !group.isKnown() || mayNotKnow || group.value().toString().equals(said)
                     ? null
-                    : "node " + asks.id() + " of group " + (said == null ? GroupId.NONE : said)
-                            + " asks for the store of group " + group;
+                    : "node " + asks.id() + " of cluster " + (said == null ? GroupId.NONE : said)
+                            + " requested a snapshot of cluster " + group;
         } catch (ConfigException e) {
             return e.getMessage();
         }
@@ -167,8 +169,8 @@ public final class ClusterEndpoints {
         try {
             offered = snapshots.take(withMark);
         } catch (IOException | InterruptedException | RuntimeException e) {
-            answer.complete(Answers.error(HttpStatus.SERVICE_UNAVAILABLE, "no_cut", "no snapshot can be taken: "
-                    + e.getMessage(), null).toHttpResponse());
+            answer.complete(Answers.error(HttpStatus.SERVICE_UNAVAILABLE, "no_cut",
+                    "cannot create a snapshot: " + e.getMessage(), null).toHttpResponse());
             return;
         }
         HttpResponseWriter writer = HttpResponse.streaming();
@@ -181,15 +183,15 @@ public final class ClusterEndpoints {
             out.flush();
             writer.close();
             LOG.atInfo().addKeyValue("sequence", offered.snapshot().sequence())
-                    .log("a snapshot was sent to another node");
+                    .log("sent a snapshot to another node");
         } catch (IOException | RuntimeException e) {
             writer.close(e);
-            LOG.atWarn().setCause(e).log("the transfer of a snapshot was interrupted");
+            LOG.atWarn().setCause(e).log("a snapshot transfer was interrupted");
         } finally {
             try {
                 snapshots.drop();
             } catch (StorageException e) {
-                LOG.atWarn().setCause(e).log("a snapshot that was kept for another node cannot be deleted");
+                LOG.atWarn().setCause(e).log("cannot delete a snapshot that was created for another node");
             }
         }
     }
@@ -210,12 +212,12 @@ public final class ClusterEndpoints {
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
             if (!writer.tryWrite(HttpData.copyOf(bytes, offset, length))) {
-                throw new IOException("the other node has closed the connection");
+                throw new IOException("the other node closed the connection");
             }
             try {
                 writer.whenConsumed().get(STALL_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException | TimeoutException e) {
-                throw new IOException("the other node has closed the connection or hangs", e);
+                throw new IOException("the other node closed the connection or is unresponsive", e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted", e);

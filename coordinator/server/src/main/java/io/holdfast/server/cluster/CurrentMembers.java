@@ -50,7 +50,8 @@ public final class CurrentMembers {
         if (!new HashSet<>(now).equals(new HashSet<>(config.members())) && !now.equals(warnedOf)) {
             warnedOf = now;
             LOG.atWarn().addKeyValue("members", text(now)).addKeyValue("configured", text(config.members()))
-                    .log("cluster.members differs from the members in the log, which count: correct the configuration");
+                    .log("cluster.members differs from the membership in the log, which takes precedence: update"
+                            + " the configuration");
         }
     }
 

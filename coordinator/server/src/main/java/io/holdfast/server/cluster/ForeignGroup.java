@@ -26,7 +26,7 @@ final class ForeignGroup {
         Optional<ClusterConfig.Member> namesake = find(answer.members(), config.node());
         if (namesake.isPresent()) {
             return isElsewhere(config.self(), namesake.get())
-                    ? "its " + config.node() + " is at " + namesake.get().log() + ", and this one at "
+                    ? "its member " + config.node() + " is at " + namesake.get().log() + ", but this node is at "
                             + config.self().log()
                     : null;
         }
@@ -39,7 +39,7 @@ final class ForeignGroup {
                 .count();
         return 2 * known > others.size()
                 ? null
-                : "its members are " + CurrentMembers.text(answer.members()) + ", and this node is configured with "
+                : "its members are " + CurrentMembers.text(answer.members()) + ", but this node is configured with "
                         + CurrentMembers.text(others);
     }
 

@@ -93,7 +93,7 @@ public final class ForwardToLeader implements DecoratingHttpServiceFunction {
         private static final long serialVersionUID = 1L;
 
         Deposed() {
-            super("the node no longer leads", null, false, false);
+            super("the node is no longer the leader", null, false, false);
         }
     }
 
@@ -177,7 +177,7 @@ public final class ForwardToLeader implements DecoratingHttpServiceFunction {
         context.setMaxRequestLength(0);
         HttpResponse response = following(watched, to, clients.computeIfAbsent(to.api(), api -> client(api))
                 .execute(request.withHeaders(headers(request.headers(), to))));
-        String why = "node " + to.node() + " no longer leads or cannot be reached";
+        String why = "node " + to.node() + " is unreachable or no longer the leader";
         return HttpResponse.of(response.recover(failure -> noLeader(request.headers(), why))
                 .recoverAndResume(failure -> StreamMessage.of(HttpHeaders.of(GRPC_STATUS, GRPC_UNAVAILABLE,
                         "grpc-message", why, GrpcRefusal.CODE_HEADER, ErrorCode.NO_LEADER.wireName()))));
@@ -223,7 +223,7 @@ public final class ForwardToLeader implements DecoratingHttpServiceFunction {
             return switch (watched.place()) {
                 case Leadership.Place.Here here -> CompletableFuture.completedFuture(answered(here()));
                 case Leadership.Place.There there -> CompletableFuture.completedFuture(there(there));
-                case Leadership.Place.Nowhere nowhere -> again(change, waitMillis, "no node of the group leads");
+                case Leadership.Place.Nowhere nowhere -> again(change, waitMillis, "the cluster has no leader");
             };
         }
 
@@ -255,8 +255,8 @@ public final class ForwardToLeader implements DecoratingHttpServiceFunction {
         private HttpResponse there(Leadership.Place.There to) {
             String forwardedBy = request.headers().get(FORWARDED_BY);
             if (forwardedBy != null) {
-                return noLeader(request.headers(), "node " + forwardedBy + " considered this node the leader, but "
-                        + to.node() + " leads");
+                return noLeader(request.headers(),
+                        "node " + forwardedBy + " forwarded the request to this node, but the leader is " + to.node());
             }
             // The leader limits the time, and this node gives up when the receiver no longer leads.
             context.clearRequestTimeout();
@@ -276,20 +276,20 @@ public final class ForwardToLeader implements DecoratingHttpServiceFunction {
             }
             return HttpResponse.of(response.aggregate()
                     .thenApply(whole -> isRefusedForNow(whole)
-                            ? unknown("the answer was lost, and the request is refused for now")
+                            ? unknown("the response was lost, and the retry was temporarily rejected")
                             : whole.toHttpResponse()));
         }
 
         private HttpResponse unknown(String why) {
             return GrpcRefusal.of(request.headers(),
-                    Answers.error(ErrorCode.UNKNOWN_OUTCOME, why + ": ask again with the same id", null));
+                    Answers.error(ErrorCode.UNKNOWN_OUTCOME, why + ": retry with the same ID", null));
         }
 
         private HttpResponse failed(Leadership.Place.There to, Throwable failure) {
             if (!(failure instanceof UnprocessedRequestException)) {
                 if (isReplayed || !RetryableRequests.toSendAgain(request.method(), context.decodedPath())
                         || System.nanoTime() - arrivedNanos > LATEST_REPLAY.toNanos()) {
-                    return unknown("node " + to.node() + " led and has not answered");
+                    return unknown("the leader, node " + to.node() + ", did not respond");
                 }
                 isReplayed = true;
                 waitsSinceNanos = System.nanoTime();
@@ -298,7 +298,7 @@ public final class ForwardToLeader implements DecoratingHttpServiceFunction {
             // The request has not left this node, or is safe to repeat. So it goes to the next leader, or to the same one if only a
             // connection was lost.
             CompletableFuture<Void> change = watched.change();
-            String why = "node " + to.node() + ", which led, cannot be reached";
+            String why = "the last known leader, node " + to.node() + ", is unreachable";
             return HttpResponse.of(watched.place().equals(to)
                     ? again(change, RECONNECT_MILLIS, why)
                     : again(CompletableFuture.completedFuture(null), 0, why));
@@ -336,7 +336,7 @@ public final class ForwardToLeader implements DecoratingHttpServiceFunction {
 
     private static HttpResponse noLeader(RequestHeaders request, String why) {
         return GrpcRefusal.of(request,
-                Answers.error(ErrorCode.NO_LEADER, why + ": nothing was done, send it again", null));
+                Answers.error(ErrorCode.NO_LEADER, why + ": the request had no effect and can be retried", null));
     }
 
     /** Ends its connections to other nodes. */

@@ -13,7 +13,7 @@ public record Foundation(String backup, long snapshot) {
     /** @throws IllegalArgumentException if no backup can have these values */
     public Foundation {
         if (!backup.matches("[0-9a-f]{64}") || snapshot < 1) {
-            throw new IllegalArgumentException("no such foundation: backup=" + backup + " cut=" + snapshot);
+            throw new IllegalArgumentException("invalid bootstrap backup: backup=" + backup + " cut=" + snapshot);
         }
     }
 

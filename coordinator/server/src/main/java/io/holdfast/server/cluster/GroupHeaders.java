@@ -21,7 +21,7 @@ final class GroupHeaders {
         boolean isOwn = group == null || !own.isKnown() || group.equals(own.value().toString());
         return isOwn && node.equals(self)
                 ? null
-                : "the request is for node " + node + " of group " + (group == null ? own : group)
-                        + ", and this is node " + self + " of group " + own;
+                : "the request is for node " + node + " of cluster " + (group == null ? own : group)
+                        + ", but this is node " + self + " of cluster " + own;
     }
 }

@@ -51,7 +51,7 @@ public final class GroupNaming {
             Thread.sleep(ASK_AGAIN_MILLIS);
         }
         if (log.group().isKnown()) {
-            LOG.atInfo().addKeyValue("group", log.group()).log("the group has an id now");
+            LOG.atInfo().addKeyValue("group", log.group()).log("assigned an ID to the cluster");
         }
     }
 
@@ -81,7 +81,7 @@ public final class GroupNaming {
                 log.groupGiven(group);
             }
         } catch (IOException e) {
-            LOG.atDebug().addKeyValue("leader", leader.node()).addKeyValue("cause", e.toString()).log("no answer");
+            LOG.atDebug().addKeyValue("leader", leader.node()).addKeyValue("cause", e.toString()).log("no response");
         }
     }
 

@@ -141,7 +141,7 @@ public final class GroupView implements AutoCloseable {
         sayWhetherRefused(response);
         if (response.statusCode() != OK) {
             throw new CompletionException(
-                    new IOException(response.uri() + " has answered " + response.statusCode()));
+                    new IOException(response.uri() + " responded with status " + response.statusCode()));
         }
         try {
             JsonNode body = Answers.JSON.readTree(response.body());
@@ -149,7 +149,7 @@ public final class GroupView implements AutoCloseable {
             GroupId known = group.get();
             if (known.isKnown() && !other.isEmpty() && !other.equals("null")
                     && !other.equals(known.value().toString())) {
-                throw new IOException(response.uri() + " is a node of group " + other + ", not of " + known);
+                throw new IOException(response.uri() + " belongs to cluster " + other + ", not to " + known);
             }
             return NodeReport.read(body);
         } catch (IOException e) {
@@ -164,10 +164,10 @@ public final class GroupView implements AutoCloseable {
             refused = isRefused;
             if (isRefused) {
                 LOG.atError().addKeyValue("leader", response.uri().getAuthority())
-                        .log("another node refuses the token of this node: give all nodes the same tokens");
+                        .log("another node rejects this node's token: configure the same tokens on all nodes");
             } else {
                 LOG.atInfo().addKeyValue("leader", response.uri().getAuthority())
-                        .log("the other nodes accept the token of this node again");
+                        .log("the other nodes accept this node's token again");
             }
         }
     }

@@ -75,7 +75,7 @@ public final class IncomingSnapshot {
     private static ReceivedSnapshot parse(String text) throws IOException {
         Matcher note = NOTE.matcher(text);
         if (!note.matches()) {
-            throw new IOException("the note of an accepted snapshot is damaged: " + text.strip());
+            throw new IOException("the marker file of an accepted snapshot is damaged: " + text.strip());
         }
         SnapshotPosition snapshot = new SnapshotPosition(Long.parseLong(note.group(1)), Long.parseLong(note.group(2)),
                 Long.parseLong(note.group(3)),

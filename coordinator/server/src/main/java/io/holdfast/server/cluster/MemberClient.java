@@ -87,11 +87,11 @@ public final class MemberClient implements AutoCloseable {
             }
             String sent = response.headers().firstValue(GroupHeaders.GROUP.toString()).orElse("none");
             if (group.isKnown() && !sent.equals(group.value().toString())) {
-                throw new IOException(api + " sends the store of group " + sent + ", not of " + group);
+                throw new IOException(api + " sent a snapshot of cluster " + sent + ", not of " + group);
             }
             ReceivedSnapshot received = to.receive(body, keepFreeBytes);
             if (withMark && received.mark() == null) {
-                throw new IOException(api + " has sent a snapshot without a mark");
+                throw new IOException(api + " sent a snapshot without a log position");
             }
             return received;
         }
@@ -125,7 +125,7 @@ public final class MemberClient implements AutoCloseable {
         HttpResponse<String> response = answer(request(api, ClusterEndpoints.MEMBERS, ANSWER_LIMIT));
         JsonNode body = Answers.JSON.readTree(response.body());
         if (response.statusCode() != OK || !body.path("node").isTextual()) {
-            throw new IOException(api + " is not a node of a group: " + response.statusCode());
+            throw new IOException(api + " is not a cluster node: status " + response.statusCode());
         }
         try {
             return new Member(body.path("node").asText(), Standing.ofWire(body.path("standing").asText()),
@@ -172,7 +172,7 @@ public final class MemberClient implements AutoCloseable {
             return sent.get(2 * ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             sent.cancel(true);
-            throw new IOException("no answer from " + request.uri() + ": " + e, e);
+            throw new IOException("no response from " + request.uri() + ": " + e, e);
         }
     }
 

@@ -103,8 +103,8 @@ public final class MemberEndpoints {
             try {
                 answer.complete(order.carryOut(part).toHttpResponse());
             } catch (InterruptedException | RuntimeException e) {
-                LOG.atError().setCause(e).log("an order to change the members has failed");
-                answer.complete(unknown("the order failed: " + e).toHttpResponse());
+                LOG.atError().setCause(e).log("a membership command failed");
+                answer.complete(unknown("the command failed: " + e).toHttpResponse());
             }
         });
         return answer;
@@ -117,7 +117,7 @@ public final class MemberEndpoints {
             added = ClusterConfig.Member.parse(order.path("id").asText() + " " + order.path("log").asText() + " "
                     + order.path("api").asText());
         } catch (JsonProcessingException | ConfigException e) {
-            return Answers.error(ErrorCode.INVALID, "this is no member", ALLOWED);
+            return Answers.error(ErrorCode.INVALID, "invalid member", ALLOWED);
         }
         boolean isKnown = part.members().all().stream().anyMatch(
                 member -> member.id().equals(added.id()) || member.log().equals(added.log())
@@ -128,7 +128,7 @@ public final class MemberEndpoints {
                 return Answers.error(HttpStatus.CONFLICT, "member_unreachable", problem, null);
             }
         }
-        LOG.atInfo().addKeyValue("member", added.text()).log("ordered to add a member");
+        LOG.atInfo().addKeyValue("member", added.text()).log("received a command to add a member");
         return answer(part.changes().add(added));
     }
 
@@ -141,22 +141,23 @@ public final class MemberEndpoints {
                 try {
                     MemberClient.Member found = client.ask(added.api());
                     if (!found.node().equals(added.id())) {
-                        return "at " + added.api() + " is node " + found.node() + ", not " + added.id();
+                        return "the node at " + added.api() + " is " + found.node() + ", not " + added.id();
                     }
                     if (found.standing() == Standing.APPLICANT) {
                         return found.groupOrNone().equals(group)
                                 ? ""
-                                : added.id() + " is of group " + found.groupOrNone() + ", not of " + group
-                                        + ": begin it with an empty data directory and the members of this group";
+                                : added.id() + " belongs to cluster " + found.groupOrNone() + ", not to " + group
+                                        + ": start it with an empty data directory and this cluster's members";
                     }
                     // A node that has just begun its log considers itself a member until the log lists the members.
                     problem = found.standing().hasLog()
-                            ? added.id() + " is in another group: a new node begins with an empty data directory"
+                            ? added.id()
+                                    + " belongs to another cluster: a new node must start with an empty data directory"
                             : added.id() + " has no log yet: see its log output for the reason";
                 } catch (IOException e) {
-                    return added.id() + " does not answer at " + added.api()
-                            + ": start it first, with an empty data directory and cluster.members that lists it and "
-                            + "the present members (" + e.getMessage() + ")";
+                    return added.id() + " does not respond at " + added.api()
+                            + ": start it first, with an empty data directory and with cluster.members listing it and"
+                            + " the current members (" + e.getMessage() + ")";
                 }
                 if (System.nanoTime() - giveUpAtNanos > 0) {
                     return problem;
@@ -167,7 +168,7 @@ public final class MemberEndpoints {
     }
 
     private AggregatedHttpResponse remove(ClusterPart part, String id) throws InterruptedException {
-        LOG.atInfo().addKeyValue("member", id).log("ordered to remove a member");
+        LOG.atInfo().addKeyValue("member", id).log("received a command to remove a member");
         CompletableFuture<List<RaftSettings.Peer>> change = part.changes().remove(id);
         return isOfLeader(change) ? removeSelf(part) : answer(change);
     }
@@ -191,7 +192,7 @@ public final class MemberEndpoints {
                 try (MemberClient client = new MemberClient(token, trust)) {
                     return client.remove(there.api(), self);
                 } catch (IOException e) {
-                    return unknown("node " + there.node() + " leads now and has not answered: " + e.getMessage());
+                    return unknown("the new leader, node " + there.node() + ", did not respond: " + e.getMessage());
                 }
             }
             try {
@@ -200,7 +201,8 @@ public final class MemberEndpoints {
                 // Looks again.
             }
         }
-        return Answers.error(ErrorCode.NO_LEADER, self + " leads, and no other node has taken over: nothing was done",
+        return Answers.error(ErrorCode.NO_LEADER,
+                self + " is the leader and could not transfer leadership: nothing was changed",
                 null);
     }
 
@@ -208,26 +210,26 @@ public final class MemberEndpoints {
     private AggregatedHttpResponse lead(ClusterPart part, String id) throws InterruptedException {
         Optional<ClusterConfig.Member> found = part.members().find(id);
         if (found.isEmpty()) {
-            return refusal(new MembersRefused(MembersRefused.Reason.UNKNOWN_MEMBER, "there is no member " + id
-                    + "; the members are " + CurrentMembers.text(part.members().all())));
+            return refusal(new MembersRefused(MembersRefused.Reason.UNKNOWN_MEMBER,
+                    "unknown member " + id + "; the members are " + CurrentMembers.text(part.members().all())));
         }
         ClusterConfig.Member next = found.get();
         if (!id.equals(part.config().node())) {
-            LOG.atInfo().addKeyValue("member", id).log("ordered to let another node lead");
+            LOG.atInfo().addKeyValue("member", id).log("received a command to transfer leadership");
             try {
                 if (!part.view().ask(next.api()).get().hasRoom() && part.view().own().hasRoom()) {
-                    return Answers.error(HttpStatus.CONFLICT, "member_full", id + " has no room for new transactions,"
-                            + " and this node has: make room there first", null);
+                    return Answers.error(HttpStatus.CONFLICT, "member_full",
+                            id + " has no disk space for new transactions: free up space on that node first", null);
                 }
                 part.changes().lead(id).get();
             } catch (ExecutionException e) {
                 return refusal(e.getCause() instanceof MembersRefused refused
                         ? refused
                         : new MembersRefused(MembersRefused.Reason.NOT_REACHED,
-                                id + " does not answer at " + next.api() + ": " + e.getCause()));
+                                id + " does not respond at " + next.api() + ": " + e.getCause()));
             }
             if (!awaitServing(part, next)) {
-                return unknown(id + " has been elected, but does not take requests yet");
+                return unknown(id + " was elected, but is not accepting requests yet");
             }
         }
         return Answers.json(HttpStatus.OK, Answers.object().put("leader", id));
@@ -267,7 +269,7 @@ public final class MemberEndpoints {
         String why = String.valueOf(refused.getMessage());
         return switch (refused.reason()) {
             case NO_LEADER, LEADS ->
-                Answers.error(ErrorCode.NO_LEADER, why + ": nothing was done, send it again", null);
+                Answers.error(ErrorCode.NO_LEADER, why + ": the request had no effect and can be retried", null);
             case UNKNOWN_OUTCOME -> unknown(why);
             case UNDER_WAY -> Answers.error(HttpStatus.CONFLICT, "change_under_way", why, null);
             case DUPLICATE -> Answers.error(HttpStatus.CONFLICT, "member_exists", why, null);
@@ -280,7 +282,8 @@ public final class MemberEndpoints {
     }
 
     private static AggregatedHttpResponse unknown(String why) {
-        return Answers.error(ErrorCode.UNKNOWN_OUTCOME, why + ": look at the members, and order it again if need be",
+        return Answers.error(ErrorCode.UNKNOWN_OUTCOME,
+                why + ": check the member list and repeat the command if necessary",
                 null);
     }
 }

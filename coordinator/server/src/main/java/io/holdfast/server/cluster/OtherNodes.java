@@ -119,9 +119,9 @@ record OtherNodes(ClusterConfig config, @Nullable Foundation own, Map<String, Me
             if (member.id().equals(config.node())) {
                 all.add(member.id() + " (this node) has " + named(own));
             } else if (answer == null) {
-                all.add(member.id() + " does not answer");
+                all.add(member.id() + " does not respond");
             } else {
-                all.add(member.id() + (answer.standing().hasLog() ? " has begun with " : " has ")
+                all.add(member.id() + (answer.standing().hasLog() ? " was bootstrapped with " : " has ")
                         + named(answer.foundation()));
             }
         }

@@ -60,9 +60,10 @@ public final class RoomOfMajority {
         boolean refusesNow = !full.isEmpty() && up.size() - full.size() <= members.size() / 2;
         if (refusesNow && !refuses) {
             LOG.atWarn().addKeyValue("full", full)
-                    .log("this node takes no new transactions: too many other nodes have no room for them");
+                    .log("this node rejects new transactions: too many other nodes are low on disk space");
         } else if (refuses && !refusesNow) {
-            LOG.info("enough other nodes have room for new transactions again, or this node leads no more");
+            LOG.info("enough other nodes have disk space for new transactions again, or this node is no"
+                    + " longer the leader");
         }
         refuses = refusesNow;
         group.allowNew(!refusesNow);

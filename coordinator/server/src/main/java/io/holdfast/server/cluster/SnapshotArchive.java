@@ -98,7 +98,7 @@ final class SnapshotArchive {
         for (long left = bytes; left > 0;) {
             int read = from.read(chunk, 0, (int) Math.min(left, chunk.length));
             if (read < 0) {
-                throw new IOException("the snapshot ends " + left + " bytes before the end of a file");
+                throw new IOException("the snapshot is truncated: " + left + " bytes of a file are missing");
             }
             to.write(chunk, 0, read);
             left -= read;
@@ -115,12 +115,12 @@ final class SnapshotArchive {
         CheckedInputStream summed = new CheckedInputStream(from, new CRC32C());
         DataInputStream in = new DataInputStream(summed);
         if (in.readInt() != MAGIC) {
-            throw new IOException("this is not a snapshot");
+            throw new IOException("the data is not a snapshot");
         }
         ReceivedSnapshot snapshot = readSnapshot(in);
         int files = in.readInt();
         if (files < 1 || files > MOST_FILES) {
-            throw new IOException("a snapshot of " + files + " files is damaged");
+            throw new IOException("the snapshot is damaged: invalid file count " + files);
         }
         byte[] chunk = new byte[CHUNK_BYTES];
         for (int i = 0; i < files; i++) {
@@ -128,7 +128,7 @@ final class SnapshotArchive {
         }
         long expected = summed.getChecksum().getValue();
         if (in.readLong() != expected) {
-            throw new IOException("the checksum of the snapshot is wrong");
+            throw new IOException("the snapshot checksum does not match");
         }
         DurableFiles.syncDirectories(directory);
         return snapshot;
@@ -139,21 +139,21 @@ final class SnapshotArchive {
         String name = in.readUTF();
         long bytes = in.readLong();
         if (name.length() > MOST_NAME_CHARS || !NAME.matcher(name).matches() || bytes < 0) {
-            throw new IOException("the snapshot is damaged: it has a file " + name + " of " + bytes + " bytes");
+            throw new IOException("the snapshot is damaged: invalid file " + name + " of " + bytes + " bytes");
         }
         Path file = directory.resolve(name);
         if (directory.toFile().getUsableSpace() - bytes < keepFreeBytes) {
             throw new IOException(
-                    "no room for the snapshot: " + name + " needs " + bytes + " bytes, the disk of " + directory
-                            + " has " + directory.toFile().getUsableSpace() + " left, of which " + keepFreeBytes
-                            + " are kept for the server");
+                    "not enough disk space for the snapshot: " + name + " requires " + bytes + " bytes, but "
+                            + directory + " has " + directory.toFile().getUsableSpace() + " available, of which "
+                            + keepFreeBytes + " are reserved for the server");
         }
         Files.createDirectories(file.resolveSibling("."));
         try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             for (long left = bytes; left > 0;) {
                 int read = in.read(chunk, 0, (int) Math.min(left, chunk.length));
                 if (read < 0) {
-                    throw new IOException("the snapshot ends within " + name);
+                    throw new IOException("the snapshot is truncated in file " + name);
                 }
                 ByteBuffer piece = ByteBuffer.wrap(chunk, 0, read);
                 while (piece.hasRemaining()) {

@@ -48,7 +48,7 @@ final class StallGuard extends FilterInputStream {
         if (isStalled) {
             // The interrupt was ours, and must not stop anything else.
             Thread.interrupted();
-            throw new IOException("nothing was received for " + TimeUnit.NANOSECONDS.toMillis(mostNanos) + " ms");
+            throw new IOException("no data received for " + TimeUnit.NANOSECONDS.toMillis(mostNanos) + " ms");
         }
     }
 

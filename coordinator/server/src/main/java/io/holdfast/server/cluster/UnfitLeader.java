@@ -59,7 +59,7 @@ public final class UnfitLeader {
         boolean stalled = lead.isStalled();
         if (stalled && !isStallKnown) {
             LOG.atError().addKeyValue("node", self)
-                    .log("the disk of this node hangs: the log cannot be synced, and this node leads");
+                    .log("this node's disk is stalled: the leader cannot sync its log");
         }
         isStallKnown = stalled;
         looksWithoutRoom = stalled || lead.hasRoom() ? 0 : looksWithoutRoom + 1;
@@ -82,9 +82,9 @@ public final class UnfitLeader {
         waitsForStall = LOOKS_BETWEEN;
         String next = able.getFirst().id();
         if (lead.handOver(next)) {
-            LOG.atWarn().addKeyValue("leader", next).log("another node leads now, because the disk of this node hangs");
+            LOG.atWarn().addKeyValue("leader", next).log("transferred leadership, because this node's disk is stalled");
         } else {
-            LOG.warn("this node gives up the leadership, because its disk hangs");
+            LOG.warn("stepping down as leader, because this node's disk is stalled");
             lead.stepDown();
         }
     }
@@ -103,7 +103,7 @@ public final class UnfitLeader {
         }
         if (next.isPresent() && lead.handOver(next.get())) {
             LOG.atWarn().addKeyValue("leader", next.get())
-                    .log("another node leads now, because the disk of this node has no room for new transactions");
+                    .log("transferred leadership, because this node has no disk space for new transactions");
         }
     }
 

@@ -37,7 +37,7 @@ public record ClusterConfig(String node, List<Member> members, @Nullable Tls tls
                     "1 to " + MOST_MEMBERS + " members");
         }
         requireUnique("id", members.stream().map(Member::id).toList());
-        requireUnique("address for the log", members.stream().map(Member::log).toList());
+        requireUnique("Raft address", members.stream().map(Member::log).toList());
         requireUnique("URL", members.stream().map(member -> member.api().toString()).toList());
         if (members.stream().noneMatch(member -> member.id().equals(node))) {
             throw ConfigException.of(Setting.CLUSTER_NODE, node,
@@ -54,7 +54,7 @@ public record ClusterConfig(String node, List<Member> members, @Nullable Tls tls
         Set<String> seen = new HashSet<>();
         for (String value : values) {
             if (!seen.add(value)) {
-                throw ConfigException.of(Setting.CLUSTER_MEMBERS, value, "each " + what + " once");
+                throw ConfigException.of(Setting.CLUSTER_MEMBERS, value, "a unique " + what + " for each member");
             }
         }
     }
@@ -67,7 +67,7 @@ public record ClusterConfig(String node, List<Member> members, @Nullable Tls tls
     /** @throws IllegalArgumentException if there is none with this id */
     public Member member(String id) {
         return members.stream().filter(member -> member.id().equals(id)).findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no member " + id));
+                .orElseThrow(() -> new IllegalArgumentException("unknown member " + id));
     }
 
     /**
@@ -90,7 +90,8 @@ public record ClusterConfig(String node, List<Member> members, @Nullable Tls tls
                     PemFile::certificates);
             IdentityFiles.look(Setting.CLUSTER_TLS_CA, ca, AUTHORITY, PemFile::requirePlainText);
             if (!identity.isSignedBy(authorities)) {
-                throw ConfigException.of(Setting.CLUSTER_TLS_CA, ca, "the authority that signed " + certificate);
+                throw ConfigException.of(Setting.CLUSTER_TLS_CA, ca,
+                        "the certificate authority that signed " + certificate);
             }
         }
     }
@@ -154,7 +155,7 @@ public record ClusterConfig(String node, List<Member> members, @Nullable Tls tls
                 // Reported below.
             }
             throw ConfigException.of(Setting.CLUSTER_MEMBERS, text,
-                    "a URL of scheme, host and port, for example http://10.0.0.1:36789");
+                    "a URL with scheme, host and port, for example http://10.0.0.1:36789");
         }
 
         /** The form of the configuration, which {@link #parse} reads. */

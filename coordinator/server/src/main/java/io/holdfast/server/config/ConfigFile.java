@@ -51,7 +51,7 @@ final class ConfigFile {
             reader.section("", map);
         } else if (root != null) {
             throw reader.at(root,
-                    "the file must be a map of keys to values, each as KEY: VALUE with a blank behind the colon");
+                    "the file must be a map of KEY: VALUE pairs, with a space after each colon");
         }
         return reader.settings;
     }
@@ -60,15 +60,15 @@ final class ConfigFile {
         Set<String> seen = new HashSet<>();
         for (NodeTuple entry : section.getValue()) {
             if (!(entry.getKeyNode() instanceof ScalarNode name)) {
-                throw at(entry.getKeyNode(), "a list or a map stands where a key belongs");
+                throw at(entry.getKeyNode(), "expected a key, but found a list or a map");
             }
             String invisible = TextFile.invisibleIn(name.getValue());
             if (!invisible.isEmpty()) {
-                throw at(name, "the key has an invisible character (" + invisible + "); allowed: none");
+                throw at(name, "the key contains an invisible character (" + invisible + "); remove it");
             }
             String key = prefix + name.getValue();
             if (!seen.add(key)) {
-                throw at(name, key + " is given twice; allowed: once");
+                throw at(name, key + " is set twice; remove one of the entries");
             }
             Node value = entry.getValueNode();
             if (Setting.isSection(key)) {
@@ -76,7 +76,7 @@ final class ConfigFile {
                     section(key + ".", inner);
                 } else if (!YamlText.isEmpty(value)) {
                     throw at(name, key
-                            + " has a value of its own; allowed: settings below it, each on its line as KEY: VALUE");
+                            + " is a section and cannot have a value; allowed: nested settings, one KEY: VALUE per line");
                 }
             } else {
                 setting(name, key, value);
@@ -94,7 +94,7 @@ final class ConfigFile {
         String where = file.where(name);
         String first = locations.put(key, where);
         if (first != null) {
-            throw at(name, key + " is given twice, first at " + first + "; allowed: once");
+            throw at(name, key + " is set twice, first at " + first + "; remove one of the entries");
         }
         // Validation errors name the primary key, so the location adds the alias that the user wrote.
         Given given = new Given(values(name, setting, value),
@@ -125,21 +125,21 @@ final class ConfigFile {
 
     private String value(Node place, Setting setting, Node value) {
         if (!(value instanceof ScalarNode scalar)) {
-            throw at(place, setting.key() + "=a nested list or map is not allowed; allowed: plain values");
+            throw at(place, setting.key() + " contains a nested list or map; allowed: plain values");
         }
         if (YamlText.isEmpty(value)) {
             throw at(place,
-                    setting.key() + " has no value (empty, ~ and null are none); allowed: a value, or no such line");
+                    setting.key() + " has no value (it is empty, ~ or null); set a value or remove the line");
         }
         if (!PLAIN_TAGS.contains(scalar.getTag())) {
-            throw at(place, setting.key() + " has the tag " + scalar.getTag()
-                    + ", which means nothing here; allowed: the value itself");
+            throw at(place,
+                    setting.key() + " has the unsupported YAML tag " + scalar.getTag() + "; allowed: a plain value");
         }
         String text = scalar.getValue();
         boolean isPlain = scalar.getScalarStyle() == ScalarStyle.PLAIN;
         if (isPlain && setting.form() instanceof Form.Whole && OCTAL.matcher(text).matches() && isAmbiguous(text)) {
             throw at(place, setting.key() + "=" + text
-                    + " is not allowed, because YAML reads it as octal; allowed: no 0 in front");
+                    + " is not allowed, because YAML reads it as octal; remove the leading 0");
         }
         boolean isBlock = scalar.getScalarStyle() == ScalarStyle.LITERAL
                 || scalar.getScalarStyle() == ScalarStyle.FOLDED;

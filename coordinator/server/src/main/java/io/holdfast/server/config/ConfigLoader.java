@@ -60,11 +60,12 @@ public final class ConfigLoader {
             String invisible = TextFile.invisibleIn(value);
             if (!invisible.isEmpty()) {
                 throw new ConfigException(
-                        setting.key() + " has an invisible character (" + invisible + "); allowed: none",
+                        setting.key() + " contains an invisible character (" + invisible + "); remove it",
                         setting);
             }
             if (!value.isEmpty() && TYPOGRAPHIC_QUOTES.indexOf(value.charAt(0)) >= 0) {
-                throw new ConfigException(setting.key() + " begins with a typographic quote; allowed: \" or ', or none",
+                throw new ConfigException(
+                        setting.key() + " begins with a typographic quote; allowed: \", ' or no quotes",
                         setting);
             }
         }
@@ -86,7 +87,7 @@ public final class ConfigLoader {
     private @Nullable ClusterConfig cluster() {
         ClusterConfig.Tls tls = clusterTls();
         if (tls != null && !settings.containsKey(Setting.CLUSTER_MEMBERS)) {
-            throw new ConfigException("cluster.tls is for the nodes of a group, and there is no cluster.members",
+            throw new ConfigException("cluster.tls requires cluster.members",
                     Setting.CLUSTER_TLS_CERTIFICATE);
         }
         if (!haveAll(List.of(Setting.CLUSTER_NODE, Setting.CLUSTER_MEMBERS))) {
@@ -113,7 +114,7 @@ public final class ConfigLoader {
         }
         List<String> keys = together.stream().map(Setting::key).toList();
         throw new ConfigException(String.join(", ", keys.subList(0, keys.size() - 1)) + " and " + keys.getLast()
-                + " belong together; allowed: all or none", given.getFirst());
+                + " must be set together; allowed: all or none", given.getFirst());
     }
 
     private WorkersConfig workers() {
@@ -149,7 +150,8 @@ public final class ConfigLoader {
     private @Nullable AccessToken token() {
         boolean isHere = settings.containsKey(Setting.TOKEN);
         if (isHere && settings.containsKey(Setting.TOKEN_FILE)) {
-            throw new ConfigException("token and tokenFile are both given; allowed: one of them", Setting.TOKEN_FILE);
+            throw new ConfigException("token and tokenFile are mutually exclusive; set only one of them",
+                    Setting.TOKEN_FILE);
         }
         if (isHere) {
             return token(Setting.TOKEN, "",
@@ -205,7 +207,7 @@ public final class ConfigLoader {
         String value = text(setting);
         if (FOR_A_SHELL.matcher(value).matches()) {
             throw ConfigException.of(setting, value,
-                    "the full path: ~ and variables are not replaced. For a file with this name write ./"
+                    "a literal path (~ and variables are not expanded). If this is the actual file name, write ./"
                             + value);
         }
         try {

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 record IdentityFiles(Setting certificate, Setting key) {
 
     private static final String CERTIFICATES = "a readable PEM file with certificates";
-    private static final String KEY = "a readable PEM file with a key in PKCS#8";
+    private static final String KEY = "a readable PEM file with a PKCS#8 key";
 
     /** Reads a file; its exception says what is wrong. */
     interface Reader<T> {
@@ -31,7 +31,7 @@ record IdentityFiles(Setting certificate, Setting key) {
     Identity read(Path certificateFile, Path keyFile) {
         Identity identity = new Identity(read(certificate, certificateFile, CERTIFICATES, PemFile::certificates),
                 read(key, keyFile, KEY, PemFile::key));
-        look(certificate, certificateFile, "one that is valid, with its key in " + keyFile,
+        look(certificate, certificateFile, "a valid certificate that matches the key in " + keyFile,
                 file -> identity.requireUsable());
         return identity;
     }

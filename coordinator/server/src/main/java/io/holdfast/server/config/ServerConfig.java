@@ -47,7 +47,8 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         Setting.PORT.check(port);
         Setting.DTM_GRPC_PORT.check(dtmGrpcPort);
         if (dtmGrpcPort != 0 && dtmGrpcPort == port) {
-            throw ConfigException.of(Setting.DTM_GRPC_PORT, dtmGrpcPort, "another one than port, which takes gRPC too");
+            throw ConfigException.of(Setting.DTM_GRPC_PORT, dtmGrpcPort,
+                    "a value different from port, which already serves gRPC");
         }
         Setting.MAX_REQUEST_BYTES.check(maxRequestBytes);
         Setting.DRAIN_MILLIS.check(drainMillis);
@@ -61,7 +62,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         }
         if (workers.startsLocal() && tls != null) {
             throw ConfigException.of(Setting.WORKERS_LOCAL_MAX, workers.mostLocal(),
-                    "0 as long as tls.certificate is configured: workers that the server starts connect without TLS");
+                    "0 when tls.certificate is set, because local workers connect without TLS");
         }
         ListenAddress.requireProtected(Setting.LISTEN, listen, token, tls != null || insecure);
     }
@@ -80,21 +81,22 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
             boolean insecure) {
         ClusterConfig.Member self = cluster.self();
         if (self.api().getPort() != port) {
-            throw ConfigException.of(Setting.PORT, port, self.api().getPort() + ", as " + Setting.CLUSTER_MEMBERS.key()
-                    + " says of " + self.id() + ": the others send requests there");
+            throw ConfigException.of(Setting.PORT, port,
+                    self.api().getPort() + ", the port that " + Setting.CLUSTER_MEMBERS.key() + " lists for "
+                            + self.id() + ", because the other nodes forward requests to it");
         }
         if ("https".equals(self.api().getScheme()) != (tls != null)) {
             throw ConfigException.of(Setting.CLUSTER_MEMBERS, self.api(),
-                    (tls == null ? "http" : "https") + " for " + self.id() + ", as tls.certificate says");
+                    (tls == null ? "http" : "https") + " for " + self.id() + ", to match the tls.certificate setting");
         }
         if (!isLoopback(self.logHost()) && cluster.tls() == null && !insecure) {
             throw ConfigException.of(Setting.CLUSTER_MEMBERS, self.log(),
-                    "a loopback address for the log as long as"
-                            + " cluster.tls is not configured, unless --insecure says that something else encrypts and keeps"
-                            + " other programs away from it");
+                    "a loopback Raft address, unless cluster.tls is configured or --insecure is set because"
+                            + " the network encrypts traffic and restricts access");
         }
         if (addressOf(listen).isLoopbackAddress() && !isLoopback(self.api().getHost())) {
-            throw ConfigException.of(Setting.LISTEN, listen, "an address at which the others reach " + self.api());
+            throw ConfigException.of(Setting.LISTEN, listen,
+                    "an address on which the other nodes can reach " + self.api());
         }
     }
 

@@ -12,91 +12,98 @@ import java.util.Map;
 
 /** Every setting: its key, its allowed values and its meaning. {@code docs/reference/configuration.md} is generated from it. */
 public enum Setting implements ConfigKey {
-    DATA("data", new Form.Place("./data"), "Directory of the log and the store. Give it a disk of its own.", "--data"),
+    DATA("data", new Form.Place("./data"),
+            "Data directory, which contains the log and the store. Use a dedicated disk.", "--data"),
     LISTEN("listen", new Form.Text("127.0.0.1"),
-            "Address to bind. Other addresses than loopback need a token and, unless `insecure` is set, TLS.",
+            "Bind address. A non-loopback address requires a token and, unless `insecure` is set, TLS.",
             "--listen"),
-    PORT("port", Form.count(ServerConfig.DEFAULT_PORT, 0, 65_535), "Port for requests. 0 chooses a free one.",
+    PORT("port", Form.count(ServerConfig.DEFAULT_PORT, 0, 65_535), "API port. 0 selects a free port.",
             "--port"),
     DTM_GRPC_PORT("dtm.grpcPort", Form.count(0, 0, 65_535),
-            "A second port for the same requests. Clients of dtm look for gRPC on 36790. 0 for none.",
+            "Additional port that serves the same API. dtm clients expect gRPC on 36790. 0 disables it.",
             "--dtm-grpc-port"),
     ALLOW("allow", new Form.Texts("127.0.0.0/8, ::1/128"),
-            "Host names, IP addresses and CIDR blocks of the participants that may be called. Calls to others are refused.",
+            "Host names, IP addresses and CIDR blocks of the participants that the server may call. All"
+                    + " other addresses are rejected.",
             "--allow"),
     TOKEN("token", new Form.Texts(""),
-            "The token that clients send as `Authorization: Bearer TOKEN`: 16 to 1024 visible ASCII characters. A list of up to four is"
-                    + " possible: the server accepts each of them, and nodes send the first one to each other.",
+            "Token that clients send as `Authorization: Bearer TOKEN`: 16 to 1024 visible ASCII characters."
+                    + " For rotation, list up to four tokens. The server accepts all of them and uses the first for"
+                    + " requests to other nodes.",
             "HOLDFAST_TOKEN"),
     TOKEN_FILE("tokenFile", new Form.Place(""),
-            "A file with the token, instead of `token`. Several tokens need a line each.", "--token-file"),
+            "File containing the tokens, one per line. Alternative to `token`.", "--token-file"),
     TLS_CERTIFICATE("tls.certificate", new Form.Place(""),
-            "Certificate for requests, with its chain. Requests are encrypted if it is given.", "--tls-cert"),
-    TLS_KEY("tls.key", new Form.Place(""), "The private key of that certificate.", "--tls-key"),
+            "Server certificate chain. Setting it enables TLS for the API.", "--tls-cert"),
+    TLS_KEY("tls.key", new Form.Place(""), "Private key for `tls.certificate`.", "--tls-key"),
     INSECURE("insecure", new Form.Flag(),
-            "Allows other addresses than loopback without TLS. Use it only where something else encrypts.",
+            "Allows binding to a non-loopback address without TLS. Use it only if traffic is encrypted"
+                    + " externally, for example by a service mesh.",
             "--insecure"),
     PAUSED("paused", new Form.Flag(),
-            "Calls no participant, so that the transactions can be inspected after a restore. Deadlines still expire.",
+            "Suspends all participant calls, so that you can inspect transactions after a restore."
+                    + " Deadlines still expire.",
             "--paused"),
     DRAIN_MILLIS("drainMillis", Form.millis(ServerConfig.DEFAULT_DRAIN_MILLIS, 0, 600_000),
-            "How long a stop waits for the requests in progress."),
+            "Maximum time to wait for in-flight requests during shutdown."),
     MAX_UNFINISHED("limits.maxUnfinished", Form.count(Limits.DEFAULT.maxUnfinished(), 1, 100_000_000),
-            "Largest number of unfinished transactions. At this limit new ones are refused."),
+            "Maximum number of unfinished transactions. At the limit, new transactions are rejected."),
     MAX_LIVE_BYTES("limits.maxLiveBytes", Form.bytes(Limits.DEFAULT.maxLiveBytes(), 1 << 20, 1L << 44),
-            "Memory for unfinished transactions and their payloads. At this limit new ones are refused. The default is half of the"
-                    + " heap if that is less."),
+            "Maximum memory for unfinished transactions and their payloads. At the limit, new transactions"
+                    + " are rejected. The default is capped at half of the heap."),
     MAX_BRANCHES("limits.maxBranches", Form.count(Limits.DEFAULT.maxBranches(), 1, 100_000),
-            "Largest number of branches in one transaction."),
+            "Maximum number of branches per transaction."),
     /** With fewer, a begin under load could rarely check the archive in time. */
     MAX_FINISHED("limits.maxFinished", Form.count(Limits.DEFAULT.maxFinished(), 10_000, 100_000_000),
-            "Largest number of finished transactions that are kept in memory, for queries and repeated requests."),
+            "Maximum number of finished transactions cached in memory for queries and retried requests."),
     /**
      * The smallest value still fits one payload of the promised size. The largest one is bounded because a request is held in memory as a
      * whole.
      */
     MAX_REQUEST_BYTES("limits.maxRequestBytes", Form.bytes(ServerConfig.DEFAULT_MAX_REQUEST_BYTES, 64 << 10, 64 << 20),
-            "Largest body of a request, or gRPC message."),
+            "Maximum size of a request body or gRPC message."),
     RETENTION_CONFIRMED_MILLIS("retention.confirmedMillis",
             Form.millis(Retention.DEFAULT.confirmedMillis(), 0, Long.MAX_VALUE),
-            "How long confirmed transactions are kept, and a repeated gid is recognized. It has to exceed the retention of"
-                    + " the participants' fences. 0 keeps them forever."),
+            "Retention period of confirmed transactions, during which a duplicate gid is detected. Must"
+                    + " exceed the fence retention of the participants. 0 keeps them forever."),
     RETENTION_CANCELLED_MILLIS("retention.cancelledMillis",
             Form.millis(Retention.DEFAULT.cancelledMillis(), 0, Long.MAX_VALUE),
-            "The same for cancelled transactions."),
+            "Retention period of cancelled transactions. The same rules apply."),
     RETENTION_SETTLED_MILLIS("retention.settledMillis",
             Form.millis(Retention.DEFAULT.settledMillis(), 0, Long.MAX_VALUE),
-            "The same for transactions that an operator settled by hand."),
+            "Retention period of manually settled transactions. The same rules apply."),
     MIN_FREE_BYTES("store.minFreeBytes", Form.bytes(SnapshotOptions.DEFAULT.minFreeBytes(), 0, Long.MAX_VALUE),
-            "Free space on the disk of the data directory below which new transactions are refused."),
+            "Minimum free space on the data disk. Below it, new transactions are rejected."),
     /**
      * With a smaller value snapshots would follow each other without a pause. The largest one is a quarter of the log, which has to hold
      * the entries that a snapshot replaces, those that arrive while it is written, and the reserve.
      */
     SNAPSHOT_BYTES("store.snapshotBytes", Form.bytes(SnapshotOptions.DEFAULT.snapshotBytes(), 64 << 10, 1 << 30),
-            "Bytes of log after which the state is written to the store and the log is released. A start reads the log after the last"
-                    + " such moment. The default of a group's nodes is 32MiB."),
+            "Amount of log data that triggers a snapshot, which writes the state to the store and frees log"
+                    + " space. At startup, the server replays the log from the last snapshot. Cluster nodes"
+                    + " default to 32MiB."),
     MUST_EXIST("store.mustExist", new Form.Flag(),
-            "Refuses to start with an empty store: a server finds one when its disk is not mounted. The file"
-                    + " `begin-new-store` in the data directory allows it once."),
+            "Prevents startup with an empty store, for example when the data disk is not mounted. To allow"
+                    + " the first start, create the file `begin-new-store` in the data directory."),
     BACKUP_DIRECTORY("backup.directory", new Form.Place(""),
-            "Directory for backups of the running server. Without it no backup can be taken.", "--backups"),
-    CLUSTER_NODE("cluster.node", new Form.Text(""), "The id of this node in `cluster.members`.", "--node"),
+            "Backup directory. Required for online backups.", "--backups"),
+    CLUSTER_NODE("cluster.node", new Form.Text(""), "ID of this node in `cluster.members`.", "--node"),
     CLUSTER_MEMBERS("cluster.members", new Form.Texts(""),
-            "The nodes of the group, each as `ID HOST:PORT URL`: its id, the address of its log, and its URL for requests."),
+            "Cluster members, each as `ID HOST:PORT URL`: node ID, Raft address and API URL."),
     CLUSTER_TLS_CERTIFICATE("cluster.tls.certificate", new Form.Place(""),
-            "Certificate of this node for the log, with its chain."),
-    CLUSTER_TLS_KEY("cluster.tls.key", new Form.Place(""), "The private key of that certificate, in PKCS#8."),
+            "Certificate chain that this node uses for Raft traffic."),
+    CLUSTER_TLS_KEY("cluster.tls.key", new Form.Place(""),
+            "Private key for `cluster.tls.certificate`, in PKCS#8 format."),
     CLUSTER_TLS_CA("cluster.tls.ca", new Form.Place(""),
-            "Certificates of an authority that signs for the nodes of this group only."),
+            "Trusted CA certificates for Raft traffic. Use a certificate authority dedicated to this cluster."),
     WORKERS_REQUIRED("workers.required", new Form.Flag(),
-            "Leaves all calls to workers. Otherwise the server makes the calls itself while no worker is connected."),
+            "Only workers call participants. By default, the server makes the calls itself when no worker is connected."),
     WORKERS_LOCAL_MIN("workers.local.min", Form.count(0, 0, WorkersConfig.MOST),
-            "Workers that the server always runs, as separate processes."),
+            "Minimum number of local worker processes that the server runs."),
     WORKERS_LOCAL_SLOTS("workers.local.slots", Form.count(WorkersConfig.DEFAULT_SLOTS, 1, 4_096),
-            "Calls that each of these workers makes at the same time."),
+            "Maximum number of concurrent calls per local worker."),
     WORKERS_LOCAL_MAX("workers.local.max", Form.count(0, 0, WorkersConfig.MOST),
-            "Largest number of workers that the server runs. 0 for none.");
+            "Maximum number of local worker processes. 0 disables local workers.");
 
     private static final int SUGGESTIONS = 3;
 

@@ -23,10 +23,9 @@ public record WorkersConfig(boolean required, int leastLocal, int mostLocal, int
         Setting.WORKERS_LOCAL_MAX.check(mostLocal);
         Setting.WORKERS_LOCAL_SLOTS.check(localSlots);
         if (mostLocal > 0 && leastLocal == 0 && !required) {
-            throw ConfigException.of(Setting.WORKERS_LOCAL_MIN, leastLocal, "at least 1 unless "
-                    + Setting.WORKERS_REQUIRED.key()
-                    + " is set: without a worker the server makes the calls itself, and no worker"
-                    + " would ever be started");
+            throw ConfigException.of(Setting.WORKERS_LOCAL_MIN, leastLocal,
+                    "at least 1 unless " + Setting.WORKERS_REQUIRED.key()
+                            + " is set: otherwise the server would make all calls itself and never start a worker");
         }
         if (leastLocal < 0 || leastLocal > mostLocal) {
             throw ConfigException.of(Setting.WORKERS_LOCAL_MIN, leastLocal,

@@ -39,8 +39,8 @@ public record DataDirectory(Path root) {
 
     private void require(Path part) throws StorageException {
         if (!Files.isDirectory(part)) {
-            throw new StorageException(Kind.FAILED, "there is no directory " + part.toAbsolutePath().normalize()
-                    + ": name the data directory of a server with --data");
+            throw new StorageException(Kind.FAILED, "directory " + part.toAbsolutePath().normalize()
+                    + " does not exist: specify the server's data directory with --data");
         }
     }
 }

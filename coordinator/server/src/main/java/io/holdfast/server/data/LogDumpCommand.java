@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast log dump}: prints the commands of the log on stdout, and remarks on stderr. */
-@Command(name = "dump", description = {"Prints the log, without changing a byte of it.",
-        "While a server uses the log, the last entry is left out, because it may not be durable yet."}, mixinStandardHelpOptions = true)
+@Command(name = "dump", description = {"Prints the log without modifying it.",
+        "If a server is using the log, the last entry is omitted because it may not be durable yet."}, mixinStandardHelpOptions = true)
 public final class LogDumpCommand implements Callable<Integer> {
 
     private static final int OK = 0;
@@ -45,10 +45,11 @@ public final class LogDumpCommand implements Callable<Integer> {
     @Option(names = "--data", paramLabel = "DIR", defaultValue = DataDirectory.DEFAULT, description = "Data directory of the server (default: ${DEFAULT-VALUE}).")
     private Path data = Path.of(DataDirectory.DEFAULT);
 
-    @Option(names = "--gid", paramLabel = "GID", description = "Only commands of this transaction.")
+    @Option(names = "--gid", paramLabel = "GID", description = "Prints only the commands of this transaction.")
     private @Nullable String gid;
 
-    @Option(names = "--format", paramLabel = "FORMAT", defaultValue = "text", description = "text: a line for each command; json: an object in a line for each entry; proto: one message LogDump of dump.proto (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--format", paramLabel = "FORMAT", defaultValue = "text", description = "Output format. text: one line per command; json: one object per line and entry; proto: a single LogDump"
+            + " message, defined in dump.proto (default: ${DEFAULT-VALUE}).")
     private Format format = Format.TEXT;
 
     private final OutputStream stdout;
@@ -96,14 +97,13 @@ public final class LogDumpCommand implements Callable<Integer> {
     private static void say(LogReader.End end, PrintWriter err) {
         if (end.isInUse()) {
             err.println(
-                    "holdfast log dump: a server runs on this log; the last entry was left out, because it may not be"
-                            + " durable yet");
+                    "holdfast log dump: a server is using this log; the last entry was omitted because it"
+                            + " may not be durable yet");
         } else if (end.torn() != null) {
             err.println("holdfast log dump: an incomplete entry begins in " + end.torn()
-                    + ". It was never acknowledged; the"
-                    + " next start of the server cuts it off");
+                    + ". It was never acknowledged and will be truncated at the next startup");
         } else if (!end.isClosed()) {
-            err.println("holdfast log dump: the last server did not stop cleanly, but no entry is incomplete");
+            err.println("holdfast log dump: the server did not stop cleanly, but all entries are complete");
         }
     }
 

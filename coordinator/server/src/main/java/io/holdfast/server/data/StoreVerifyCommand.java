@@ -15,11 +15,10 @@ import picocli.CommandLine.Spec;
 
 /** {@code holdfast store verify}. Exit codes: 0 all is well, 1 something is damaged, 3 a server uses the directory. */
 @Command(name = "verify", description = {
-        "Reads log and store completely, checks every checksum and their consistency, without changing a"
-                + " byte of it.",
-        "No server may use the directory, and none can start on it meanwhile."}, mixinStandardHelpOptions = true, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
-                "0:all is well", "1:something is damaged, or cannot be read", "2:wrong usage",
-                "3:a server uses the directory"})
+        "Verifies all checksums and the consistency of the log and the store without modifying them.",
+        "The server must be stopped. The data directory is locked during verification."}, mixinStandardHelpOptions = true, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
+                "0:no damage found", "1:data is damaged or unreadable", "2:usage error",
+                "3:the directory is in use by a server"})
 public final class StoreVerifyCommand implements Callable<Integer> {
 
     private static final int OK = 0;

@@ -57,7 +57,7 @@ final class Verification {
             if (core != null && core.sequence() != foundation.snapshot()) {
                 findings.damaged("the store is at entry " + core.sequence() + ", but was restored from " + foundation);
             } else if (core != null) {
-                findings.looked("unfinished transactions, from " + foundation, core.unfinished());
+                findings.looked("unfinished transactions, restored from " + foundation, core.unfinished());
             }
         }
     }
@@ -69,7 +69,7 @@ final class Verification {
                 replay.end(end.lastSequence());
             }
             if (end.torn() != null) {
-                findings.looked("incomplete entry, never acknowledged, which the next start cuts off: " + end.torn(),
+                findings.looked("incomplete entry (never acknowledged; truncated at the next startup): " + end.torn(),
                         1);
             }
         } catch (StorageException e) {
@@ -78,7 +78,7 @@ final class Verification {
             }
             findings.damaged(String.valueOf(e.getMessage()));
         }
-        findings.looked("log entries, of " + bytes + " bytes", entries);
+        findings.looked("log entries (" + bytes + " bytes)", entries);
         if (replay != null && core != null) {
             findings.looked("unfinished transactions after entry " + core.sequence() + ", snapshot at entry "
                     + replay.snapshotSequence(), core.unfinished());
@@ -99,7 +99,7 @@ final class Verification {
         } catch (IllegalStateException e) {
             // The state is no longer valid, so later entries cannot be checked against it.
             replay = null;
-            findings.damaged("log entry " + sequence + " does not fit the state before it: " + e.getMessage());
+            findings.damaged("log entry " + sequence + " is inconsistent with the preceding state: " + e.getMessage());
         }
     }
 }

@@ -50,7 +50,7 @@ public final class VerifyReport implements Findings {
         if (damages > MOST_SHOWN) {
             say("... and " + (damages - MOST_SHOWN) + " more");
         }
-        say((damages == 0 ? "All is well" : "Something is damaged: see above") + " ("
+        say((damages == 0 ? "No damage found" : "Damage found: see above") + " ("
                 + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began) + " ms)");
         return damages == 0;
     }

@@ -18,7 +18,7 @@ final class AppendTimer implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        timer = Timer.builder("holdfast.log.append").description("Writing and syncing one entry of the log")
+        timer = Timer.builder("holdfast.log.append").description("Time to write and sync one log entry")
                 .serviceLevelObjectives(BOUNDS).register(registry);
     }
 

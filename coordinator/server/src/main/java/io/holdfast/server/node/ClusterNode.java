@@ -159,7 +159,7 @@ public final class ClusterNode implements RunningEngine {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             // An exception would silently end the timer.
-            LOG.atWarn().setCause(e).log("the check whether another node should lead has failed");
+            LOG.atWarn().setCause(e).log("the leader health check failed");
         }
     }
 
@@ -180,8 +180,9 @@ public final class ClusterNode implements RunningEngine {
         foundation = unused == null && !isNew ? foundationFile.used() : unused;
         if (unused != null && !Files.isDirectory(new DataDirectory(config.data()).store())) {
             throw new StorageException(Kind.DAMAGED,
-                    config.data() + " was restored for a node of a group, and its store"
-                            + " is missing. Nothing was changed. Empty the directory and restore " + unused + " again");
+                    config.data()
+                            + " was restored for a cluster node, but its store is missing. Nothing was changed. Empty"
+                            + " the directory and restore " + unused + " again");
         }
         if (isNew && cluster.members().size() > 1) {
             catchingUp = Thread.ofPlatform().daemon().name("holdfast-join").start(this::join);
@@ -210,12 +211,12 @@ public final class ClusterNode implements RunningEngine {
     private void abandonStaleSnapshot() throws StorageException {
         try {
             if (incoming.isAccepted() && RaftLog.isNew(settings()) && !incoming.canBegin()) {
-                LOG.warn("a received snapshot is deleted, because its log is gone");
+                LOG.warn("deleting a received snapshot, because its log is missing");
                 incoming.abandon();
             }
         } catch (IOException e) {
             throw new StorageException(Kind.FAILED,
-                    "the remains of a snapshot in " + config.data() + " cannot be deleted",
+                    "cannot delete the incomplete snapshot in " + config.data(),
                     e);
         }
     }
@@ -230,16 +231,16 @@ public final class ClusterNode implements RunningEngine {
             boolean isNewGroup = founded != null;
             hasLog = isNewGroup ? Standing.BEGINNER : Standing.MEMBER;
             LOG.atInfo().addKeyValue("node", cluster.node()).addKeyValue("foundation", String.valueOf(foundation))
-                    .log(isNewGroup ? "beginning a new group" : "beginning with a snapshot of the leader");
+                    .log(isNewGroup ? "bootstrapping a new cluster" : "starting from the leader's snapshot");
             if (founded != null) {
                 RaftLog.beginIn(settings(), founded);
                 found();
             }
             restart();
         } catch (InterruptedException e) {
-            LOG.info("stopping: this node has not joined the group");
+            LOG.info("stopping before this node has joined the cluster");
         } catch (StorageException | RuntimeException e) {
-            LOG.atError().setCause(e).log("this node cannot join the group");
+            LOG.atError().setCause(e).log("this node cannot join the cluster");
             failure.completeExceptionally(e);
         }
     }
@@ -322,7 +323,7 @@ public final class ClusterNode implements RunningEngine {
         LOG.atInfo().addKeyValue("node", cluster.node()).addKeyValue("entries", engine.core().sequence())
                 .addKeyValue("unfinished", engine.core().unfinished()).log("recovered");
         EngineThreads threads = new EngineThreads(engine, bug -> {
-            LOG.atError().setCause(bug).log("a thread of the engine died: this is a bug, the process ends");
+            LOG.atError().setCause(bug).log("an engine thread died: exiting. This is a bug");
             failure.completeExceptionally(bug);
         });
         life = new Life(log, store, engine, threads);
@@ -373,7 +374,7 @@ public final class ClusterNode implements RunningEngine {
             incoming.deleteRemains();
         } catch (IOException e) {
             throw new StorageException(Kind.FAILED,
-                    "the snapshot of the leader cannot replace the store in " + config.data(), e);
+                    "cannot install the leader's snapshot in " + config.data(), e);
         }
     }
 
@@ -396,9 +397,9 @@ public final class ClusterNode implements RunningEngine {
             incoming.accept(fetch(client, firstIndex));
             restart();
         } catch (InterruptedException e) {
-            LOG.info("stopping: the snapshot of the leader is not used");
+            LOG.info("stopping without installing the leader's snapshot");
         } catch (IOException | StorageException | RuntimeException e) {
-            LOG.atError().setCause(e).log("the snapshot of the leader cannot be used");
+            LOG.atError().setCause(e).log("cannot use the leader's snapshot");
             failure.completeExceptionally(e);
         }
     }
@@ -406,7 +407,7 @@ public final class ClusterNode implements RunningEngine {
     /** The log has ended because the change that would have made this node a member was given up. An operator may repeat the change. */
     private synchronized void beginAgain() {
         if (!closed && catchingUp == null) {
-            LOG.warn("this node has not become a member: it waits to be added");
+            LOG.warn("this node is not a member yet: waiting to be added");
             catchingUp = Thread.ofPlatform().daemon().name("holdfast-begin-again").start(() -> {
                 try {
                     restart();
@@ -422,7 +423,8 @@ public final class ClusterNode implements RunningEngine {
     private ReceivedSnapshot fetch(MemberClient client, long firstIndex) throws InterruptedException {
         while (true) {
             if (leaders.place() instanceof Leadership.Place.There(String node, URI api)) {
-                LOG.atInfo().addKeyValue("leader", node).log("too far behind for the log: fetching a snapshot");
+                LOG.atInfo().addKeyValue("leader", node)
+                        .log("too far behind to catch up from the log: fetching a snapshot");
                 try {
                     ReceivedSnapshot received = client.fetch(api, cluster.self(), group(), false, incoming,
                             config.snapshots().minFreeBytes());
@@ -433,7 +435,7 @@ public final class ClusterNode implements RunningEngine {
                             .log("the snapshot is too old");
                 } catch (IOException e) {
                     LOG.atWarn().addKeyValue("leader", node).addKeyValue("cause", e.toString())
-                            .log("no snapshot yet: asking again");
+                            .log("no snapshot is available yet: retrying");
                 }
             }
             Thread.sleep(RETRY_MILLIS);
@@ -552,9 +554,11 @@ public final class ClusterNode implements RunningEngine {
         }
         try {
             now.log().handOver(HAND_OVER_MILLIS).get(2 * HAND_OVER_MILLIS, TimeUnit.MILLISECONDS)
-                    .ifPresent(next -> LOG.atInfo().addKeyValue("leader", next).log("another node leads now"));
+                    .ifPresent(next -> LOG.atInfo().addKeyValue("leader", next)
+                            .log("transferred leadership to another node"));
         } catch (ExecutionException | TimeoutException e) {
-            LOG.atInfo().addKeyValue("cause", e.toString()).log("no other node has become the leader");
+            LOG.atInfo().addKeyValue("cause", e.toString())
+                    .log("leadership transfer failed: no other node became the leader");
         }
     }
 

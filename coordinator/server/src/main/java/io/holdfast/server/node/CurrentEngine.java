@@ -21,7 +21,7 @@ final class CurrentEngine implements Coordinator {
     }
 
     private static EngineUnavailable none() {
-        return new EngineUnavailable("this node has no engine yet: it is joining its group");
+        return new EngineUnavailable("this node is not ready: it is joining its cluster");
     }
 
     @Override

@@ -28,11 +28,11 @@ final class GroupMetrics implements MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         gauges = new Gauges(
-                gauge(registry, "holdfast.cluster.member.up", "1 if the leader has recently heard from the member"),
+                gauge(registry, "holdfast.cluster.member.up", "1 if the member has recently responded to the leader"),
                 gauge(registry, "holdfast.cluster.member.silent.seconds",
-                        "Seconds since the leader last heard from the member"),
+                        "Seconds since the member last responded to the leader"),
                 gauge(registry, "holdfast.cluster.member.missing.entries",
-                        "Entries of the leader's log that the member has not synced"));
+                        "Replication lag of the member, in log entries"));
         look();
     }
 

@@ -11,6 +11,6 @@ record Life(RaftLog log, RocksStore store, Engine engine, EngineThreads threads)
 
     /** The error while a node has no engine. */
     static Coordinator.EngineUnavailable none() {
-        return new Coordinator.EngineUnavailable("this node has no engine yet: it is joining its group");
+        return new Coordinator.EngineUnavailable("this node is not ready: it is joining its cluster");
     }
 }

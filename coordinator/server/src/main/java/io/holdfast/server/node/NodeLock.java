@@ -25,7 +25,7 @@ final class NodeLock implements AutoCloseable {
             return new NodeLock(ProcessLock.take(path));
         } catch (InUseException e) {
             throw new StorageException(Kind.LOCKED, "directory " + data + " is in use by " + e.owner()
-                    + "; stop that first or use another directory");
+                    + "; stop that process or use another directory");
         } catch (IOException e) {
             throw new StorageException(Kind.FAILED, path + " cannot be locked: " + e, e);
         }
@@ -36,7 +36,7 @@ final class NodeLock implements AutoCloseable {
         try {
             lock.close();
         } catch (IOException e) {
-            throw new StorageException(Kind.FAILED, "the lock of a node cannot be released: " + e, e);
+            throw new StorageException(Kind.FAILED, "cannot release the node lock: " + e, e);
         }
     }
 }

@@ -72,7 +72,7 @@ final class NodeMetrics implements MeterBinder {
         engine(registry, "holdfast.transactions.unfinished", "Unfinished transactions",
                 figures -> figures.transactions().unfinished());
         engine(registry, "holdfast.transactions.unfinished.limit",
-                "Limit of unfinished transactions, at which begin is refused",
+                "Maximum number of unfinished transactions",
                 figures -> figures.transactions().maxUnfinished());
         engine(registry, "holdfast.transactions.attention", "Unfinished transactions that need an operator's attention",
                 figures -> figures.transactions().needAttention());
@@ -80,61 +80,62 @@ final class NodeMetrics implements MeterBinder {
                 figures -> figures.transactions().paused());
         engine(registry, "holdfast.transactions.oldest.seconds", "Age of the oldest unfinished transaction",
                 figures -> seconds(figures.transactions().oldestUnfinishedMillis()));
-        engine(registry, "holdfast.transactions.owed", "Transactions to which a call is owed",
+        engine(registry, "holdfast.transactions.owed", "Transactions with a pending participant call",
                 figures -> figures.calls().transactionsOwed());
         engine(registry, "holdfast.transactions.finished.kept", "Finished transactions kept in memory",
                 figures -> figures.transactions().finishedKept());
-        engine(registry, "holdfast.live.bytes", "Estimated bytes of unfinished transactions",
+        engine(registry, "holdfast.live.bytes", "Estimated memory used by unfinished transactions",
                 figures -> figures.transactions().liveBytes());
-        engine(registry, "holdfast.live.limit.bytes", "Limit of these bytes, at which begin is refused",
+        engine(registry, "holdfast.live.limit.bytes", "Maximum memory for unfinished transactions",
                 figures -> figures.transactions().maxLiveBytes());
     }
 
     private void storage(MeterRegistry registry) {
-        engine(registry, "holdfast.commands.waiting", "Commands that wait for the log",
+        engine(registry, "holdfast.commands.waiting", "Commands queued for the log",
                 figures -> figures.storage().waiting());
-        engine(registry, "holdfast.log.entries", "Last applied entry", figures -> figures.storage().sequence());
-        engine(registry, "holdfast.log.free.bytes", "Room left in the log",
+        engine(registry, "holdfast.log.entries", "Sequence number of the last applied log entry",
+                figures -> figures.storage().sequence());
+        engine(registry, "holdfast.log.free.bytes", "Free space in the log",
                 figures -> figures.storage().logFreeBytes());
-        engine(registry, "holdfast.log.reserved.bytes", "Free bytes of the log below which begin is refused",
+        engine(registry, "holdfast.log.reserved.bytes", "Free log space below which new transactions are rejected",
                 figures -> figures.storage().logReservedBytes());
-        engine(registry, "holdfast.log.since.snapshot.bytes", "Bytes of the entries that no snapshot holds yet",
+        engine(registry, "holdfast.log.since.snapshot.bytes", "Log data written since the last snapshot",
                 figures -> figures.storage().bytesSinceSnapshot());
-        engine(registry, "holdfast.log.uncut.bytes", "Earlier name of holdfast_log_since_snapshot_bytes",
+        engine(registry, "holdfast.log.uncut.bytes", "Alias of holdfast_log_since_snapshot_bytes",
                 figures -> figures.storage().bytesSinceSnapshot());
-        engine(registry, "holdfast.store.free.bytes", "Room left on the disk of the store",
+        engine(registry, "holdfast.store.free.bytes", "Free space on the data disk",
                 figures -> figures.storage().storeFreeBytes());
-        engine(registry, "holdfast.store.reserved.bytes", "Free bytes of this disk below which begin is refused",
+        engine(registry, "holdfast.store.reserved.bytes", "Free disk space below which new transactions are rejected",
                 figures -> figures.storage().storeReservedBytes());
-        engine(registry, "holdfast.store.snapshots", "Snapshots since the start",
+        engine(registry, "holdfast.store.snapshots", "Snapshots taken since startup",
                 figures -> figures.storage().snapshots());
-        engine(registry, "holdfast.store.cuts", "Earlier name of holdfast_store_snapshots",
+        engine(registry, "holdfast.store.cuts", "Alias of holdfast_store_snapshots",
                 figures -> figures.storage().snapshots());
-        engine(registry, "holdfast.store.expired", "Finished transactions that retention has removed since the start",
+        engine(registry, "holdfast.store.expired", "Finished transactions deleted by retention since startup",
                 figures -> figures.storage().expired());
-        engine(registry, "holdfast.store.expiry.age.seconds", "Seconds since retention last had nothing left to remove",
+        engine(registry, "holdfast.store.expiry.age.seconds", "Seconds since retention cleanup last caught up",
                 figures -> seconds(figures.storage().expiryAgeMillis()));
     }
 
     private void calls(MeterRegistry registry) {
-        engine(registry, "holdfast.calls.inflight", "Calls to participants under way",
+        engine(registry, "holdfast.calls.inflight", "Participant calls in flight",
                 figures -> figures.calls().inFlight());
-        engine(registry, "holdfast.calls.waiting", "Calls that are due and wait for a free slot",
+        engine(registry, "holdfast.calls.waiting", "Due calls waiting for a free slot",
                 figures -> figures.calls().waitingForRoom());
-        engine(registry, "holdfast.calls.started", "Calls to participants since the start",
+        engine(registry, "holdfast.calls.started", "Participant calls since startup",
                 figures -> figures.calls().started());
-        engine(registry, "holdfast.calls.failed", "Calls without a definite answer since the start",
+        engine(registry, "holdfast.calls.failed", "Calls without a definite result since startup",
                 figures -> figures.calls().failed());
-        engine(registry, "holdfast.targets.open", "Participants whose breaker is open",
+        engine(registry, "holdfast.targets.open", "Participants whose circuit breaker is open",
                 figures -> figures.calls().openTargets());
     }
 
     private void healing(MeterRegistry registry) {
-        engine(registry, "holdfast.healing.looks", "Checks of transactions that were due",
+        engine(registry, "holdfast.healing.looks", "Deadline and progress checks of transactions",
                 figures -> figures.healing().looks());
         engine(registry, "holdfast.healing.cancelled", "Transactions cancelled because their deadline had passed",
                 figures -> figures.healing().cancelled());
-        engine(registry, "holdfast.healing.stuck", "Transactions that were found stuck",
+        engine(registry, "holdfast.healing.stuck", "Transactions detected as stuck",
                 figures -> figures.healing().stuck());
     }
 
@@ -151,7 +152,7 @@ final class NodeMetrics implements MeterBinder {
     private void lookups(MeterRegistry registry, String result, ToDoubleFunction<GidFigures> figure) {
         Gauge.builder("holdfast.store.gids.filter.lookups", () -> gids.get(figure))
                 .description(
-                        "Files considered when looking up a gid: skipped by the filter, read with success, read without")
+                        "Index files checked during gid lookups, by filter result")
                 .tag("result", result).strongReference(true).register(registry);
     }
 

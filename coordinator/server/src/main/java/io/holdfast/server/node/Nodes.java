@@ -31,8 +31,9 @@ public final class Nodes {
         }
         if (!config.snapshots().retention().outlastsFences()) {
             LOG.warn(
-                    "retention.*Millis is below 45d. Participants must delete their fence rows earlier (holdfast.fence.keep,"
-                            + " 30d by default), or a gid that is repeated after the retention can revert its first transaction");
+                    "retention.*Millis is below 45d. Fence retention in the participants"
+                            + " (holdfast.fence.keep, 30d by default) must be shorter; otherwise reusing an expired"
+                            + " gid can revert the original transaction");
         }
         return config.cluster() == null
                 ? SingleNode.start(config, participants)

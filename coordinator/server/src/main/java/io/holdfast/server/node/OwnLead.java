@@ -52,7 +52,7 @@ record OwnLead(Supplier<Life> life, CurrentMembers members,
     public CompletableFuture<Boolean> askForRoom(String member) {
         Optional<ClusterConfig.Member> found = members.find(member);
         return found.isEmpty()
-                ? CompletableFuture.failedFuture(new IllegalArgumentException(member + " is no member"))
+                ? CompletableFuture.failedFuture(new IllegalArgumentException(member + " is not a member"))
                 : view.ask(found.get().api()).thenApply(NodeReport::hasRoom);
     }
 

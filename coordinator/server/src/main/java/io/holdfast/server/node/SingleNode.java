@@ -84,7 +84,7 @@ public final class SingleNode implements RunningEngine {
                 .addKeyValue("millis", millis).addKeyValue("storeMillis", storeMillis)
                 .addKeyValue("logMillis", millis - storeMillis).log("recovered");
         EngineThreads threads = new EngineThreads(engine, bug -> {
-            LOG.atError().setCause(bug).log("a thread of the engine died: this is a bug, the process ends");
+            LOG.atError().setCause(bug).log("an engine thread died: exiting. This is a bug");
             failure.completeExceptionally(bug);
         });
         return new SingleNode(engine, store, threads, new NodeMetrics(engine::figures, () -> store, timed), failure);
@@ -94,8 +94,10 @@ public final class SingleNode implements RunningEngine {
     private static void requireNoFoundation(Path data) throws StorageException {
         Foundation foundation = new FoundationFile(data).unused();
         if (foundation != null) {
-            throw new StorageException(Kind.FAILED, data + " holds " + foundation + ", restored for a node of a group:"
-                    + " configure cluster.members, or restore the backup again without --group");
+            throw new StorageException(Kind.FAILED,
+                    data + " contains " + foundation
+                            + ", restored for a cluster node: configure cluster.members, or restore the backup again"
+                            + " without --cluster");
         }
     }
 

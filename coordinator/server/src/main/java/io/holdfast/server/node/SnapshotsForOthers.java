@@ -48,7 +48,8 @@ final class SnapshotsForOthers implements SnapshotSource {
                 kept = aside.keepAside().get();
                 snapshot = positionOf(kept.snapshot().sequence());
             } catch (ExecutionException e) {
-                LOG.atInfo().addKeyValue("cause", String.valueOf(e.getCause())).log("no snapshot for another node yet");
+                LOG.atInfo().addKeyValue("cause", String.valueOf(e.getCause()))
+                        .log("the snapshot for another node is not ready yet");
             } finally {
                 if (snapshot == null) {
                     giveBack();
@@ -62,7 +63,7 @@ final class SnapshotsForOthers implements SnapshotSource {
             }
             Thread.sleep(RETRY_MILLIS);
         }
-        throw new IOException("no snapshot could be taken in " + SNAPSHOT_ATTEMPTS + " attempts");
+        throw new IOException("failed to create a snapshot after " + SNAPSHOT_ATTEMPTS + " attempts");
     }
 
     @Override
@@ -75,7 +76,7 @@ final class SnapshotsForOthers implements SnapshotSource {
         try {
             return life.get().log().mark().get();
         } catch (ExecutionException e) {
-            throw new IOException("this node cannot show that it leads: " + e.getCause(), e);
+            throw new IOException("this node cannot confirm its leadership: " + e.getCause(), e);
         }
     }
 

@@ -39,7 +39,7 @@ final class StoreAside {
             }
             if (!one.tryAcquire()) {
                 return CompletableFuture
-                        .failedFuture(new Coordinator.EngineUnavailable("the store is being copied already"));
+                        .failedFuture(new Coordinator.EngineUnavailable("the store is already being copied"));
             }
             held.set(true);
             AtomicReference<@Nullable Path> kept = new AtomicReference<>();

@@ -36,13 +36,14 @@ public final class Watch implements AutoCloseable {
     private final Map<String, Incident> bounds = new HashMap<>();
     private final Map<String, Incident> participants = new HashMap<>();
     private final Map<String, Incident> members = new HashMap<>();
-    private final Incident refusals = new Incident(LOG, "requests are refused: their answers, status 429, say why",
-            "no more requests are refused");
-    private final Incident leaderless = new Incident(LOG, "no node leads the group: requests wait or fail",
-            "a node leads the group again");
+    private final Incident refusals = new Incident(LOG,
+            "requests are being rejected with status 429: see the responses for the reason",
+            "requests are no longer being rejected");
+    private final Incident leaderless = new Incident(LOG, "the cluster has no leader: requests are delayed or fail",
+            "the cluster has a leader again");
     private final Incident crowd = new Incident(LOG,
-            "the limit of connections is reached: idle ones are closed for new ones, see ulimit -n",
-            "there is room for connections again");
+            "connection limit reached: closing idle connections to accept new ones; check ulimit -n",
+            "the number of connections is below the limit again");
     private long refusedBefore;
     private long crowdedBefore;
 
@@ -79,7 +80,7 @@ public final class Watch implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            LOG.atError().setCause(e).log("the server is no longer watched: this is a bug");
+            LOG.atError().setCause(e).log("health monitoring has stopped: this is a bug");
         }
     }
 
@@ -95,14 +96,14 @@ public final class Watch implements AutoCloseable {
                 silent.add(member);
             }
         });
-        each(members, "member", silent, "a node of the group cannot be reached", "a node of the group is back, or this"
-                + " node no longer leads", nowNanos);
+        each(members, "member", silent, "a cluster node is unreachable",
+                "a cluster node is reachable again, or this node is no longer the leader", nowNanos);
         EngineFigures figures = figures();
         if (figures != null) {
             bounds(figures, nowNanos, refused);
             each(participants, "participant", Set.copyOf(figures.calls().unreachable()),
-                    "a participant cannot be reached: its calls wait",
-                    "a participant can be reached again, or nothing is left to call there", nowNanos);
+                    "a participant is unreachable: its calls are deferred",
+                    "a participant is reachable again, or has no more pending calls", nowNanos);
         }
         boolean hasReason = bounds.values().stream().anyMatch(Incident::isOn);
         refusals.seen(refused > refusedBefore && !hasReason, nowNanos, refused, Map.of());
@@ -120,12 +121,12 @@ public final class Watch implements AutoCloseable {
     private void bounds(EngineFigures figures, long nowNanos, long refused) {
         EngineFigures.Storage storage = figures.storage();
         EngineFigures.Transactions transactions = figures.transactions();
-        low("the disk of the store has only its reserve left (store.minFreeBytes)", storage.storeFreeBytes(),
+        low("the data disk is almost full (store.minFreeBytes)", storage.storeFreeBytes(),
                 storage.storeReservedBytes(), nowNanos, refused);
-        low("the log has only its reserve left", storage.logFreeBytes(), storage.logReservedBytes(), nowNanos, refused);
+        low("the log is almost full", storage.logFreeBytes(), storage.logReservedBytes(), nowNanos, refused);
         high("there are too many unfinished transactions (limits.maxUnfinished)", transactions.unfinished(),
                 transactions.maxUnfinished(), nowNanos, refused);
-        high("the unfinished transactions take too many bytes (limits.maxLiveBytes)", transactions.liveBytes(),
+        high("unfinished transactions use too much memory (limits.maxLiveBytes)", transactions.liveBytes(),
                 transactions.maxLiveBytes(), nowNanos, refused);
     }
 
@@ -140,8 +141,8 @@ public final class Watch implements AutoCloseable {
     }
 
     private Incident bound(String reason) {
-        return bounds.computeIfAbsent(reason, key -> new Incident(LOG, "this node takes no new transactions: " + key,
-                "this node takes new transactions again; it took none because " + key));
+        return bounds.computeIfAbsent(reason, key -> new Incident(LOG, "this node rejects new transactions: " + key,
+                "this node accepts new transactions again; resolved: " + key));
     }
 
     /** Keeps an incident for each name with a present or recent problem. */

@@ -128,7 +128,7 @@ public final class AddressGuard implements AutoCloseable {
         return failure instanceof AddressRejected rejected
                 ? rejected
                 : new AddressRejected(ErrorCode.ADDRESS_NOT_ALLOWED,
-                        "the name of a participant cannot be resolved: "
+                        "the participant's host name cannot be resolved: "
                                 + CleanText.of(failure.getMessage() + "", 200));
     }
 

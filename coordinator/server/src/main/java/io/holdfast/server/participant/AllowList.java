@@ -79,7 +79,7 @@ public final class AllowList {
             int bits = prefix == null ? base.length * 8 : parseBits(entry, prefix, base.length * 8);
             for (int i = bits; i < base.length * 8; i++) {
                 if ((base[i / 8] & 0x80 >> i % 8) != 0) {
-                    throw problem(entry, "a block whose address has only zeros behind its first " + bits + " bits");
+                    throw problem(entry, "a CIDR block with no address bits set after the first " + bits + " bits");
                 }
             }
             return new Block(base, bits);

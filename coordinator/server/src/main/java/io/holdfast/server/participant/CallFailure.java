@@ -69,7 +69,7 @@ final class CallFailure {
 
     private static String detail(Throwable failure) {
         if (failure instanceof ContentTooLargeException) {
-            return "the answer is larger than " + HttpParticipants.MAX_RESPONSE_BYTES + " bytes";
+            return "the response is larger than " + HttpParticipants.MAX_RESPONSE_BYTES + " bytes";
         }
         Throwable cause = failure instanceof UnprocessedRequestException && failure.getCause() != null
                 ? failure.getCause()

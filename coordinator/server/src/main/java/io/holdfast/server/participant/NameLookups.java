@@ -40,7 +40,7 @@ final class NameLookups implements AutoCloseable {
         } catch (RejectedExecutionException e) {
             underWay.remove(host, mine);
             mine.completeExceptionally(new UnknownHostException(host + ": " + MAX_THREADS
-                    + " other names are being resolved, so their name server seems to be silent"));
+                    + " other DNS lookups are still pending; the name server appears to be unresponsive"));
         }
         return mine;
     }

@@ -59,7 +59,7 @@ record ParticipantUrl(Protocol protocol, boolean tls, String host, @Nullable Ine
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c <= ' ' || c == 0x7f || c == '\\') {
-                throw AddressRejected.malformed(text, "blanks, control characters and backslashes are not allowed");
+                throw AddressRejected.malformed(text, "spaces, control characters and backslashes are not allowed");
             }
         }
         if (text.indexOf('#') >= 0) {
@@ -73,7 +73,7 @@ record ParticipantUrl(Protocol protocol, boolean tls, String host, @Nullable Ine
             }
         }
         throw AddressRejected.malformed(text, text.startsWith("topic://")
-                ? "only a step of a message can name a topic"
+                ? "a topic is allowed only in a message step"
                 : "it must begin with http:// or https://, with grpc:// or grpcs:// for gRPC, or with jsonrpc:// or"
                         + " jsonrpcs:// for JSON-RPC");
     }
@@ -115,14 +115,14 @@ record ParticipantUrl(Protocol protocol, boolean tls, String host, @Nullable Ine
             literal = IpLiteral.v6(host.substring(1, hostEnd - 1));
         }
         if (literal == null && (bracketed || !HostName.isValid(host))) {
-            throw AddressRejected.malformed(text, "it needs a host: a name, an IPv4 address of four decimal parts or an"
-                    + " IPv6 address in brackets");
+            throw AddressRejected.malformed(text,
+                    "a host is required: a host name, a dotted-decimal IPv4 address or an IPv6 address in brackets");
         }
         int question = firstOf(rest, 0, "?");
         String path = question == 0 ? "/" : rest.substring(0, question);
         String query = question == rest.length() ? "" : rest.substring(question + 1);
         if (scheme.protocol == Protocol.GRPC && !METHOD.matcher(rest).matches()) {
-            throw AddressRejected.malformed(text, "behind the port of gRPC comes /package.Service/Method");
+            throw AddressRejected.malformed(text, "the path of a gRPC URL must be /package.Service/Method");
         }
         ParticipantUrl url = new ParticipantUrl(scheme.protocol, scheme.tls,
                 literal == null ? host : literal.getHostAddress(), literal,
@@ -133,7 +133,7 @@ record ParticipantUrl(Protocol protocol, boolean tls, String host, @Nullable Ine
             throw AddressRejected.malformed(text, "encoded control characters are not allowed");
         }
         if (url.protocol == Protocol.JSON_RPC && url.parameter(JsonRpcExchange.METHOD).isEmpty()) {
-            throw AddressRejected.malformed(text, "the parameter method must name the method of JSON-RPC");
+            throw AddressRejected.malformed(text, "a JSON-RPC URL requires the query parameter method");
         }
         return url;
     }

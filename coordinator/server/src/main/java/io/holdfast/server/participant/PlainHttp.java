@@ -223,7 +223,7 @@ final class PlainHttp implements AutoCloseable {
             if (present == null || part.decoderResult().isFailure()) {
                 // Nobody has asked, or it is no HTTP.
                 end(channel);
-                fail(new IOException("its answer is no HTTP"));
+                fail(new IOException("the response is not valid HTTP"));
                 return;
             }
             if (part instanceof HttpResponse response) {
@@ -300,7 +300,7 @@ final class PlainHttp implements AutoCloseable {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            fail(new IOException("the connection was closed before the end of the answer"));
+            fail(new IOException("the connection was closed before the response was complete"));
         }
 
         @Override

@@ -55,11 +55,11 @@ public final class Autoscaler implements AutoCloseable {
             if (rule.wanted() != before) {
                 LOG.atInfo().addKeyValue("workers", rule.wanted()).addKeyValue("before", before)
                         .addKeyValue("waitingCalls", waits).addKeyValue("cpuLoad", load)
-                        .log(rule.wanted() > before ? "more workers are needed" : "fewer workers are enough");
+                        .log(rule.wanted() > before ? "scaling workers up" : "scaling workers down");
             }
             provider.provide(rule.wanted());
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.atError().setCause(e).log("checking the workers has failed");
+            LOG.atError().setCause(e).log("the worker scaling check failed");
         }
     }
 
@@ -68,7 +68,7 @@ public final class Autoscaler implements AutoCloseable {
         looks.shutdownNow();
         try {
             if (!looks.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS)) {
-                LOG.warn("the workers cannot be stopped: they end with this process");
+                LOG.warn("cannot stop the workers: they will exit with this process");
                 return;
             }
         } catch (InterruptedException e) {

@@ -126,7 +126,7 @@ final class ConnectedServices {
         BranchAddress address = BranchAddress.tryParse(call.url());
         if (address == null) {
             listener.ended(new Result.Unknown(Trouble.NOT_ALLOWED,
-                    "the address of the branch is malformed; allowed: " + BranchAddress.SYNTAX));
+                    "the branch address is malformed; allowed: " + BranchAddress.SYNTAX));
         } else {
             deliver(new Delivery(call, address, listener));
         }
@@ -167,7 +167,7 @@ final class ConnectedServices {
         String fence = one.fence;
         BranchOffers offers = fence == null ? all : all.with(fence);
         if (System.nanoTime() - one.untilNanos >= 0) {
-            one.fail(Trouble.TIMED_OUT, "every service that does " + one.address.target() + " was busy");
+            one.fail(Trouble.TIMED_OUT, "every service that provides " + one.address.target() + " was busy");
             return true;
         }
         if (!offers.hasLiveInstance()) {
@@ -175,11 +175,11 @@ final class ConnectedServices {
             if (mayCome && System.nanoTime() - one.absentNanos < 0) {
                 return false;
             }
-            one.fail(Trouble.NOT_CONNECTED, "no connected service does " + one.address.target()
-                    + (all.hasLiveInstance()
-                            ? ": start one with the fence and database on which the branch began. Connected: "
+            one.fail(Trouble.NOT_CONNECTED,
+                    "no connected service provides " + one.address.target() + (all.hasLiveInstance()
+                            ? ": start one that uses the fence and database on which the branch began. Connected: "
                                     + all.describe()
-                            : ": start one, and check its setting holdfast.server"));
+                            : ": start one, and check its holdfast.server setting"));
             return true;
         }
         if (fence != null) {
@@ -198,9 +198,10 @@ final class ConnectedServices {
 
     private boolean send(Delivery one, BranchOffers offers) {
         if (offers.hasCollision()) {
-            one.fail(Trouble.UNEXPECTED_ANSWER, "branch " + offers.name() + " is ambiguous: different services offer it"
-                    + " with one fence, each with its own code. Stop one of " + offers.describe() + ", and rename its"
-                    + " branch. If they are one service, give them the same holdfast.name");
+            one.fail(Trouble.UNEXPECTED_ANSWER, "branch " + offers.name()
+                    + " is ambiguous: different services register different implementations with the same"
+                    + " fence. Stop one of " + offers.describe()
+                    + ", and rename its branch. If they are the same service, give them the same holdfast.name");
             return true;
         }
         ServiceInstance except = one.sentTo;
@@ -224,8 +225,10 @@ final class ConnectedServices {
     /** Chooses as late as possible: a branch that is bound to a database cannot finish without it. */
     private boolean chooseFence(Delivery one, BranchOffers offers) {
         if (offers.isAmbiguous()) {
-            one.fail(Trouble.UNEXPECTED_ANSWER, "branch " + offers.name() + " is ambiguous: services with different"
-                    + " databases offer it. Rename one of the branches, or stop one of " + offers.describe());
+            one.fail(Trouble.UNEXPECTED_ANSWER,
+                    "branch " + offers.name()
+                            + " is ambiguous: it is registered by services with different databases. Rename one of the"
+                            + " branches, or stop one of " + offers.describe());
             return true;
         }
         ServiceInstance free = offers.freest(one.call.operation(), null);

@@ -50,7 +50,7 @@ public final class LocalWorkers implements WorkerProvider {
         dismissTheOutdated(environment.get());
         while (running.size() > workers) {
             Child last = running.removeLast();
-            LOG.atInfo().addKeyValue("worker", last.name).log("one worker too many: it is asked to stop");
+            LOG.atInfo().addKeyValue("worker", last.name).log("stopping a surplus worker");
             last.process.destroy();
             leaving.add(last);
         }
@@ -66,7 +66,7 @@ public final class LocalWorkers implements WorkerProvider {
             if (child.environment.equals(now)) {
                 return false;
             }
-            LOG.atInfo().addKeyValue("worker", child.name).log("a worker has an old token: another one replaces it");
+            LOG.atInfo().addKeyValue("worker", child.name).log("replacing a worker that has an outdated token");
             child.process.destroy();
             leaving.add(child);
             return true;
@@ -80,7 +80,7 @@ public final class LocalWorkers implements WorkerProvider {
                 return false;
             }
             LOG.atWarn().addKeyValue("worker", child.name).addKeyValue("exitCode", child.process.exitValue())
-                    .log("a worker has died: another one is started");
+                    .log("a worker exited unexpectedly: starting a replacement");
             oneDied = true;
             diedAtNanos = System.nanoTime();
             return true;
@@ -101,10 +101,10 @@ public final class LocalWorkers implements WorkerProvider {
         try {
             Process process = builder.start();
             running.add(new Child(name, process, added));
-            LOG.atInfo().addKeyValue("worker", name).addKeyValue("pid", process.pid()).log("a worker was started");
+            LOG.atInfo().addKeyValue("worker", name).addKeyValue("pid", process.pid()).log("started a worker");
             return true;
         } catch (IOException e) {
-            LOG.atError().setCause(e).log("a worker cannot be started: trying again later");
+            LOG.atError().setCause(e).log("cannot start a worker: retrying later");
             oneDied = true;
             diedAtNanos = System.nanoTime();
             return false;

@@ -170,7 +170,7 @@ final class NodeLink implements AutoCloseable {
         if (!why.equals(lastProblem)) {
             lastProblem = why;
             LOG.atInfo().addKeyValue("node", node).addKeyValue("why", why)
-                    .log("no stream with this node: trying again");
+                    .log("not connected to this node: retrying");
         }
         var unused = loop.schedule(this::connect, retryMillis, TimeUnit.MILLISECONDS);
         retryMillis = Math.min(LAST_RETRY_MILLIS, retryMillis * 2);
@@ -183,10 +183,10 @@ final class NodeLink implements AutoCloseable {
             call = WireCalls.call(wire);
         } catch (IllegalArgumentException e) {
             LOG.atWarn().addKeyValue("node", node).addKeyValue("gid", wire.getGid()).addKeyValue("why", e.getMessage())
-                    .log("this version does not understand a call");
+                    .log("received a call that this version does not support");
             // Not returned: the node would send it again at once, forever.
             done(from, id, new Result.Unknown(Participants.Trouble.UNEXPECTED_ANSWER,
-                    "worker " + name + " does not understand the call: " + e.getMessage()));
+                    "worker " + name + " does not support the call: " + e.getMessage()));
             return;
         }
         // The process was stopped for a while, or the call was long on its way: another worker may have it by now.
@@ -254,7 +254,7 @@ final class NodeLink implements AutoCloseable {
 
         @Override
         public void onCompleted() {
-            onLoop(() -> lost(this, "the node has ended the stream"));
+            onLoop(() -> lost(this, "the node closed the stream"));
         }
 
         private void take(PoolFrame frame) {
@@ -298,7 +298,7 @@ final class NodeLink implements AutoCloseable {
             }
             long now = System.nanoTime();
             if (now - heardNanos > SILENT_NANOS) {
-                cancel("nothing was heard for " + TimeUnit.NANOSECONDS.toSeconds(SILENT_NANOS) + " s");
+                cancel("no data received for " + TimeUnit.NANOSECONDS.toSeconds(SILENT_NANOS) + " s");
                 return;
             }
             send(WorkerFrame.newBuilder().setPing(

@@ -23,8 +23,8 @@ final class ServedGroup {
         }
         for (Map.Entry<URI, String> other : groups.entrySet()) {
             if (!other.getKey().equals(node) && !other.getValue().equals(group)) {
-                return "it belongs to group " + group + ", and this worker works for group " + other.getValue()
-                        + " of " + other.getKey() + ": correct the addresses of the worker";
+                return "the node belongs to cluster " + group + ", but this worker serves cluster " + other.getValue()
+                        + " at " + other.getKey() + ": correct the worker's server addresses";
             }
         }
         groups.put(node, group);

@@ -69,7 +69,7 @@ public final class WireCalls {
             case UNKNOWN -> new Result.Unknown(trouble(wire.getUnknown().getTrouble()), wire.getUnknown().getDetail());
             case HANDED_BACK -> new Result.HandedBack();
             case RESULT_NOT_SET -> new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
-                    "the worker has sent a result that this version does not know");
+                    "the worker sent a result that this version does not support");
         };
     }
 
@@ -90,7 +90,7 @@ public final class WireCalls {
             case MODE_TCC -> io.holdfast.api.Mode.TCC;
             case MODE_SAGA -> io.holdfast.api.Mode.SAGA;
             case MODE_UNSPECIFIED, UNRECOGNIZED ->
-                throw new IllegalArgumentException("this version does not know the mode of a call: " + mode);
+                throw new IllegalArgumentException("this version does not support the call's mode: " + mode);
         };
     }
 
@@ -112,7 +112,7 @@ public final class WireCalls {
             case OPERATION_COMPENSATE -> io.holdfast.api.Operation.COMPENSATE;
             case OPERATION_TRY -> io.holdfast.api.Operation.TRY;
             case OPERATION_UNSPECIFIED, UNRECOGNIZED ->
-                throw new IllegalArgumentException("this version does not know the operation of a call: " + operation);
+                throw new IllegalArgumentException("this version does not support the call's operation: " + operation);
         };
     }
 
@@ -123,8 +123,8 @@ public final class WireCalls {
             case CONNECTION_LOST -> WorkerTrouble.WORKER_TROUBLE_CONNECTION_LOST;
             case UNEXPECTED_ANSWER -> WorkerTrouble.WORKER_TROUBLE_UNEXPECTED_ANSWER;
             case NOT_ALLOWED -> WorkerTrouble.WORKER_TROUBLE_NOT_ALLOWED;
-            case NO_BODY, WORKER_LOST -> throw new IllegalArgumentException("a worker does not have this trouble: "
-                    + trouble);
+            case NO_BODY, WORKER_LOST ->
+                throw new IllegalArgumentException("invalid failure type for a worker: " + trouble);
         };
     }
 

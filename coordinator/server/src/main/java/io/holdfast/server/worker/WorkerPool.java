@@ -23,7 +23,7 @@ public final class WorkerPool implements Participants {
     /** Each call compares all of them. */
     private static final int MOST_WORKERS = 256;
     private static final Result PAUSED = new Result.Unknown(Trouble.NOT_ALLOWED,
-            "the server was started with --paused, and calls no participant");
+            "participant calls are suspended, because the server was started with --paused");
 
     private final Participants own;
     private final boolean required;

@@ -81,7 +81,7 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
     /** Called before the stream begins. */
     void start() {
         to.setOnReadyHandler(this::flush);
-        to.setOnCancelHandler(() -> loop.execute(() -> end("its connection is gone")));
+        to.setOnCancelHandler(() -> loop.execute(() -> end("the connection was lost")));
         sweep = loop.scheduleAtFixedRate(this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -164,28 +164,28 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
     private boolean welcome(WorkerHello hello) {
         String said = hello.getName();
         if (said.isEmpty() || said.length() > MOST_NAME_CHARS || !said.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-            fail("the name of a worker has 1 to " + MOST_NAME_CHARS + " visible ASCII characters");
+            fail("a worker name must have 1 to " + MOST_NAME_CHARS + " visible ASCII characters");
             return false;
         }
         if (hello.getSlots() < 1 || hello.getSlots() > MOST_SLOTS) {
-            fail("a worker has 1 to " + MOST_SLOTS + " slots, not " + hello.getSlots());
+            fail("a worker must have 1 to " + MOST_SLOTS + " slots, not " + hello.getSlots());
             return false;
         }
         name = said;
         try {
             branches = offered(hello);
         } catch (IllegalArgumentException e) {
-            fail("the name or fence of a branch is not allowed; allowed: " + BranchAddress.SYNTAX);
+            fail("invalid branch name or fence; allowed: " + BranchAddress.SYNTAX);
             return false;
         }
         if (hello.getBranchesList().stream().anyMatch(one -> one.getImplementation().length() > MAX_IMPLEMENTATION)) {
-            fail("the implementation of a branch is too long; allowed: " + MAX_IMPLEMENTATION + " characters");
+            fail("the implementation name of a branch is too long; allowed: " + MAX_IMPLEMENTATION + " characters");
             return false;
         }
         implementations = hello.getBranchesList().stream().collect(Collectors
                 .toUnmodifiableMap(OfferedBranch::getName, OfferedBranch::getImplementation, (first, second) -> first));
         if (!pool.join(this)) {
-            fail("there are too many workers or services");
+            fail("too many workers or services are connected");
             return false;
         }
         to.onNext(PoolFrame.newBuilder().setWelcome(
@@ -254,7 +254,7 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
         Collection<Leased> lost = sent.giveUp(now);
         for (Leased leased : lost) {
             pool.callLost();
-            ended(leased, new Result.Unknown(Trouble.WORKER_LOST, "worker " + name + " has not answered"));
+            ended(leased, new Result.Unknown(Trouble.WORKER_LOST, "worker " + name + " did not respond"));
         }
         if (!lost.isEmpty()) {
             slotsAreFree();
@@ -266,9 +266,11 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
         long silent = now - heardNanos;
         if (silent > TERMS.silentNanos()) {
             pool.workerSilent();
-            to.onError(Status.DEADLINE_EXCEEDED.withDescription("no ping was heard for "
-                    + TimeUnit.NANOSECONDS.toSeconds(TERMS.silentNanos()) + " s").asRuntimeException());
-            end("nothing was heard of it");
+            to.onError(Status.DEADLINE_EXCEEDED
+                    .withDescription(
+                            "no ping received for " + TimeUnit.NANOSECONDS.toSeconds(TERMS.silentNanos()) + " s")
+                    .asRuntimeException());
+            end("the heartbeat timed out");
         } else if (silent > TERMS.quietNanos() && !wasQuiet) {
             wasQuiet = true;
             pool.changed();
@@ -296,7 +298,8 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
         try {
             told.run();
         } catch (RuntimeException e) {
-            LOG.atError().addKeyValue("gid", leased.call.gid()).setCause(e).log("could not report the end of a call");
+            LOG.atError().addKeyValue("gid", leased.call.gid()).setCause(e)
+                    .log("could not report the result of a call");
         }
     }
 
@@ -321,7 +324,7 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
     private void completeIfDone() {
         if (leaving && !over && sent.isEmpty()) {
             to.onCompleted();
-            end("it has left");
+            end("the worker shut down");
         }
     }
 
@@ -354,14 +357,14 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
 
     @Override
     public void onError(Throwable gone) {
-        end("its connection is gone");
+        end("the connection was lost");
     }
 
     @Override
     public void onCompleted() {
         if (!over) {
             to.onCompleted();
-            end("it has ended its stream");
+            end("the worker closed its stream");
         }
     }
 }

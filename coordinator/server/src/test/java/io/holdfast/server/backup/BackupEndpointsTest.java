@@ -75,7 +75,7 @@ class BackupEndpointsTest {
         JsonNode begun = ask("POST", "one", 202);
         assertThat(begun.path("state").asText()).isEqualTo("running");
         assertThat(begun.path("directory").asText()).isEqualTo(directory.resolve("backups/one").toString());
-        assertThat(ask("POST", "two", 409).path("message").asText()).contains("the backup one is running");
+        assertThat(ask("POST", "two", 409).path("message").asText()).contains("backup one is in progress");
         kept.completeExceptionally(new IllegalStateException("as planned"));
         String state = "running";
         for (long end = System.nanoTime() + 10_000_000_000L; state.equals("running") && System.nanoTime() < end;) {

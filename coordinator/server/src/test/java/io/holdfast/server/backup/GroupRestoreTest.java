@@ -119,7 +119,7 @@ class GroupRestoreTest {
         assertThat(after.bootNumber()).isEqualTo(before.bootNumber() + Restore.BOOTS_SKIPPED);
         assertThat(after.sequence()).isEqualTo(before.sequence());
         assertThat(after.values()).hasSize(1).isEqualTo(before.values());
-        assertThat(said).anyMatch(line -> line.contains("Restore the same backup for every other node"));
+        assertThat(said).anyMatch(line -> line.contains("Restore the same backup on every other node"));
     }
 
     private static Snapshot.Header header(Path data) throws StorageException {
@@ -184,7 +184,7 @@ class GroupRestoreTest {
         RaftLog.found(settings(n1), foundation.snapshot() - 1);
         assertThatThrownBy(() -> group(n1)).isInstanceOfSatisfying(StorageException.class,
                 refused -> assertThat(refused.kind()).isEqualTo(Kind.DAMAGED))
-                .hasMessageContaining("a log of this node already");
+                .hasMessageContaining("this node already has a log");
         assertThat(new FoundationFile(n1).unused()).isEqualTo(foundation);
     }
 
@@ -193,7 +193,7 @@ class GroupRestoreTest {
         restore("n1");
         Path n1 = directory.resolve("n1");
         assertThatThrownBy(() -> SingleNode.start(config(n1, null), SILENT)).isInstanceOf(StorageException.class)
-                .hasMessageContaining("restored for a node of a group");
+                .hasMessageContaining("restored for a cluster node");
         assertThat(n1.resolve("log")).doesNotExist();
     }
 
@@ -203,7 +203,7 @@ class GroupRestoreTest {
         Path n1 = directory.resolve("n1");
         Files.delete(n1.resolve("foundation"));
         assertThatThrownBy(() -> group(n1)).isInstanceOf(StorageException.class)
-                .hasMessageContaining("it is new, but the store holds");
+                .hasMessageContaining("it is new, but the store has applied");
         restore("n3");
         DurableFiles.deleteAll(directory.resolve("n3/store"));
         assertThatThrownBy(() -> group(directory.resolve("n3"))).isInstanceOf(StorageException.class)
@@ -211,7 +211,7 @@ class GroupRestoreTest {
         restore("n2");
         Files.createFile(directory.resolve("n2/store").resolve(RocksStore.RESTORING));
         assertThatThrownBy(() -> group(directory.resolve("n2"))).isInstanceOf(StorageException.class)
-                .hasMessageContaining("a restore did not end here");
+                .hasMessageContaining("a restore was interrupted");
     }
 
     @Test
@@ -244,7 +244,7 @@ class GroupRestoreTest {
             assertThatTheTransactionIsThere(node);
         }
         assertThatThrownBy(() -> StoppedServer.open(new DataDirectory(n1))).isInstanceOf(BackupException.class)
-                .hasMessageContaining("is that of a node of a group");
+                .hasMessageContaining("belongs to a cluster node");
     }
 
     private Foundation restore(String name) throws Exception {

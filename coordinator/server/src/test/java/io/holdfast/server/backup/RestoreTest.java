@@ -160,7 +160,7 @@ class RestoreTest {
         Path restored = Files.createDirectories(directory.resolve("restored"));
         Files.createDirectory(restored.resolve("lost+found"));
         Path mine = Files.writeString(restored.resolve("mine"), "x");
-        assertThatThrownBy(() -> restore(backup, restored)).hasMessageContaining("is not empty, it holds [mine]");
+        assertThatThrownBy(() -> restore(backup, restored)).hasMessageContaining("is not empty (it contains [mine]");
         assertThat(restored.resolve("store")).doesNotExist();
         Files.delete(mine);
         restore(backup, restored);
@@ -173,7 +173,7 @@ class RestoreTest {
         Files.createFile(restored.resolve("store").resolve(RocksStore.RESTORING));
         assertThatThrownBy(() -> start(restored)).isInstanceOfSatisfying(StorageException.class,
                 e -> assertThat(e.kind()).isEqualTo(Kind.DAMAGED))
-                .hasMessageContaining("a restore did not end here: empty the data directory and restore again");
+                .hasMessageContaining("a restore was interrupted: empty the data directory and restore again");
     }
 
     @Test
@@ -197,7 +197,7 @@ class RestoreTest {
             Backup refused = new Backup(damaging, target, 0);
             refused.run();
             assertThat(refused.phase()).isEqualTo(Phase.FAILED);
-            assertThat(refused.failure()).contains("the store of the server is damaged, so no backup is made",
+            assertThat(refused.failure()).contains("cannot back up a damaged store",
                     ".sst");
             assertNothingIsLeftOf(target);
         }
@@ -225,7 +225,8 @@ class RestoreTest {
             Backup refused = new Backup(node.backupSource(), target, Long.MAX_VALUE);
             refused.run();
             assertThat(refused.phase()).isEqualTo(Phase.FAILED);
-            assertThat(refused.failure()).contains("no room for the backup", "are kept for the server");
+            assertThat(refused.failure()).contains("not enough disk space for the backup",
+                    "are reserved for the server");
             assertNothingIsLeftOf(target);
         }
     }
@@ -249,7 +250,7 @@ class RestoreTest {
         thread.interrupt();
         thread.join();
         assertThat(waiting.phase()).isEqualTo(Phase.FAILED);
-        assertThat(waiting.failure()).contains("the server is stopping");
+        assertThat(waiting.failure()).contains("the server is shutting down");
         assertThat(never).isCancelled();
         assertNothingIsLeftOf(target);
     }

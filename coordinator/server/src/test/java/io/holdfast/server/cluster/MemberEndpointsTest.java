@@ -160,7 +160,7 @@ class MemberEndpointsTest {
     void whoDoesNotAnswerIsNotAdded() throws Exception {
         joins(node, "n1", Standing.MEMBER);
         assertError(add("n3", nobody()), 409, "member_unreachable",
-                "n3 does not answer", "start it first");
+                "n3 does not respond", "start it first");
         assertThat(orders).isEmpty();
     }
 
@@ -188,23 +188,23 @@ class MemberEndpointsTest {
         GroupId own = group;
         group = GroupId.random();
         joins(other, "n3", Standing.APPLICANT);
-        assertError(add("n3", other.server.url()), 409, "member_unreachable", "n3 is of group " + group,
-                "not of " + own);
+        assertError(add("n3", other.server.url()), 409, "member_unreachable", "n3 belongs to cluster " + group,
+                "not to " + own);
         assertThat(orders).isEmpty();
     }
 
     @Test
     void theStoreOfAGroupIsForItsOwnNodes() {
         joins(node, "n1", Standing.MEMBER);
-        assertError(node.get(ClusterEndpoints.SNAPSHOT), 409, "wrong_group", "a node without an id asks");
+        assertError(node.get(ClusterEndpoints.SNAPSHOT), 409, "wrong_group", "a node without an ID requested");
         assertError(node.send(node.request(ClusterEndpoints.SNAPSHOT)
                 .header(ClusterEndpoints.ASKING.toString(), "n2 127.0.0.1:7 http://127.0.0.1:17").GET()), 409,
-                "wrong_group", "node n2 of group " + group + " is at 127.0.0.1:2", "at 127.0.0.1:7");
+                "wrong_group", "node n2 of cluster " + group + " is at 127.0.0.1:2", "at 127.0.0.1:7");
         GroupId other = GroupId.random();
         assertError(node.send(node.request(ClusterEndpoints.SNAPSHOT)
                 .header(ClusterEndpoints.ASKING.toString(), "n9 127.0.0.1:9 http://127.0.0.1:19")
                 .header(GroupHeaders.GROUP.toString(), other.value().toString()).GET()), 409, "wrong_group",
-                "n9 of group " + other, "the store of group " + group);
+                "n9 of cluster " + other, "a snapshot of cluster " + group);
     }
 
     @ParameterizedTest
@@ -216,7 +216,8 @@ class MemberEndpointsTest {
         if (toGroup != null) {
             request.header(GroupHeaders.GROUP.toString(), toGroup);
         }
-        assertError(node.send(request), 503, "no_leader", "is for node " + toNode, "this is node n1 of group " + group);
+        assertError(node.send(request), 503, "no_leader", "is for node " + toNode,
+                "this is node n1 of cluster " + group);
     }
 
     @ParameterizedTest
@@ -234,7 +235,7 @@ class MemberEndpointsTest {
     void whatNobodyExpectedIsAnUnknownOutcome() {
         joins(node, "n1", Standing.MEMBER);
         outcome = CompletableFuture.failedFuture(new IllegalStateException("a bug"));
-        assertError(remove("n2"), 504, "unknown_outcome", "a bug", "look at the members");
+        assertError(remove("n2"), 504, "unknown_outcome", "a bug", "check the member list");
     }
 
     @Test
@@ -250,7 +251,7 @@ class MemberEndpointsTest {
     @Test
     void aLeaderThatNobodyRelievesStays() {
         joins(node, "n1", Standing.MEMBER);
-        assertError(remove("n1"), 503, "no_leader", "no other node has taken over", "nothing was done");
+        assertError(remove("n1"), 503, "no_leader", "could not transfer leadership", "nothing was changed");
         assertThat(orders).containsExactly("n1 removes n1", "n1 hands over");
     }
 
@@ -258,7 +259,7 @@ class MemberEndpointsTest {
     void aNextLeaderThatDoesNotAnswerLeavesTheOutcomeUnknown() throws Exception {
         joins(node, "n1", Standing.MEMBER);
         placeAfterHandOver = new Leadership.Place.There("n2", URI.create(nobody()));
-        assertError(remove("n1"), 504, "unknown_outcome", "n2 leads now", "look at the members");
+        assertError(remove("n1"), 504, "unknown_outcome", "the new leader, node n2", "check the member list");
     }
 
     private Answer lead(String id) {
@@ -288,14 +289,14 @@ class MemberEndpointsTest {
     void theLeadStaysWhereItIsForAReason() throws Exception {
         assertError(lead("n2"), 404, "no_cluster", "cluster.members");
         bothJoin();
-        assertError(lead("n7"), 404, "no_such_member", "there is no member n7", "n2 127.0.0.1:2");
+        assertError(lead("n7"), 404, "no_such_member", "unknown member n7", "n2 127.0.0.1:2");
         full.add("n2");
-        assertError(lead("n2"), 409, "member_full", "n2 has no room", "make room there first");
+        assertError(lead("n2"), 409, "member_full", "n2 has no disk space", "free up space on that node");
         assertThat(orders).isEmpty();
         full.add("n1");
         outcome = CompletableFuture.failedFuture(new MembersRefused(Reason.NOT_REACHED, "n2 has not caught up"));
         assertError(lead("n2"), 409, "member_unreachable", "n2 has not caught up");
         other.close();
-        assertError(lead("n2"), 409, "member_unreachable", "n2 does not answer at " + founders.getLast().api());
+        assertError(lead("n2"), 409, "member_unreachable", "n2 does not respond at " + founders.getLast().api());
     }
 }

@@ -32,7 +32,7 @@ class StallGuardTest {
                     HttpResponse.BodyHandlers.ofInputStream());
             try (StallGuard guarded = new StallGuard(response.body(), MOST_MILLIS)) {
                 assertThat(guarded.read()).isEqualTo('h');
-                assertThatIOException().isThrownBy(guarded::read).withMessageContaining("nothing was received");
+                assertThatIOException().isThrownBy(guarded::read).withMessageContaining("no data received");
             }
             assertThat(Thread.currentThread().isInterrupted()).isFalse();
         }

@@ -79,7 +79,8 @@ class ClusterTlsConfigTest {
     @Test
     void theThreeBelongTogetherAndToAGroup() {
         assertThatThrownBy(() -> load(GROUP + "  tls: {ca: /x}\n"))
-                .hasMessageContaining("cluster.tls.certificate, cluster.tls.key and cluster.tls.ca belong together");
+                .hasMessageContaining(
+                        "cluster.tls.certificate, cluster.tls.key and cluster.tls.ca must be set together");
         TestAuthority.Identity identity = Objects.requireNonNull(node);
         assertThatThrownBy(() -> load("cluster: {tls: {certificate: " + identity.certificate() + ", key: "
                 + identity.key() + ", ca: " + authority.certificate() + "}}")).hasMessageContaining("cluster.members");

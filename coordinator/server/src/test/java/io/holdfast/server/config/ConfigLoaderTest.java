@@ -63,7 +63,7 @@ class ConfigLoaderTest {
     void theSecondPortIsAnotherOne() throws Exception {
         assertThat(load("dtm:\n  grpcPort: 36790\n", Map.of()).dtmGrpcPort()).isEqualTo(36_790);
         assertThatThrownBy(() -> load("port: 36790\ndtm.grpcPort: 36790\n", Map.of()))
-                .hasMessageContaining("dtm.grpcPort").hasMessageContaining("another one than port");
+                .hasMessageContaining("dtm.grpcPort").hasMessageContaining("different from port");
     }
 
     @Test
@@ -149,7 +149,7 @@ class ConfigLoaderTest {
             port: 65536                    | port=65536 is not allowed; allowed: a whole number from 0 to 65535
             port: many                     | port=many is not allowed; allowed: a whole number
             port: [1, 2]                   | port=[1, 2] is not allowed; allowed: one value
-            allow: [[1]]                   | allow=a nested list or map is not allowed
+            allow: [[1]]                   | allow contains a nested list or map
             allow: [10.0.0.0/99]           | allow=10.0.0.0/99 is not allowed; allowed: a prefix length from 0 to 32
             listen: 0.0.0.0                | listen=0.0.0.0 is not allowed; allowed: a loopback address as long as no token
             listen: no.such.host.invalid   | listen=no.such.host.invalid is not allowed; allowed: an address
@@ -158,7 +158,7 @@ class ConfigLoaderTest {
             insecure: maybe                | insecure=maybe is not allowed; allowed: true, false
             limits: {maxRequestBytes: 1}   | limits.maxRequestBytes=1 is not allowed; allowed: a whole number from 65536 to 67108864 (bytes), or one with a unit, for example 32MiB
             drainMillis: -1                | drainMillis=-1 is not allowed
-            tls: {certificate: /x}         | tls.certificate and tls.key belong together
+            tls: {certificate: /x}         | tls.certificate and tls.key must be set together
             'tls: {certificate: /no, key: /no}' | tls.certificate=/no is not allowed; allowed: a readable PEM file
             - a list                       | must be a map
             port: [                        | is not valid YAML
@@ -169,9 +169,9 @@ class ConfigLoaderTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            port: 1§port: 2                                 | line 2: port is given twice
-            limits.maxFinished: 10000§limits: {maxFinished: 20000} | line 2: limits.maxFinished is given twice, first at
-            limits: {maxBranches: 5}§limits: {maxFinished: 20000}  | line 2: limits is given twice
+            port: 1§port: 2                                 | line 2: port is set twice
+            limits.maxFinished: 10000§limits: {maxFinished: 20000} | line 2: limits.maxFinished is set twice, first at
+            limits: {maxBranches: 5}§limits: {maxFinished: 20000}  | line 2: limits is set twice
             data: ~                                         | line 1: data has no value
             data: null                                      | line 1: data has no value
             allow:§  - a§  -                                | line 3: allow has no value
@@ -179,8 +179,8 @@ class ConfigLoaderTest {
             'data: ${HOME}/holdfast'                        | line 1: data=${HOME}/holdfast is not allowed
             data: $HOME/holdfast                            | line 1: data=$HOME/holdfast is not allowed
             backup: {directory: /mnt/$USER/x}               | line 1: backup.directory=/mnt/$USER/x is not allowed
-            data: !env HOLDFAST_DATA                        | line 1: data has the tag !env
-            data: a\u00a0b                                  | line 1: data has an invisible character (U+00A0)
+            data: !env HOLDFAST_DATA                        | line 1: data has the unsupported YAML tag !env
+            data: a\u00a0b                                  | line 1: data contains an invisible character (U+00A0)
             data: “/data”                                   | line 1: data begins with a typographic quote
             data: a§---§port: 1                             | line 3: a second document begins here
             port: 010                                       | line 1: port=010 is not allowed, because YAML reads it as octal
@@ -189,12 +189,12 @@ class ConfigLoaderTest {
             drainMillis: 1M                                 | line 1: drainMillis=1M is not allowed; allowed: a whole number from 0 to 600000 (milliseconds)
             drainMillis: 11min                              | line 1: drainMillis=11min is not allowed
             store: {minFreeBytes: 99999999999 TB}           | line 1: store.minFreeBytes=99999999999 TB is not allowed
-            limits: 5                                       | line 1: limits has a value of its own
+            limits: 5                                       | line 1: limits is a section and cannot have a value
             port:80                                         | line 1: the file must be a map of keys to values
             data: a§§limits:§\tmaxFinished: 1               | line 4 is not valid YAML
-            data: a§port\u00a0: 1                           | line 2: the key has an invisible character (U+00A0)
-            data: a§limits:\u00a0§  maxFinished: 10000     | line 3 is not valid YAML: could not find expected ':'; above it is an invisible character (U+00A0)
-            {a: 1}: 5                                       | line 1: a list or a map stands where a key belongs
+            data: a§port\u00a0: 1                           | line 2: the key contains an invisible character (U+00A0)
+            data: a§limits:\u00a0§  maxFinished: 10000     | line 3 is not valid YAML: could not find expected ':'; an invisible character (U+00A0) precedes the error
+            {a: 1}: 5                                       | line 1: expected a key, but found a list or a map
             """)
     void whatCouldBeMisreadIsRefusedWithItsLine(String yaml, String says) {
         assertThatThrownBy(() -> load(yaml.replace('§', '\n'), Map.of())).isInstanceOf(ConfigException.class)

@@ -85,7 +85,7 @@ class IdentityFilesTest {
                 "openssl pkcs8 -topk8 -nodes -in " + sec1);
         Path encrypted = write("encrypted.key", TestAuthority.pem("ENCRYPTED PRIVATE KEY", content));
         refused(() -> new ServerConfig.Tls(elliptic.certificate(), encrypted), "tls.key=" + encrypted,
-                "it is encrypted",
+                "the key is encrypted",
                 "openssl pkcs8 -topk8 -nodes -in " + encrypted);
         Path der = Files.write(directory.resolve("der.key"), PemFile.key(rsa.key()).getEncoded());
         refused(() -> new ServerConfig.Tls(rsa.certificate(), der), "tls.key=" + der, "DER", "-inform DER");
@@ -94,8 +94,8 @@ class IdentityFilesTest {
     @Test
     void whatIsNoKeyOrCertificateIsSaid() throws IOException {
         Path empty = write("empty", "");
-        refused(() -> new ServerConfig.Tls(elliptic.certificate(), empty), "tls.key=" + empty, "it is empty");
-        refused(() -> new ServerConfig.Tls(empty, elliptic.key()), "tls.certificate=" + empty, "it is empty");
+        refused(() -> new ServerConfig.Tls(elliptic.certificate(), empty), "tls.key=" + empty, "the file is empty");
+        refused(() -> new ServerConfig.Tls(empty, elliptic.key()), "tls.certificate=" + empty, "the file is empty");
         refused(() -> new ServerConfig.Tls(elliptic.key(), elliptic.certificate()), "tls.certificate=", "swapped");
         refused(() -> new ServerConfig.Tls(elliptic.certificate(), elliptic.certificate()), "tls.key=", "swapped");
         Path damaged = write("damaged.key", TestAuthority.pem("PRIVATE KEY", new byte[]{1, 2, 3}));
@@ -106,11 +106,11 @@ class IdentityFilesTest {
     void aKeyAndACertificateOfDifferentIdentitiesAreRefused() throws Exception {
         Identity other = authority.sign("other", "ip:127.0.0.1");
         refused(() -> new ServerConfig.Tls(elliptic.certificate(), other.key()), "tls.certificate=",
-                "do not belong together");
-        refused(() -> new ServerConfig.Tls(elliptic.certificate(), rsa.key()), "do not belong together");
+                "does not match the key");
+        refused(() -> new ServerConfig.Tls(elliptic.certificate(), rsa.key()), "does not match the key");
         Path upsideDown = write("upside-down.pem",
                 Files.readString(authority.certificate()) + Files.readString(elliptic.certificate()));
-        refused(() -> new ServerConfig.Tls(upsideDown, elliptic.key()), "has to be the first one");
+        refused(() -> new ServerConfig.Tls(upsideDown, elliptic.key()), "must come first");
     }
 
     @Test
@@ -127,6 +127,7 @@ class IdentityFilesTest {
                 "cluster.tls.key=" + pkcs1, "PKCS#1", "openssl pkcs8 -topk8 -nodes -in " + pkcs1);
         TestAuthority stranger = TestAuthority.create(directory.resolve("stranger"));
         refused(() -> new ClusterConfig.Tls(rsa.certificate(), rsa.key(), stranger.certificate()),
-                "cluster.tls.ca=" + stranger.certificate(), "the authority that signed " + rsa.certificate());
+                "cluster.tls.ca=" + stranger.certificate(),
+                "the certificate authority that signed " + rsa.certificate());
     }
 }

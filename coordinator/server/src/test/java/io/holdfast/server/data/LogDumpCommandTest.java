@@ -108,7 +108,7 @@ class LogDumpCommandTest {
             assertThat(log.maxEntryBytes()).isPositive();
             assertThat(dump()).isZero();
             assertThat(out.toString(StandardCharsets.UTF_8)).contains("sold out").doesNotContain("activate");
-            assertThat(err.toString()).contains("a server runs on this log; the last entry was left out");
+            assertThat(err.toString()).contains("a server is using this log; the last entry was omitted");
         }
     }
 
@@ -123,7 +123,7 @@ class LogDumpCommandTest {
         assertThat(out.toString(StandardCharsets.UTF_8).lines()).hasSize(5).last().asString()
                 .contains("decide confirm");
         assertThat(err.toString()).contains(segment + " is damaged at offset " + 6 * BLOCK_BYTES
-                + ": frame 5 is not valid, but here is a block of frame 6");
+                + ": frame 5 is not valid, but is followed by a block of frame 6");
         assertThat(Files.readAllBytes(segment)).isEqualTo(damaged);
     }
 
@@ -152,7 +152,7 @@ class LogDumpCommandTest {
     @Test
     void aDirectoryWithoutALogIsNamed() {
         assertThat(dump()).isEqualTo(1);
-        assertThat(err.toString()).contains("there is no directory " + data.resolve("log"));
+        assertThat(err.toString()).contains(data.resolve("log") + " does not exist");
     }
 
     @Test

@@ -232,7 +232,7 @@ class DtmTopicsTest {
         Answer got = server.dtm("submit", message("g", "topic://paid").replace("msg", "saga"));
 
         assertThat(got.status()).isEqualTo(400);
-        assertThat(got.message()).contains("only a step of a message can name a topic");
+        assertThat(got.message()).contains("a topic is allowed only in a message step");
     }
 
     /** An image on any page would be enough. */

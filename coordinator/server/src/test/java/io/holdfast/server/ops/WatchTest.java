@@ -58,13 +58,13 @@ class WatchTest {
         refused = 20;
         look(30);
         assertThat(lines()).singleElement().asString()
-                .startsWith("WARN this node takes no new transactions: the disk of the store")
+                .startsWith("WARN this node rejects new transactions: the data disk")
                 .contains("freeBytes=99", "reservedBytes=100", "refused=3");
 
         storeFreeBytes = 1_000;
         look(2);
         look(20);
-        assertThat(lines()).hasSize(2).last().asString().startsWith("INFO this node takes new transactions again")
+        assertThat(lines()).hasSize(2).last().asString().startsWith("INFO this node accepts new transactions again")
                 .contains("refused=20", "seconds=30");
     }
 
@@ -74,7 +74,7 @@ class WatchTest {
         for (int i = 0; i < 20; i++) {
             look(60);
         }
-        assertThat(lines()).hasSize(2).last().asString().startsWith("WARN still: this node takes no new transactions")
+        assertThat(lines()).hasSize(2).last().asString().startsWith("WARN still: this node rejects new transactions")
                 .contains("value=10", "limit=10");
 
         for (int i = 0; i < 10; i++) {
@@ -91,10 +91,10 @@ class WatchTest {
         hasLeader = false;
         look(2);
         look(2);
-        assertThat(lines()).containsExactlyInAnyOrder("WARN no node leads the group: requests wait or fail {}",
-                "WARN a node of the group cannot be reached {member=n2}",
-                "WARN a participant cannot be reached: its calls wait {participant=10.0.0.7:8080}",
-                "WARN a participant cannot be reached: its calls wait {participant=shop:80}");
+        assertThat(lines()).containsExactlyInAnyOrder("WARN the cluster has no leader: requests are delayed or fail {}",
+                "WARN a cluster node is unreachable {member=n2}",
+                "WARN a participant is unreachable: its calls are deferred {participant=10.0.0.7:8080}",
+                "WARN a participant is unreachable: its calls are deferred {participant=shop:80}");
 
         unreachable = List.of("shop:80");
         silentMillis = 10;
@@ -113,7 +113,7 @@ class WatchTest {
         assertThat(lines()).isEmpty();
         storeFreeBytes = 0;
         look(2);
-        assertThat(lines()).singleElement().asString().contains("the disk of the store");
+        assertThat(lines()).singleElement().asString().contains("the data disk");
     }
 
     @Test
@@ -122,7 +122,7 @@ class WatchTest {
             crowded += 100;
             look(2);
         }
-        assertThat(lines()).singleElement().asString().startsWith("WARN the limit of connections is reached");
+        assertThat(lines()).singleElement().asString().startsWith("WARN connection limit reached");
     }
 
     @Test
@@ -131,7 +131,8 @@ class WatchTest {
         refused = 7;
         look(2);
         assertThat(lines())
-                .containsExactly("WARN requests are refused: their answers, status 429, say why {refused=7}");
+                .containsExactly(
+                        "WARN requests are being rejected with status 429: see the responses for the reason {refused=7}");
     }
 
     /** After so many seconds. */

@@ -272,7 +272,7 @@ class GrpcParticipantsTest {
             observer.onCompleted();
         };
         assertThat(call("/shop.v1.Stock/Confirm")).isEqualTo(
-                unexpected("the answer is larger than " + HttpParticipants.MAX_RESPONSE_BYTES + " bytes"));
+                unexpected("the response is larger than " + HttpParticipants.MAX_RESPONSE_BYTES + " bytes"));
     }
 
     private Result call(String method) {

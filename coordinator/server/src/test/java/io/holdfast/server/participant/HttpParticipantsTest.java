@@ -95,10 +95,10 @@ class HttpParticipantsTest {
                         unexpected("status 500: a [31mb   c d")),
                 row("an endless error text", status("500 Oops", "x".repeat(2_000)),
                         unexpected("status 500: " + "x".repeat(500))),
-                row("2 MB", ok("x".repeat(2 << 20)), unexpected("the answer is larger than 65536 bytes")),
+                row("2 MB", ok("x".repeat(2 << 20)), unexpected("the response is larger than 65536 bytes")),
                 row("2 MB in chunks", "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n"
                         + ("4000\r\n" + "x".repeat(0x4000) + "\r\n").repeat(128) + "0\r\n\r\n",
-                        unexpected("the answer is larger than 65536 bytes")));
+                        unexpected("the response is larger than 65536 bytes")));
     }
 
     @ParameterizedTest(name = "{0}")

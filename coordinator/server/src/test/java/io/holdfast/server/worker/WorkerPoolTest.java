@@ -303,7 +303,7 @@ class WorkerPoolTest {
         long begunNanos = System.nanoTime();
 
         assertThat(await(tryStock())).isInstanceOfSatisfying(Result.Unknown.class,
-                unknown -> assertThat(unknown.detail()).startsWith("no connected service does branch:stock"));
+                unknown -> assertThat(unknown.detail()).startsWith("no connected service provides branch:stock"));
 
         assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos))
                 .isBetween(TIMEOUT_MILLIS / 2L, 10L * TIMEOUT_MILLIS);

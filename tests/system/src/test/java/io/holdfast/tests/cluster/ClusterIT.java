@@ -185,7 +185,7 @@ class ClusterIT {
             group.get(lost).startAgain();
             group.get(lost).awaitListening();
             Eventually.holds("it is a member again", LIMIT, () -> group.standing(lost).equals("member"));
-            assertThat(group.get(lost).said()).contains("beginning with a snapshot of the leader");
+            assertThat(group.get(lost).said()).contains("starting from the leader's snapshot");
             // Now it counts: without it there is no majority.
             group.get((lost + 1) % 3).sigkill();
             group.awaitLeader();
@@ -212,7 +212,7 @@ class ClusterIT {
                 gaps.add(Eventually.holds("clients get answers of node " + next, LIMIT,
                         () -> crowd.answers() > before + CLIENTS));
                 assertThat(group.get(leader).awaitEnd()).isZero();
-                assertThat(group.get(leader).saidInThisLife()).contains("another node leads now");
+                assertThat(group.get(leader).saidInThisLife()).contains("transferred leadership");
                 group.get(leader).startAgain();
                 group.get(leader).awaitListening();
             }

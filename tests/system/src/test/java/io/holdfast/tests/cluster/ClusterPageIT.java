@@ -114,7 +114,7 @@ class ClusterPageIT {
             assertThat(exit).as("%s said: %s", name, shell.said(name)).isZero();
         }
         assertThat(shell.said("found-backup")).contains("backup of everything up to entry ");
-        assertThat(shell.said("found-restore")).contains("for a node of a group that begins with backup ");
+        assertThat(shell.said("found-restore")).contains("for a cluster node that bootstraps from backup ");
         assertThat(place.resolve("group-data/foundation")).isNotEmptyFile();
     }
 }

@@ -38,7 +38,7 @@ class GroupFoundingIT {
     private static final int ASKED_AFTER_A_KILL = 50;
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String BACKED_UP = "backup:\n  directory: %s\nstore:\n  minFreeBytes: 0\n";
-    private static final Pattern DIFFERENT = Pattern.compile("do not begin with the same data: "
+    private static final Pattern DIFFERENT = Pattern.compile("have different initial data: "
             + "n1 (\\(this node\\) )?has backup [0-9a-f]{12} of entry \\d+, "
             + "n2 (\\(this node\\) )?has backup [0-9a-f]{12} of entry \\d+, n3 (\\(this node\\) )?has nothing");
 
@@ -129,7 +129,7 @@ class GroupFoundingIT {
             Path backup = directory.resolve("one");
             restore(backup, 1);
             assertThat(cli.run("store", "verify", "--data", group.data(0).toString()).out())
-                    .contains("All is well", "unfinished transactions, from backup ");
+                    .contains("No damage found", "unfinished transactions, restored from backup ");
             restore(backup, 2);
             for (ServerProcess server : group.servers()) {
                 server.startAgain();
@@ -185,7 +185,7 @@ class GroupFoundingIT {
                 int node = i;
                 if (node != survivor) {
                     Eventually.holds("it says that the group is another", LIMIT, () -> group.get(node).saidInThisLife()
-                            .contains("has begun, but not with the data of this node"));
+                            .contains("was bootstrapped from different data"));
                     // Its port may open a little later.
                     Eventually.holds("it waits", LIMIT, () -> group.standing(node).equals("new"));
                 }
@@ -196,7 +196,7 @@ class GroupFoundingIT {
             works.set(true);
             group.get(survivor).startAgain();
             ServerProcess dies = group.get((survivor + 1) % NODES);
-            Eventually.holds("it begins", LIMIT, () -> dies.saidInThisLife().contains("beginning a new group"));
+            Eventually.holds("it begins", LIMIT, () -> dies.saidInThisLife().contains("bootstrapping a new cluster"));
             dies.sigkill();
             dies.startAgain();
             group.awaitLeader();

@@ -74,7 +74,7 @@ class MembersIT {
         HttpResponse<String> answer = remove(group, members.getFirst(), "n" + (number + 1));
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
         assertThat(group.get(number).awaitEnd()).isEqualTo(FAILED);
-        assertThat(group.get(number).said()).contains("was removed from its group");
+        assertThat(group.get(number).said()).contains("was removed from its cluster");
     }
 
     private static void awaitAnswers(Crowd crowd, int more) throws Exception {

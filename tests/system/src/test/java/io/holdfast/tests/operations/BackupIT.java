@@ -95,8 +95,8 @@ class BackupIT {
         for (Path written : List.of(data, backups, restored)) {
             assertOnlyTheOwnerMayUse(written);
         }
-        assertThat(restore.out()).contains("every checksum is right",
-                "BEWARE: a server on this data has lost everything that happened",
+        assertThat(restore.out()).contains("all checksums match",
+                "WARNING: the restored data does not include anything that happened",
                 "docs/operations/backup.md");
         try (ServerProcess server = start(restored); DtmWire wire = new DtmWire(server.url())) {
             server.awaitListening();
@@ -114,7 +114,7 @@ class BackupIT {
         }
         Outcome verified = cli.run("store", "verify", "--data", restored.toString());
         assertThat(verified.exitCode()).as(verified.out()).isZero();
-        assertRefused("is not empty, it holds [log, store]", backups.resolve("one"), restored);
+        assertRefused("is not empty (it contains [log, store]", backups.resolve("one"), restored);
     }
 
     /** Whatever umask this test runs with, and whoever created the file: Java or RocksDB. */
@@ -213,7 +213,7 @@ class BackupIT {
                     () -> Files.exists(backups.resolve("whole/BACKUP")));
 
             String name = killDuringABackup(server);
-            assertRefused("is no backup, or one that was never completed", incomplete(name),
+            assertRefused("is not a complete backup", incomplete(name),
                     directory.resolve("restored"));
 
             server.startAgain();
@@ -273,7 +273,8 @@ class BackupIT {
             fill(wire);
             Outcome refused = backup(server, "one");
             assertThat(refused.exitCode()).isEqualTo(1);
-            assertThat(refused.err()).contains("the backup failed: no room for the backup", "the disk of " + backups);
+            assertThat(refused.err()).contains("the backup failed: not enough disk space for the backup",
+                    backups + " has ");
             assertThat(backups).isEmptyDirectory();
             assertThat(data.resolve("store/aside")).doesNotExist();
             assertThat(wire.post("prepare", DtmWire.transaction("goes-on", "tcc")).isSuccess()).isTrue();

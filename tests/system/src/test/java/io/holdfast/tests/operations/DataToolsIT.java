@@ -52,7 +52,7 @@ class DataToolsIT {
 
             Outcome running = cli.run("log", "dump", "--data", data.toString());
             assertThat(running.exitCode()).as("seed=%d %s", seed, running.err()).isZero();
-            assertThat(running.err()).contains("a server runs on this log; the last entry was left out");
+            assertThat(running.err()).contains("a server is using this log; the last entry was omitted");
             assertThat(running.out().lines().findFirst()).get().asString().endsWith("\t-\tboot 1");
             Outcome refused = cli.run("store", "verify", "--data", data.toString());
             assertThat(refused.exitCode()).isEqualTo(3);
@@ -65,7 +65,7 @@ class DataToolsIT {
             assertThat(dumped.out()).startsWith(running.out());
             Outcome verified = cli.run("store", "verify", "--data", data.toString());
             assertThat(verified.exitCode()).as("seed=%d %s%s", seed, verified.out(), verified.err()).isZero();
-            assertThat(verified.out()).contains("All is well", " log entries, of ",
+            assertThat(verified.out()).contains("No damage found", " log entries (",
                     " unfinished transactions after entry ");
             assertThat(Contents.of(data)).isEqualTo(before);
 
@@ -90,7 +90,7 @@ class DataToolsIT {
         Map<Path, String> before = Contents.of(data);
         Outcome damaged = cli.run("store", "verify", "--data", data.toString());
         assertThat(damaged.exitCode()).as(damaged.out()).isEqualTo(1);
-        assertThat(damaged.out()).contains("DAMAGED table " + table + ": ", "Something is damaged: see above");
+        assertThat(damaged.out()).contains("DAMAGED table " + table + ": ", "Damage found: see above");
         assertThat(Contents.of(data)).isEqualTo(before);
     }
 

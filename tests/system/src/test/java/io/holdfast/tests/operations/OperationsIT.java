@@ -72,10 +72,10 @@ class OperationsIT {
             assertThat(place.resolve("dump.bin")).isNotEmptyFile();
             assertThat(Files.readString(place.resolve("dump.json"))).contains("\"order-2\"");
             assertThat(toTheEnd("./holdfast log dump\n")).contains("\torder-2\tbegin TCC");
-            assertThat(toTheEnd("verify")).contains("All is well");
+            assertThat(toTheEnd("verify")).contains("No damage found");
             DocumentShell.stop(start("server"));
             assertThat(toTheEnd("stopped")).contains("backup of everything up to entry ", "backups/stopped");
-            assertThat(toTheEnd("restore")).contains("every checksum is right", "BEWARE", "All is well");
+            assertThat(toTheEnd("restore")).contains("all checksums match", "WARNING", "No damage found");
 
             Process careful = start("careful");
             int before = calls.get();

@@ -82,8 +82,8 @@ class ServerFaultsIT {
             Files.move(segment, aside);
             server.startAgain();
             assertThat(server.awaitEnd()).isEqualTo(1);
-            assertThat(server.said()).contains("there is no file log-000.seg",
-                    "the store holds the effects of entries up to 1");
+            assertThat(server.said()).contains("file log-000.seg does not exist",
+                    "the store has applied entries up to 1");
 
             Files.move(aside, segment, StandardCopyOption.REPLACE_EXISTING);
             server.startAgain();
@@ -200,7 +200,7 @@ class ServerFaultsIT {
             System.out.println("SIGTERM: seed=" + seed + " ended after " + took.toMillis() + " ms under load");
             assertThat(took).isLessThan(STOP_LIMIT);
 
-            assertThat(server.said()).contains("stopping: new requests are refused").doesNotContain("\"ERROR\"");
+            assertThat(server.said()).contains("stopping: new requests are rejected").doesNotContain("\"ERROR\"");
             assertThat(CleanStop.isMarked(data)).isTrue();
             server.startAgain();
             server.awaitListening();
