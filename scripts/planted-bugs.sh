@@ -40,7 +40,7 @@ export JAVA_HOME
 unset MAVEN_CMD_LINE_ARGS MAVEN_PROJECTBASEDIR
 "$root/holdfast" --version >/dev/null
 mkdir -p "$work"
-program=$(cd "$lib" && sha256sum holdfast-{core,engine,log,simulator}-*.jar | sha256sum | cut -c1-16)
+program=$(cd "$lib" && sha256sum holdfast-{api,core,engine,log,simulator}-*.jar | sha256sum | cut -c1-16)
 
 is_wanted() { # name
   local prefix

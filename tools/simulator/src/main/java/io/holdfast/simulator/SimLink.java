@@ -1,9 +1,9 @@
 package io.holdfast.simulator;
 
+import io.holdfast.api.internal.Lease;
+import io.holdfast.api.internal.Pings;
 import io.holdfast.engine.Participants.Result;
-import io.holdfast.engine.lease.Lease;
 import io.holdfast.engine.lease.LeaseTerms;
-import io.holdfast.engine.lease.Pings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -7,6 +7,8 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.holdfast.api.internal.Lease;
+import io.holdfast.api.internal.Pings;
 import io.holdfast.core.Core;
 import io.holdfast.engine.Agent;
 import io.holdfast.engine.Coordinator;
@@ -15,9 +17,7 @@ import io.holdfast.engine.Log;
 import io.holdfast.engine.ReplicatedLog;
 import io.holdfast.engine.Store;
 import io.holdfast.engine.dispatch.Dispatcher;
-import io.holdfast.engine.lease.Lease;
 import io.holdfast.engine.lease.LeasedCalls;
-import io.holdfast.engine.lease.Pings;
 import io.holdfast.log.FileLog;
 
 /** What the simulator shows holds for the product only if it runs the product: it has no engine, log or state machine of its own. */
@@ -66,12 +66,14 @@ class SimulatorRulesTest {
     @ArchTest
     static final ArchRule itsWorkersKeepToTheirLeasesAsThoseOfTheServer = classes().that()
             .haveFullyQualifiedName("io.holdfast.simulator.SimLink").or()
+            .haveFullyQualifiedName("io.holdfast.client.internal.remote.ParticipantStream$Connection").or()
             .haveFullyQualifiedName("io.holdfast.server.worker.NodeLink").should()
             .callMethod(Lease.class, "isValid", long.class);
 
     @ArchTest
     static final ArchRule itsWorkersCountTheirPingsAsThoseOfTheServer = classes().that()
             .haveFullyQualifiedName("io.holdfast.simulator.SimLink").or()
+            .haveFullyQualifiedName("io.holdfast.client.internal.remote.ParticipantStream$Connection").or()
             .haveFullyQualifiedName("io.holdfast.server.worker.NodeLink$Stream").should()
             .dependOnClassesThat().areAssignableTo(Pings.class);
 

@@ -5,6 +5,8 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.api.internal.Lease;
+import io.holdfast.api.internal.Pings;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Participant;
@@ -23,7 +25,6 @@ import io.holdfast.rpc.v1.WorkerUnknown;
 import io.holdfast.rpc.v1.WorkersGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -254,13 +255,13 @@ final class ParticipantStream {
 
     /** One connection. */
     private final class Connection implements ClientResponseObserver<WorkerFrame, PoolFrame> {
-        private final Map<Long, Long> pings = new HashMap<>();
+        private final Pings pings = new Pings();
         private final Queue<WorkerResult> results = new ConcurrentLinkedQueue<>();
         private final AtomicBoolean isFlushDue = new AtomicBoolean();
         private @Nullable ClientCallStreamObserver<WorkerFrame> to;
-        private long lastPing;
-        private volatile long leaseFromNanos;
-        private volatile int leaseMillis;
+        /** Written by the loop thread, read by the threads that run calls. */
+        private volatile Lease lease = Lease.NONE;
+        private int leaseMillis;
         private int pingMillis = DEFAULT_PING_MILLIS;
         private long heardNanos = System.nanoTime();
         private boolean isOver;
@@ -295,17 +296,12 @@ final class ParticipantStream {
                 retryMillis = FIRST_RETRY_MILLIS;
                 lastProblem = "";
             }
-            Long sentNanos = pings.get(frame.getHeardPing());
-            if (sentNanos != null) {
-                leaseFromNanos = sentNanos;
-                pings.keySet().removeIf(number -> number <= frame.getHeardPing());
-            }
+            lease = pings.heard(frame.getHeardPing(), leaseMillis, lease);
             begin(this, frame.getCallsList());
         }
 
         private boolean mayBegin() {
-            return leaseFromNanos != 0
-                    && System.nanoTime() - leaseFromNanos < TimeUnit.MILLISECONDS.toNanos(leaseMillis);
+            return lease.isValid(System.nanoTime());
         }
 
         /** Answers that are there at the same time share a frame. Called by any thread. */
@@ -343,8 +339,7 @@ final class ParticipantStream {
                 lost(this, "nothing was heard for " + TimeUnit.NANOSECONDS.toSeconds(SILENT_NANOS) + " s");
                 return;
             }
-            pings.put(++lastPing, now);
-            send(WorkerFrame.newBuilder().setPing(WorkerPing.newBuilder().setNumber(lastPing).setCpuLoad(-1)).build());
+            send(WorkerFrame.newBuilder().setPing(WorkerPing.newBuilder().setNumber(pings.next(now)).setCpuLoad(-1)).build());
             var unused = loop.schedule(this::ping, pingMillis, TimeUnit.MILLISECONDS);
         }
 

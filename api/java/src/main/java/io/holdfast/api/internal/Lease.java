@@ -1,9 +1,10 @@
-package io.holdfast.engine.lease;
+package io.holdfast.api.internal;
 
 import java.util.concurrent.TimeUnit;
 
 /**
- * The time in which a worker may begin calls, on the monotonic clock of its own process. Immutable.
+ * The time in which a worker or an SDK participant may begin calls, on the monotonic clock of its own process. Immutable.
+ * The server, the client and the simulator all use this class.
  *
  * @param fromNanos when the acknowledged ping was sent
  * @param millis    duration of the lease from then on

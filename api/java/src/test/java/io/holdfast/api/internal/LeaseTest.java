@@ -1,4 +1,4 @@
-package io.holdfast.engine.lease;
+package io.holdfast.api.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
