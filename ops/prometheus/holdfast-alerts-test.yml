@@ -1,4 +1,4 @@
-# Each alarm is silent for an hour in which all is well, and rings after what it is about has gone on for long enough.
+# Each alert must stay inactive during a healthy hour, and fire once its condition has lasted long enough.
 rule_files:
   - holdfast-alerts.yml
 evaluation_interval: 1m

@@ -1,6 +1,6 @@
-# Alerts for Prometheus. They expect the label job="holdfast". docs/on-call.md explains what to do about each alert, docs/reference/metrics.md
-# explains the metrics. Every node of a group knows all transactions, so alerts about transactions fire only for the leader. Checked by
-# AlarmRulesTest: promtool test rules ops/prometheus/holdfast-alerts-test.yml.
+# Prometheus alerting rules. They expect the label job="holdfast". See docs/on-call.md for the runbook and docs/reference/metrics.md
+# for the metrics. Every cluster node has all transactions, so transaction alerts fire only on the leader. To test the rules, run
+# promtool test rules ops/prometheus/holdfast-alerts-test.yml.
 groups:
   - name: holdfast
     rules:
@@ -12,12 +12,12 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            No answer from {{ $labels.instance }}
+            {{ $labels.instance }} is down
           meaning: >-
-            The process is down, or Prometheus cannot reach it. Until it is back it takes no decisions and calls no
+            The process is down, or Prometheus cannot reach it. A stopped server makes no decisions and calls no
             participants. Accepted transactions are not lost.
           action: >-
-            Start it again, and find the cause in its log. Do not delete files in its data directory.
+            Restart the server and check its log for the cause. Do not delete files in the data directory.
           runbook: docs/on-call.md#holdfastdown
       - alert: HoldfastGone
         expr: >-
@@ -27,11 +27,11 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            Prometheus monitors no Holdfast server
+            Prometheus has no Holdfast targets
           meaning: >-
             No target has the label job="holdfast", so no other alert can fire.
           action: >-
-            Correct the configuration of Prometheus.
+            Fix the Prometheus scrape configuration.
           runbook: docs/on-call.md#holdfastgone
       - alert: HoldfastNotReady
         expr: >-
@@ -41,11 +41,11 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            {{ $labels.instance }} answers but accepts no requests
+            {{ $labels.instance }} is running but not ready
           meaning: >-
-            It is still reading its log, or it is stopping.
+            The server is replaying its log or shutting down.
           action: >-
-            Its log output shows the progress of the start, or what the stop waits for.
+            Check the server log for startup or shutdown progress.
           runbook: docs/on-call.md#holdfastnotready
       - alert: HoldfastNoLeader
         expr: >-
@@ -55,12 +55,12 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            No server of {{ $labels.job }} leads
+            {{ $labels.job }} has no leader
           meaning: >-
-            The servers answer, but none of them accepts commands: no transaction can begin or be decided, and no
-            participant is called.
+            The servers respond, but none accepts commands. Transactions cannot begin or be decided, and no participant is
+            called.
           action: >-
-            Query GET /api/v1/cluster on each node. A group needs a majority of nodes that can reach each other.
+            Query GET /api/v1/cluster on each node. A cluster requires a quorum of nodes that can reach each other.
           runbook: docs/on-call.md#holdfastnoleader
       - alert: HoldfastRestarting
         expr: >-
@@ -70,12 +70,12 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            {{ $labels.instance }} restarts repeatedly
+            {{ $labels.instance }} keeps restarting
           meaning: >-
-            It ended at least three times in 15 minutes. Each start repeats all owed calls.
+            The server restarted at least three times in 15 minutes. Each restart retries all pending calls.
           action: >-
-            Read the last lines of its log before each end: out of memory, a full or failing disk, or a supervisor that
-            kills it.
+            Check the log before each restart. Common causes are an out-of-memory error, a full or failing disk, or a
+            supervisor that kills the process.
           runbook: docs/on-call.md#holdfastrestarting
       - alert: HoldfastNeedsAttention
         expr: >-
@@ -86,12 +86,12 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $value }} transactions of {{ $labels.instance }} need attention
+            {{ $value }} transactions on {{ $labels.instance }} need attention
           meaning: >-
-            A call failed ten times, or a transaction made no progress for two minutes. Calls continue, and what the
-            transactions hold stays held.
+            A call failed ten times, or a transaction made no progress for two minutes. Retries continue, and reservations
+            remain in place.
           action: >-
-            ./holdfast tx list --needs-attention, then tx show GID.
+            Run ./holdfast tx list --needs-attention, then tx show GID.
           runbook: docs/on-call.md#holdfastneedsattention
       - alert: HoldfastOldUnfinished
         expr: >-
@@ -102,12 +102,12 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            A transaction of {{ $labels.instance }} has been unfinished for over an hour
+            A transaction on {{ $labels.instance }} has been unfinished for over an hour
           meaning: >-
-            The oldest unfinished transaction is {{ $value | humanizeDuration }} old. If your Sagas are meant to run so
-            long, raise the threshold.
+            The oldest unfinished transaction is {{ $value | humanizeDuration }} old. Raise the threshold if you have
+            long-running Sagas.
           action: >-
-            ./holdfast tx list --limit 1, then tx show GID.
+            Run ./holdfast tx list --limit 1, then tx show GID.
           runbook: docs/on-call.md#holdfastoldunfinished
       - alert: HoldfastPausedForLong
         expr: >-
@@ -118,9 +118,9 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $value }} transactions of {{ $labels.instance }} have been paused for an hour
+            {{ $value }} transactions on {{ $labels.instance }} have been paused for an hour
           meaning: >-
-            An operator stopped their calls. They wait until an operator resumes them.
+            An operator paused these transactions. Their participants are not called until they are resumed.
           action: >-
             List them with ./holdfast tx list --paused, and resume them.
           runbook: docs/on-call.md#holdfastpausedforlong
@@ -134,12 +134,12 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            {{ $labels.instance }} will soon refuse new transactions
+            {{ $labels.instance }} is close to its transaction limit
           meaning: >-
-            Unfinished transactions use {{ $value | humanizePercentage }} of their limit in number or bytes. At the limit
-            begin is refused, and accepted transactions continue.
+            Unfinished transactions use {{ $value | humanizePercentage }} of the count or memory limit. At the limit, new
+            transactions are rejected; accepted transactions continue.
           action: >-
-            ./holdfast tx list --group shows what they wait for. Repair that.
+            Run ./holdfast tx list --group to see what blocks them, and fix the cause.
           runbook: docs/on-call.md#holdfastnearlimit
       - alert: HoldfastTargetUnreachable
         expr: >-
@@ -150,12 +150,12 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $value }} participants cannot be reached from {{ $labels.instance }}
+            {{ $value }} participants are unreachable from {{ $labels.instance }}
           meaning: >-
-            Their circuit breakers are open: calls wait, and single probes test the participants. Calls continue
-            automatically when the participants are back.
+            Their circuit breakers are open, so only probe calls are sent. Calls resume automatically when the
+            participants recover.
           action: >-
-            ./holdfast tx list --group shows their hosts and ports.
+            Run ./holdfast tx list --group to see their hosts and ports.
           runbook: docs/on-call.md#holdfasttargetunreachable
       - alert: HoldfastCallsFail
         expr: >-
@@ -167,11 +167,11 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $value | humanizePercentage }} of the calls of {{ $labels.instance }} get no definite answer
+            {{ $value | humanizePercentage }} of participant calls from {{ $labels.instance }} have no definite result
           meaning: >-
-            Participants time out, refuse connections, or answer neither success nor failure. Such calls are repeated.
+            Participants time out, refuse connections, or return unexpected responses. These calls are retried.
           action: >-
-            ./holdfast tx list --group shows target and error.
+            Run ./holdfast tx list --group to see the targets and errors.
           runbook: docs/on-call.md#holdfastcallsfail
       - alert: HoldfastCallsWait
         expr: >-
@@ -181,12 +181,12 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            Calls to participants wait for a free slot at {{ $labels.instance }}
+            Participant calls are queuing on {{ $labels.instance }}
           meaning: >-
-            For five minutes at least {{ $value }} due calls waited for a worker. Decisions are still taken.
+            At least {{ $value }} calls have been waiting for a worker slot for five minutes. Decisions are not affected.
           action: >-
-            Compare holdfast_workers_calls with holdfast_workers_slots. No slots: no worker is connected. All slots in
-            use: there are too few workers.
+            Compare holdfast_workers_calls with holdfast_workers_slots. If there are no slots, no worker is connected. If
+            all slots are in use, add workers.
           runbook: docs/on-call.md#holdfastcallswait
       - alert: HoldfastCommandsWait
         expr: >-
@@ -196,11 +196,12 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            Commands queue up at {{ $labels.instance }}
+            Commands are queuing on {{ $labels.instance }}
           meaning: >-
-            For five minutes at least {{ $value }} commands waited for the log. At 65,536 they are refused.
+            The log queue has contained at least {{ $value }} commands for five minutes. At 65,536, new commands are
+            rejected.
           action: >-
-            Check HoldfastLogSlow: the cause is nearly always the disk. Otherwise the load is too high for the machine.
+            Check HoldfastLogSlow, because the usual cause is a slow disk. Otherwise, the machine is overloaded.
           runbook: docs/on-call.md#holdfastcommandswait
       - alert: HoldfastLogSlow
         expr: >-
@@ -210,12 +211,11 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            The log disk of {{ $labels.instance }} is slow
+            High log write latency on {{ $labels.instance }}
           meaning: >-
-            One in a hundred entries takes {{ $value | humanizeDuration }} or longer to become durable. Every begin and
-            every decision waits for that.
+            The p99 latency of log writes is {{ $value | humanizeDuration }}. This delays every begin and every decision.
           action: >-
-            Check what else uses the disk, and whether it is failing or throttled.
+            Check for competing disk I/O, disk errors and volume throttling.
           runbook: docs/on-call.md#holdfastlogslow
       - alert: HoldfastLogRoomLow
         expr: >-
@@ -225,12 +225,12 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            The log of {{ $labels.instance }} is nearly full
+            The log on {{ $labels.instance }} is nearly full
           meaning: >-
-            {{ $value | humanize1024 }}B are free. At half of that begin is refused; the rest is reserved for accepted
-            transactions. Snapshots free space.
+            {{ $value | humanize1024 }}B are free, less than twice the reserve for accepted transactions. When only the
+            reserve is left, new transactions are rejected. Snapshots free log space.
           action: >-
-            Check HoldfastNoSnapshot and the disk of the store. Do not delete files of the log.
+            Check HoldfastNoSnapshot and the data disk. Do not delete log files.
           runbook: docs/on-call.md#holdfastlogroomlow
       - alert: HoldfastStoreRoomLow
         expr: >-
@@ -240,12 +240,12 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            The disk of the store of {{ $labels.instance }} is nearly full
+            The data disk on {{ $labels.instance }} is nearly full
           meaning: >-
-            {{ $value | humanize1024 }}B are free. At a quarter of that begin is refused; the rest is reserved for accepted
-            transactions.
+            {{ $value | humanize1024 }}B are free, less than four times the reserve for accepted transactions. When only
+            the reserve is left, new transactions are rejected.
           action: >-
-            Free space on the disk, or shorten retention. Do not delete files of the store.
+            Free up disk space, or shorten retention. Do not delete store files.
           runbook: docs/on-call.md#holdfaststoreroomlow
       - alert: HoldfastNoSnapshot
         expr: >-
@@ -255,12 +255,12 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $labels.instance }} takes no snapshots
+            Snapshots are overdue on {{ $labels.instance }}
           meaning: >-
-            {{ $value | humanize1024 }}B of log are in no snapshot. A snapshot is due after store.snapshotBytes; this threshold
-            is four times its default. The log frees no space, and a start takes longer.
+            {{ $value | humanize1024 }}B of log data have been written since the last snapshot. The threshold is four
+            times the cluster default of store.snapshotBytes. Log space is not freed, and restarts take longer.
           action: >-
-            Look at its log for errors of the store, and at the disk of the store.
+            Check the server log for store errors, and check the data disk.
           runbook: docs/on-call.md#holdfastnosnapshot
       - alert: HoldfastExpiryStalled
         expr: >-
@@ -270,11 +270,12 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            The archive of {{ $labels.instance }} no longer deletes old transactions
+            Retention cleanup is falling behind on {{ $labels.instance }}
           meaning: >-
-            Retention last completed {{ $value | humanizeDuration }} ago; normally it does every second. The store grows.
+            Cleanup last caught up {{ $value | humanizeDuration }} ago; normally it does so every second. The store keeps
+            growing.
           action: >-
-            Look at its log for errors of the store, and at the load of its disk.
+            Check the server log for store errors, and check the load on the data disk.
           runbook: docs/on-call.md#holdfastexpirystalled
       - alert: HoldfastRefusing
         expr: >-
@@ -285,12 +286,12 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            {{ $labels.instance }} refuses requests because a limit is reached
+            {{ $labels.instance }} is rejecting requests because a limit is reached
           meaning: >-
-            {{ $value | humanize }} requests per second are answered 429 overloaded. They have no effect; clients should
-            repeat them later.
+            {{ $value | humanize }} requests per second are rejected with 429 overloaded. They have no effect, and clients
+            should retry them later.
           action: >-
-            The error messages name the limit. Check HoldfastNearLimit, HoldfastLogRoomLow, HoldfastStoreRoomLow,
+            The error responses name the limit. Check HoldfastNearLimit, HoldfastLogRoomLow, HoldfastStoreRoomLow and
             HoldfastCommandsWait.
           runbook: docs/on-call.md#holdfastrefusing
       - alert: HoldfastManyConnections
@@ -301,12 +302,12 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ $labels.instance }} has nearly reached its limit of connections
+            {{ $labels.instance }} is close to its connection limit
           meaning: >-
-            {{ $value | humanizePercentage }} of the allowed connections are open. At the limit idle ones are closed for new
-            ones. If all are in use, requests on new ones are refused.
+            {{ $value | humanizePercentage }} of the allowed connections are open. At the limit, new connections replace
+            idle ones. If none is idle, requests on new connections are rejected.
           action: >-
-            Raise the limit of open files (ulimit -n), or reduce the connection pools of the clients.
+            Raise the open file limit (ulimit -n), or reduce the size of the clients' connection pools.
           runbook: docs/on-call.md#holdfastmanyconnections
       - alert: HoldfastOutputUnread
         expr: >-
@@ -316,9 +317,10 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            The output of {{ $labels.instance }} is not being read
+            {{ $labels.instance }} is dropping log output
           meaning: >-
-            {{ $value | humanize }} lines of its log were dropped in ten minutes. The server continues to work.
+            {{ $value | humanize }} log lines were dropped in ten minutes. Transaction processing is not affected.
           action: >-
-            Check the reader of its stdout and stderr: a log shipper, a container runtime, a stopped terminal.
+            Check the consumer of stdout and stderr, such as the log shipper, the container runtime or a suspended
+            terminal.
           runbook: docs/on-call.md#holdfastoutputunread

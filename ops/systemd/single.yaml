@@ -1,17 +1,17 @@
-# A single server: /etc/holdfast/holdfast.yaml. For a group use holdfast.yaml in this directory.
+# Standalone server: install as /etc/holdfast/holdfast.yaml. For a cluster, use holdfast.yaml in this directory.
 
-# Below the state directory of the unit. Give it a disk of its own.
+# Inside the unit's state directory. Use a dedicated disk.
 data: /var/lib/holdfast/data
 
-# If the disk is not mounted, the directory is empty. This setting keeps the server from starting there without its data. The file
-# begin-new-store in the data directory allows the first start.
+# Prevents startup with an empty store when the disk is not mounted. To allow the first start, create the file begin-new-store in the
+# data directory.
 store:
   mustExist: true
 
-# Only programs on this machine can connect. Other addresses need "tokenFile" and "tls".
+# Accepts local connections only. A non-loopback address requires "tokenFile" and "tls".
 listen: 127.0.0.1
 port: 36789
 
-# Participants that may be called: networks and host names.
+# Participant networks and host names that the server may call.
 allow:
   - 127.0.0.0/8

@@ -1,4 +1,4 @@
-# What each group of nodes is made of. An overlay adds what it alone knows: namespace, members, token, image.
+# Base resources of a cluster. An overlay adds the namespace, members, token and image.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

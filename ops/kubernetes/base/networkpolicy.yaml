@@ -1,4 +1,4 @@
-# The port of the log knows no token: only nodes may come there. It needs a network that enforces policies.
+# Restricts the Raft port, which does not check tokens, to the nodes. Requires a network plugin that enforces policies.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

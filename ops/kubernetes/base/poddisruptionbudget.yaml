@@ -5,7 +5,7 @@ metadata:
   labels:
     app.kubernetes.io/name: holdfast
 spec:
-  # A second one would take the majority away.
+  # Evicting a second node would lose the quorum.
   maxUnavailable: 1
   selector:
     matchLabels:

@@ -1,4 +1,4 @@
-# Gives each node a name that stays when its address changes.
+# Headless service that gives each node a stable DNS name.
 apiVersion: v1
 kind: Service
 metadata:
@@ -7,7 +7,7 @@ metadata:
     app.kubernetes.io/name: holdfast
 spec:
   clusterIP: None
-  # Nodes need each other before they are ready.
+  # Nodes must reach each other before they are ready.
   publishNotReadyAddresses: true
   selector:
     app.kubernetes.io/name: holdfast
@@ -15,7 +15,7 @@ spec:
     - name: log
       port: 36791
       targetPort: log
-    # Nodes also send requests on to each other.
+    # Nodes also forward API requests to each other.
     - name: api
       port: 36789
       targetPort: api

@@ -1,4 +1,4 @@
-# Where clients send requests: any node that is ready takes them.
+# Client endpoint. Any ready node accepts requests.
 apiVersion: v1
 kind: Service
 metadata:

@@ -5,16 +5,16 @@ metadata:
   labels:
     app.kubernetes.io/name: holdfast
 spec:
-  # As many as there are members in the configuration. Neither may change in a running group.
+  # Must equal the number of members in the configuration. Do not change either in a running cluster.
   replicas: 3
   serviceName: holdfast-nodes
-  # No node is ready before a majority is there.
+  # Pods must start in parallel, because no node is ready without a quorum.
   podManagementPolicy: Parallel
-  # Before the next node is replaced, this one has caught up.
+  # Lets a node catch up before the next one is replaced.
   minReadySeconds: 10
   updateStrategy:
     type: RollingUpdate
-  # A node that comes back without its data must not come back at all: docs/operations/cluster.md.
+  # Retain the volumes: a node must not lose its data. See docs/operations/cluster.md.
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -28,7 +28,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # Five seconds of preStop, drainMillis of the configuration, and what closing log and store takes.
+      # Covers the five-second preStop hook, drainMillis, and closing the log and the store.
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
@@ -38,13 +38,13 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
-        # No outgoing connection of the pod gets these, so they are free when the container starts again.
+        # Prevents outgoing connections from occupying these ports while the container restarts.
         sysctls:
           - name: net.ipv4.ip_local_reserved_ports
             value: "36789-36791"
       affinity:
         podAntiAffinity:
-          # Two nodes on one machine would die together, and with them the majority.
+          # With two nodes on one host, a single host failure would lose the quorum.
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
@@ -60,14 +60,14 @@ spec:
       containers:
         - name: holdfast
           image: holdfast
-          # The pod's name is the id of the node; everything else is the same for all.
+          # The pod name is the node ID. All other settings are shared.
           args: ["server", "--config", "/etc/holdfast/holdfast.yaml", "--node", "$(POD_NAME)"]
           env:
             - name: POD_NAME
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-            # The other half of the memory is for the store and for its files.
+            # The store and the page cache use the other half of the memory.
             - name: JDK_JAVA_OPTIONS
               value: "-XX:MaxRAMPercentage=50"
           ports:
@@ -75,7 +75,7 @@ spec:
               containerPort: 36789
             - name: log
               containerPort: 36791
-          # Answered from the moment that the port is open, while the log is still read.
+          # Succeeds as soon as the port is open, even during log replay.
           startupProbe:
             httpGet:
               path: /health/live
@@ -89,7 +89,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # No while nobody leads, and from the SIGTERM on.
+          # Fails while the cluster has no leader, and after SIGTERM.
           readinessProbe:
             httpGet:
               path: /health/ready
@@ -99,7 +99,7 @@ spec:
             failureThreshold: 2
           lifecycle:
             preStop:
-              # Until nobody is sent here any more. Who is all the same gets 503 "draining", and asks again.
+              # Waits for the pod to leave the Service endpoints. Late requests get 503 "draining" and can be retried.
               sleep:
                 seconds: 5
           resources:
@@ -122,7 +122,7 @@ spec:
             - name: token
               mountPath: /run/holdfast
               readOnly: true
-            # Libraries in machine code are unpacked here.
+            # Native libraries are extracted here.
             - name: tmp
               mountPath: /tmp
       volumes:

@@ -1,4 +1,4 @@
-# Where your nodes find the image of ops/container/Containerfile: the one place for the nodes of a group and for workers.
+# Location of the image built from ops/container/Containerfile. Applies to both nodes and workers.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 images:

@@ -5,7 +5,7 @@ metadata:
   labels:
     app.kubernetes.io/name: holdfast-worker
 spec:
-  # As many as there is work for: holdfast_calls_waiting and holdfast_workers_slots say whether it is enough.
+  # Scale with the load: watch holdfast_calls_waiting and holdfast_workers_slots.
   replicas: 2
   strategy:
     type: RollingUpdate
@@ -21,7 +21,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # A worker that is told to stop hands back what it has not begun, and finishes the rest within 20 seconds.
+      # On shutdown, a worker returns the calls it has not started and finishes the others within 20 seconds.
       terminationGracePeriodSeconds: 40
       securityContext:
         runAsNonRoot: true
@@ -40,8 +40,8 @@ spec:
       containers:
         - name: worker
           image: holdfast
-          # One stream with each node: whoever leads gives it work. --allow is that of the nodes. --insecure says that something else
-          # encrypts, as in the configuration of the nodes.
+          # The worker connects to every node and receives calls from the leader. --allow must match the nodes' setting. As on the
+          # nodes, --insecure assumes that traffic is encrypted externally.
           args:
             - worker
             - --name
@@ -60,7 +60,7 @@ spec:
                   fieldPath: metadata.name
             - name: JDK_JAVA_OPTIONS
               value: "-XX:MaxRAMPercentage=50"
-          # No probe: it listens nowhere, connects again by itself, and ends when it cannot go on.
+          # No probes: a worker opens no port, reconnects automatically, and exits on fatal errors.
           resources:
             requests:
               cpu: 500m
@@ -76,7 +76,7 @@ spec:
             - name: token
               mountPath: /run/holdfast
               readOnly: true
-            # Libraries in machine code are unpacked here.
+            # Native libraries are extracted here.
             - name: tmp
               mountPath: /tmp
       volumes:

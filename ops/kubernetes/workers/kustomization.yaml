@@ -1,4 +1,4 @@
-# Processes that make the calls for a group: docs/operations/workers.md. An overlay adds what it alone knows: namespace, nodes, token, image.
+# Workers that call participants for a cluster; see docs/operations/workers.md. An overlay adds the namespace, nodes, token and image.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

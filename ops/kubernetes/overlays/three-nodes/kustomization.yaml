@@ -1,17 +1,17 @@
-# Three nodes in a namespace of their own. The file "token" is not here: each group makes its own.
+# Three nodes in a dedicated namespace. Generate the "token" file for each cluster before you deploy:
 #   openssl rand -hex 32 >ops/kubernetes/overlays/three-nodes/token
 #   kubectl apply -k ops/kubernetes/overlays/three-nodes
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-# The names of the members in holdfast.yaml carry it.
+# The member names in holdfast.yaml include this namespace.
 namespace: holdfast
 resources:
   - namespace.yaml
   - ../../base
-# Its name is there.
+# Sets the image name.
 components:
   - ../../image
-# A change of either restarts the nodes, one after the other.
+# Changing the configuration or the token triggers a rolling restart.
 configMapGenerator:
   - name: holdfast-config
     files:

@@ -31,7 +31,8 @@ class MetricsIT {
 
     private static final Path PAGE = MonitoringFiles.ROOT.resolve("docs/reference/metrics.md");
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| `(holdfast_[a-z_]+)` \\|");
+    /** Excludes the metrics of the migration controller, which is a separate process. */
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| `(holdfast_(?!move_)[a-z_]+)` \\|");
     private static final Pattern OF_A_TIMER = Pattern.compile("(_seconds)_(?:bucket|count|sum|max)$");
 
     @Test
