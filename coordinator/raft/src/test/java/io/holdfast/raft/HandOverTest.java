@@ -58,7 +58,7 @@ class HandOverTest {
         members = List.of(up("n1", 0), new MemberProgress("n2", 0, 15_000, false), up("n3", 5_000),
                 up("n4", MemberProgress.UNKNOWN));
         assertRefused("n2", Reason.NOT_REACHED, "15 s ago");
-        assertRefused("n3", Reason.NOT_REACHED, "5000 entries");
+        assertRefused("n3", Reason.NOT_REACHED, "5000 log entries");
         assertRefused("n4", Reason.NOT_REACHED, "has not caught up");
         isChanging = true;
         members = List.of(up("n1", 0), up("n2", 0));

@@ -24,7 +24,8 @@ public final class Durations {
     private static final Unit DAY = new Unit("d", 86_400_000);
 
     /** All units, shortest first. The preferred spelling precedes its alias. */
-    public static final List<Unit> UNITS = List.of(MILLISECOND, SECOND, MINUTE, new Unit("m", MINUTE.millis), HOUR, DAY);
+    public static final List<Unit> UNITS = List.of(MILLISECOND, SECOND, MINUTE, new Unit("m", MINUTE.millis), HOUR,
+            DAY);
 
     /** The default upper limit. Adding it to an epoch time in milliseconds cannot overflow. */
     public static final Duration MAX = Duration.ofDays(999_999_999);

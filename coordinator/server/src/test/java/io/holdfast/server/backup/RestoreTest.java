@@ -89,7 +89,7 @@ class RestoreTest {
         try (SingleNode node = start(restored)) {
             assertThat(node.coordinator().find("later").get()).isNotNull();
         }
-        assertThat(said).anyMatch(line -> line.startsWith("BEWARE: "));
+        assertThat(said).anyMatch(line -> line.startsWith("WARNING: "));
     }
 
     @Test

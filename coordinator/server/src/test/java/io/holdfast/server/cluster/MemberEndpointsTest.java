@@ -168,7 +168,7 @@ class MemberEndpointsTest {
     void whoeverIsAtThatAddressHasToBeTheOneThatIsAdded() {
         joins(node, "n1", Standing.MEMBER);
         joins(other, "n7", Standing.APPLICANT);
-        assertError(add("n3", other.server.url()), 409, "member_unreachable", "is node n7, not n3");
+        assertError(add("n3", other.server.url()), 409, "member_unreachable", "is n7, not n3");
         assertThat(orders).isEmpty();
     }
 

@@ -151,7 +151,7 @@ class ConfigLoaderTest {
             port: [1, 2]                   | port=[1, 2] is not allowed; allowed: one value
             allow: [[1]]                   | allow contains a nested list or map
             allow: [10.0.0.0/99]           | allow=10.0.0.0/99 is not allowed; allowed: a prefix length from 0 to 32
-            listen: 0.0.0.0                | listen=0.0.0.0 is not allowed; allowed: a loopback address as long as no token
+            listen: 0.0.0.0                | listen=0.0.0.0 is not allowed; allowed: a loopback address, unless a token
             listen: no.such.host.invalid   | listen=no.such.host.invalid is not allowed; allowed: an address
             token: short                   | token (of 5 characters) is not allowed; allowed: 16 to 1024
             tokenFile: /does/not/exist     | tokenFile=/does/not/exist is not allowed; allowed: a readable file
@@ -175,7 +175,7 @@ class ConfigLoaderTest {
             data: ~                                         | line 1: data has no value
             data: null                                      | line 1: data has no value
             allow:§  - a§  -                                | line 3: allow has no value
-            data: ~/holdfast                                | line 1: data=~/holdfast is not allowed; allowed: the full path
+            data: ~/holdfast                                | line 1: data=~/holdfast is not allowed; allowed: a literal path
             'data: ${HOME}/holdfast'                        | line 1: data=${HOME}/holdfast is not allowed
             data: $HOME/holdfast                            | line 1: data=$HOME/holdfast is not allowed
             backup: {directory: /mnt/$USER/x}               | line 1: backup.directory=/mnt/$USER/x is not allowed
@@ -190,7 +190,7 @@ class ConfigLoaderTest {
             drainMillis: 11min                              | line 1: drainMillis=11min is not allowed
             store: {minFreeBytes: 99999999999 TB}           | line 1: store.minFreeBytes=99999999999 TB is not allowed
             limits: 5                                       | line 1: limits is a section and cannot have a value
-            port:80                                         | line 1: the file must be a map of keys to values
+            port:80                                         | line 1: the file must be a map of KEY: VALUE pairs
             data: a§§limits:§\tmaxFinished: 1               | line 4 is not valid YAML
             data: a§port\u00a0: 1                           | line 2: the key contains an invisible character (U+00A0)
             data: a§limits:\u00a0§  maxFinished: 10000     | line 3 is not valid YAML: could not find expected ':'; an invisible character (U+00A0) precedes the error
@@ -272,7 +272,7 @@ class ConfigLoaderTest {
         }
         Files.write(file, yaml.getBytes(ISO_8859_1));
         assertThatThrownBy(() -> ConfigLoader.load(file, Map.of())).isInstanceOf(ConfigException.class)
-                .hasMessageContaining("line 1 is not UTF-8: save the file as UTF-8");
+                .hasMessageContaining("line 1 is not valid UTF-8: save the file as UTF-8");
     }
 
     @Test

@@ -339,7 +339,8 @@ final class ParticipantStream {
                 lost(this, "nothing was heard for " + TimeUnit.NANOSECONDS.toSeconds(SILENT_NANOS) + " s");
                 return;
             }
-            send(WorkerFrame.newBuilder().setPing(WorkerPing.newBuilder().setNumber(pings.next(now)).setCpuLoad(-1)).build());
+            send(WorkerFrame.newBuilder().setPing(WorkerPing.newBuilder().setNumber(pings.next(now)).setCpuLoad(-1))
+                    .build());
             var unused = loop.schedule(this::ping, pingMillis, TimeUnit.MILLISECONDS);
         }
 
