@@ -38,7 +38,7 @@ public final class Amounts {
         Map<String, BigDecimal> found = new LinkedHashMap<>();
         collect("", value, found);
         if (found.isEmpty()) {
-            throw new IllegalArgumentException("there is no number in the amounts; allowed: an object, map, record or"
+            throw new IllegalArgumentException("the amounts contain no number; allowed: an object, map, record or"
                     + " list of numbers, such as {\"free\": 5, \"held\": 0}");
         }
         return new Amounts(Collections.unmodifiableMap(found));
@@ -63,7 +63,8 @@ public final class Amounts {
             }
         }
         if (found.size() > MAX_NAMES) {
-            throw new IllegalArgumentException("there are more than " + MAX_NAMES + " amounts; watch fewer");
+            throw new IllegalArgumentException("there are more than " + MAX_NAMES + " amounts; watch only those that"
+                    + " the branch changes");
         }
     }
 

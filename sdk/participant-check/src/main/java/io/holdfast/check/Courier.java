@@ -85,7 +85,7 @@ final class Courier {
             try {
                 replies.add(call.get());
             } catch (ExecutionException e) {
-                throw new IllegalStateException("a call has failed: " + e.getCause(), e);
+                throw new IllegalStateException("a call failed: " + e.getCause(), e);
             }
         }
         List<Move> moves = List.of(one, other);
@@ -100,7 +100,7 @@ final class Courier {
         try {
             start.await();
         } catch (BrokenBarrierException e) {
-            throw new IllegalStateException("the other call has not begun", e);
+            throw new IllegalStateException("the concurrent call did not start", e);
         }
     }
 

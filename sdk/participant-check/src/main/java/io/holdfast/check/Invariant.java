@@ -53,8 +53,8 @@ public final class Invariant {
     boolean holds(Amounts amounts) {
         for (String name : names) {
             if (!amounts.names().contains(name)) {
-                throw new IllegalArgumentException("the invariant names " + name + ", which is not watched; watched: "
-                        + String.join(", ", amounts.names()));
+                throw new IllegalArgumentException("the invariant refers to " + name + ", which is not watched;"
+                        + " watched: " + String.join(", ", amounts.names()));
             }
         }
         return comparison.test(left.of(amounts).compareTo(right.of(amounts)));
@@ -178,8 +178,8 @@ public final class Invariant {
 
     private IllegalArgumentException problem(String allowed) {
         String found = at < text.length() ? "\"" + text.substring(at) + "\"" : "its end";
-        return new IllegalArgumentException("the invariant \"" + text + "\" is not understood at " + found
-                + "; allowed there: " + allowed);
+        return new IllegalArgumentException("the invariant \"" + text + "\" has a syntax error at " + found
+                + "; expected: " + allowed);
     }
 
     @Override

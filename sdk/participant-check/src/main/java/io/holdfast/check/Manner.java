@@ -5,7 +5,7 @@ public enum Manner {
     /** It is answered. */
     HEARD(""),
     /** The caller is gone before the answer comes. */
-    UNHEARD(", answer lost"),
+    UNHEARD(", response lost"),
     /** The participant dies before it commits. */
     CRASHED(", crash before the commit");
 

@@ -68,8 +68,9 @@ public final class ParticipantCheck {
             playFirst();
             playAll(sequences.returning());
             if (isUsedUp && findings.isEmpty()) {
-                throw new NotCheckableException("after " + played + " sequences there was nothing left to take, though"
-                        + " each had given back everything. Check an instance that has no other work");
+                throw new NotCheckableException("the participant ran out of resources after " + played
+                        + " sequences, although each sequence released everything. Check an instance that has no"
+                        + " other traffic");
             }
             int supply = reject();
             if (subject.canRestart() && !isUsedUp) {
@@ -83,14 +84,14 @@ public final class ParticipantCheck {
             threads.shutdownNow();
         }
         if (findings.isEmpty() && lesson.moved().isEmpty()) {
-            throw new NotCheckableException("no call moves any of the watched amounts: "
-                    + String.join(", ", courier.amounts().names()) + ". Watch those that the payload moves");
+            throw new NotCheckableException("no call changes any of the watched amounts: "
+                    + String.join(", ", courier.amounts().names()) + ". Watch the amounts that the payload affects");
         }
         if (invariant == null) {
             notes.add(Rule.R12 + ", because there is no invariant");
         }
         if (withoutSupply > 0) {
-            notes.add(withoutSupply + " sequences, because the participant had too little for them");
+            notes.add(withoutSupply + " sequences, because the participant ran out of resources");
         }
         return new Report(subject.name(), mode, List.copyOf(findings.values()), notes, played, lesson.moved());
     }
@@ -99,8 +100,8 @@ public final class ParticipantCheck {
         Amounts amounts = courier.amounts();
         Set<String> moving = amounts.differing(courier.amounts());
         if (!moving.isEmpty()) {
-            throw new NotCheckableException("these amounts move without a call: " + String.join(", ", moving)
-                    + ". Check an instance that has no other work");
+            throw new NotCheckableException("these amounts change without a call: " + String.join(", ", moving)
+                    + ". Check an instance that has no other traffic");
         }
         try {
             if (invariant != null && !invariant.holds(amounts)) {
@@ -119,11 +120,12 @@ public final class ParticipantCheck {
         Finding refused = trial.refused();
         if (refused != null) {
             throw new NotCheckableException("the first " + Move.TRY.word(mode) + " was rejected: "
-                    + last(refused).reply() + ". Give the participant enough of what the payload takes");
+                    + last(refused).reply() + ". Make sure that the participant has enough of the resource that the"
+                    + " payload reserves");
         }
         if (finding != null && finding.rule() != Rule.R12) {
             throw new NotCheckableException("the first " + Move.TRY.word(mode) + " got " + last(finding).reply()
-                    + " instead of 200. Look at address and payload");
+                    + " instead of 200. Check the address and the payload");
         }
         end(Sequence.plain(Move.TRY, Move.CANCEL), trial,
                 finding == null ? trial.play(heard(0, Move.CANCEL)) : finding);
@@ -233,7 +235,7 @@ public final class ParticipantCheck {
             finding = trial.rejected(held);
             if (finding == null && trial.refused() == null) {
                 trial.tidy();
-                throw new NotCheckableException("the payload that has to be rejected was accepted");
+                throw new NotCheckableException("the participant accepted the payload that it should reject");
             }
         }
         if (finding == null && trial.refused() != null) {
@@ -299,7 +301,7 @@ public final class ParticipantCheck {
             if (e.getCause() instanceof NotCheckableException notBack) {
                 throw notBack;
             }
-            throw new IllegalStateException("the restart has failed", e);
+            throw new IllegalStateException("the restart failed", e);
         }
         for (Key key : open) {
             Reply unused = courier.heard(key, Move.CANCEL);
@@ -330,8 +332,8 @@ public final class ParticipantCheck {
         if (supply >= wanted) {
             playAll(all);
         } else if (findings.isEmpty()) {
-            notes.add(all.size() + " more sequences with a " + Move.CONFIRM.word(mode)
-                    + ", because each uses something up: the participant needs enough for " + wanted);
+            notes.add(all.size() + " more sequences with a " + Move.CONFIRM.word(mode) + ", because each consumes"
+                    + " resources: the participant needs enough for " + wanted);
         }
     }
 }

@@ -21,7 +21,7 @@ public record Reply(int status, String detail) {
 
     /** For the report. */
     String words() {
-        return status == 0 ? "no answer" : Integer.toString(status);
+        return status == 0 ? "no response" : Integer.toString(status);
     }
 
     /** With all that the participant said. */

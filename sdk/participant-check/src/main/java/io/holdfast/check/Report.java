@@ -36,9 +36,9 @@ public record Report(String subject, Mode mode, List<Finding> findings, List<Str
         int rules = Rule.of(mode).size();
         StringBuilder text = new StringBuilder(subject).append(": ");
         if (isKept()) {
-            text.append("all ").append(rules).append(" rules kept in ").append(sequences).append(" sequences\n");
+            text.append("all ").append(rules).append(" rules passed in ").append(sequences).append(" sequences\n");
         } else {
-            text.append(findings.size()).append(" of ").append(rules).append(" rules broken\n");
+            text.append(findings.size()).append(" of ").append(rules).append(" rules violated\n");
         }
         findings.forEach(finding -> append(text, finding));
         notes.forEach(note -> text.append("Not checked: ").append(note).append('\n'));
@@ -59,7 +59,7 @@ public record Report(String subject, Mode mode, List<Finding> findings, List<Str
             text.append(String.format("    %d %-" + widest + "s   %s", i + 1, withReply(line, widestCall),
                     line.amounts().words(name -> moved.isEmpty() || moved.contains(name), "  ")));
             if (!line.expected().isEmpty()) {
-                text.append("    has to be ").append(line.expected());
+                text.append("    expected ").append(line.expected());
             }
             text.append('\n');
         }

@@ -6,25 +6,25 @@ import java.util.List;
 
 /** What a participant has to keep. */
 public enum Rule {
-    R1("A %2$s makes the hold of its %1$s final",
-            "A hold that stays is never free again, and one that is given back is sold twice: #the-calls"),
-    R2("A %3$s gives back all that its %1$s has taken",
-            "What is missing stays lost, what is too much is sold twice: #the-calls"),
-    R3("A repeated %1$s acts once", "Networks repeat calls. Remember the branch in the transaction that changes the"
-            + " amounts: #the-fence"),
-    R4("A repeated %2$s acts once", "The coordinator calls until it has an answer. Remember the %2$s: #the-fence"),
-    R5("A repeated %3$s acts once", "The coordinator calls until it has an answer. Remember the %3$s: #the-fence"),
-    R6("A %3$s without its %1$s succeeds and changes nothing",
-            "The %1$s was lost or is late, and the %3$s is repeated until it succeeds: #what-arrives"),
-    R7("A %1$s after its %3$s is refused and holds nothing",
-            "No call will ever release this hold. Remember the %3$s: #the-fence"),
-    R8("Two calls at once act as one after the other",
-            "Let the second call wait for the row of the first one: #the-fence"),
-    R9("A rejected %1$s leaves nothing", "Roll back everything, and let the %3$s that follows succeed: #the-fence"),
-    R10("A crash or a lost answer leaves all or nothing",
-            "Write the amounts and the mark of the branch in one database transaction, then answer: #the-fence"),
-    R11("Branches and transactions do not touch each other",
-            "The key of the mark is gid and branch_id together, and a call moves only what its own branch holds:"
+    R1("%2$s commits the reservation made by %1$s",
+            "An uncommitted reservation blocks the resource, and a released one can be sold twice: #the-calls"),
+    R2("%3$s restores exactly what %1$s took",
+            "Restoring too little loses resources, and restoring too much oversells them: #the-calls"),
+    R3("%1$s is idempotent", "Calls can be duplicated. Record the branch in the database transaction that changes"
+            + " the amounts: #the-fence"),
+    R4("%2$s is idempotent", "The coordinator retries until it receives a response. Record the %2$s: #the-fence"),
+    R5("%3$s is idempotent", "The coordinator retries until it receives a response. Record the %3$s: #the-fence"),
+    R6("%3$s without a preceding %1$s succeeds and changes nothing",
+            "The %1$s can be lost or delayed, and the %3$s is retried until it succeeds: #what-arrives"),
+    R7("%1$s after %3$s is rejected and reserves nothing",
+            "No call will ever release this reservation. Record the %3$s: #the-fence"),
+    R8("Concurrent calls are serialized",
+            "Make the second call wait for the row lock of the first: #the-fence"),
+    R9("A rejected %1$s has no effect", "Roll back all changes, and make the subsequent %3$s succeed: #the-fence"),
+    R10("Calls are atomic despite a crash or a lost response",
+            "Write the amounts and the fence row in one database transaction, then respond: #the-fence"),
+    R11("Branches and transactions are independent of each other",
+            "Key the fence row by both gid and branch_id, and change only what the branch itself reserved:"
                     + " #the-calls"),
     R12("The invariant holds after every call", "Change all amounts of a call in one database transaction: #the-fence");
 

@@ -37,7 +37,7 @@ enum Standing {
 
     private void require(boolean isLegal, Move move) {
         if (!isLegal) {
-            throw new IllegalStateException("no coordinator sends " + move + " to a branch that is " + this);
+            throw new IllegalStateException("the coordinator never sends " + move + " to a branch in state " + this);
         }
     }
 

@@ -192,7 +192,7 @@ final class Trial {
             }
         }
         String call = name(pair.branch()) + pair.one().word(courier.mode()) + " and "
-                + pair.other().word(courier.mode()) + " at once";
+                + pair.other().word(courier.mode()) + " concurrently";
         String said = replies.stream().map(Reply::words).collect(Collectors.joining(", "));
         boolean isAllRejected = pair.one() == Move.TRY && pair.other() == Move.TRY
                 && replies.stream().allMatch(reply -> reply.status() == Reply.REFUSED);

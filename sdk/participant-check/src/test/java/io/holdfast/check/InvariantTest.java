@@ -31,13 +31,13 @@ class InvariantTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            free + held         | at its end; allowed there: one of =
-            free = 5 = 5        | at "= 5"; allowed there: the end
-            free + = 5          | at "= 5"; allowed there: a number
-            (free = 5           | at "= 5"; allowed there: )
+            free + held         | at its end; expected: one of =
+            free = 5 = 5        | at "= 5"; expected: the end
+            free + = 5          | at "= 5"; expected: a number
+            (free = 5           | at "= 5"; expected: )
             free => 5           | at "=> 5"
             1.2.3 = free        | a number such as 5 or 0.5
-            free = exec("rm")   | allowed there: the end
+            free = exec("rm")   | expected: the end
             """)
     void anUnreadableOneIsRefusedWithThePlace(String text, String said) {
         assertThatThrownBy(() -> Invariant.parse(text)).isInstanceOf(IllegalArgumentException.class)
@@ -47,7 +47,7 @@ class InvariantTest {
     @Test
     void whatItCannotSayIsAnError() {
         assertThatThrownBy(() -> Invariant.parse("free / (held - 2) = 1").holds(AMOUNTS)).hasMessageContaining("by 0");
-        assertThatThrownBy(() -> Invariant.parse("name = 1").holds(AMOUNTS)).hasMessageContaining("names name");
+        assertThatThrownBy(() -> Invariant.parse("name = 1").holds(AMOUNTS)).hasMessageContaining("refers to name");
         assertThatThrownBy(() -> Invariant.parse("(".repeat(2_000))).hasMessageContaining("2000 characters");
     }
 
@@ -56,7 +56,8 @@ class InvariantTest {
         record Row(int free, List<Long> held) {}
         assertThat(Amounts.of(new Row(5, List.of(1L, 2L)))).hasToString("free 5  held.0 1  held.1 2");
         assertThat(Amounts.of(4.50)).hasToString("amount 4.5");
-        assertThatThrownBy(() -> Amounts.of(Map.of("name", "tea"))).hasMessageContaining("there is no number");
-        assertThatThrownBy(() -> Amounts.of("1e999999999")).hasMessageContaining("there is no number");
+        assertThatThrownBy(() -> Amounts.of(Map.of("name", "tea")))
+                .hasMessageContaining("the amounts contain no number");
+        assertThatThrownBy(() -> Amounts.of("1e999999999")).hasMessageContaining("the amounts contain no number");
     }
 }

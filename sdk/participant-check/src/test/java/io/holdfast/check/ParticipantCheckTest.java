@@ -89,17 +89,17 @@ class ParticipantCheckTest {
         Report report = check(500, mistake, Mode.SAGA);
 
         assertThat(report.findings()).as("%s", report).extracting(Finding::rule).containsExactly(mistake.rule());
-        assertThat(report.toString()).startsWith("stock: 1 of 10 rules broken\n").doesNotContain("Try", "Cancel");
+        assertThat(report.toString()).startsWith("stock: 1 of 10 rules violated\n").doesNotContain("Try", "Cancel");
     }
 
     @Test
     void theReportShowsTheShortestCallsAndWhatIsWrong() throws Exception {
         assertThat(check(5, Mistake.LATE_TRY_HOLDS, Mode.TCC).toString()).startsWith("""
-                stock: 1 of 12 rules broken
-                R7  A Try after its Cancel is refused and holds nothing
+                stock: 1 of 12 rules violated
+                R7  Try after Cancel is rejected and reserves nothing
                     1 Cancel -> 200   free 5  held 0  sold 0
-                    2 Try    -> 200   free 4  held 1  sold 0    has to be 409, free 5, held 0
-                    No call will ever release this hold. Remember the Cancel: docs/guides/participants.md#the-fence
+                    2 Try    -> 200   free 4  held 1  sold 0    expected 409, free 5, held 0
+                    No call will ever release this reservation. Record the Cancel: docs/guides/participants.md#the-fence
                 """);
     }
 
@@ -124,6 +124,6 @@ class ParticipantCheckTest {
                 return Amounts.of(7);
             }
         }, Mode.TCC, "amount > 0")).isInstanceOf(NotCheckableException.class)
-                .hasMessageContaining("no call moves any of the watched amounts: amount");
+                .hasMessageContaining("no call changes any of the watched amounts: amount");
     }
 }

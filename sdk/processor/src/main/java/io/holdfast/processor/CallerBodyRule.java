@@ -7,6 +7,7 @@ import com.sun.source.tree.MemberReferenceTree;
 import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.Tree;
+import io.holdfast.api.internal.contract.Role;
 import javax.lang.model.element.AnnotationMirror;
 import javax.lang.model.element.Element;
 import javax.lang.model.element.ExecutableElement;
@@ -40,7 +41,7 @@ final class CallerBodyRule implements BodyRule {
 
     private static void checkSecondPhase(MethodInvocationTree call, Place place) {
         Element method = place.called(call);
-        Role role = Role.of(method);
+        Role role = Roles.declaredBy(method);
         if (method != null && role != null && !role.isForCallers()
                 && place.types().stream().noneMatch(type -> mayCall(type, method.getEnclosingElement()))) {
             place.report(call, Message.K01, method.getSimpleName());
@@ -66,7 +67,7 @@ final class CallerBodyRule implements BodyRule {
     private static void checkBranch(MethodInvocationTree call, ExpressionTree branch, Place place) {
         if (branch instanceof MemberReferenceTree reference) {
             Element method = place.meaning(reference);
-            Role role = Role.of(method);
+            Role role = Roles.declaredBy(method);
             if (method == null || role == null || !role.isForCallers()) {
                 place.report(branch, Message.K02);
             } else if (call.getMethodSelect() instanceof MemberSelectTree select) {
@@ -77,7 +78,7 @@ final class CallerBodyRule implements BodyRule {
                     place.report(branch, Message.K03_TCC, method.getSimpleName());
                 }
             }
-        } else if (branch instanceof LambdaExpressionTree && !place.uses(branch, Role::isCalledByCallers)) {
+        } else if (branch instanceof LambdaExpressionTree && !place.uses(branch, Roles::isCalledByCallers)) {
             place.report(branch, Message.K02);
         }
     }

@@ -310,7 +310,6 @@ final class ClassModel {
     static Types types() {
         return new Part(Types.class, "types", Map.of(
                 "getNoType", of -> nothing(),
-                "isSameType", of -> of[0].toString().equals(of[1].toString()),
                 "asMemberOf", of -> member((DeclaredType) of[0], (Element) of[1]))).as(Types.class);
     }
 

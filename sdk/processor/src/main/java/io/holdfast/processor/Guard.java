@@ -21,7 +21,7 @@ final class Guard {
                 hasFailed = true;
                 StackTraceElement[] trace = e.getStackTrace();
                 messager.printMessage(Diagnostic.Kind.WARNING,
-                        "[holdfast] a check has failed, so mistakes may go unnoticed: " + e
+                        "[holdfast] a check failed with an internal error, so problems may go unreported: " + e
                                 + (trace.length > 0 ? " at " + trace[0] : ""));
             }
         }

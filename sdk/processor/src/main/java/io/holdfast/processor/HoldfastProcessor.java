@@ -82,7 +82,7 @@ public class HoldfastProcessor extends AbstractProcessor {
     /** Package-private for a test with a rule that fails. */
     List<TypeRule> rules(Elements elements, Types types, Report report) {
         Payloads payloads = new Payloads(types, report, this::isCompiledHere);
-        return List.of(new ContractRule(elements, types, payloads, report), new ParticipantRule(elements, report),
+        return List.of(new BranchRule(elements, payloads, report), new ParticipantRule(elements, report),
                 new TransactionRule(report), new IntendedWritesRule(processingEnv));
     }
 
@@ -126,7 +126,7 @@ public class HoldfastProcessor extends AbstractProcessor {
         unknown.removeAll(Message.codes());
         if (!unknown.isEmpty()) {
             throw new IllegalArgumentException(OPTION + "=" + option + ": unknown code \"" + unknown.get(0)
-                    + "\"; allowed: off, or the codes to switch off, such as T13,K04");
+                    + "\"; allowed: off, or the codes to disable, such as T13,K04");
         }
         return codes;
     }

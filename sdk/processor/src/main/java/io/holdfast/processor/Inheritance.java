@@ -1,5 +1,6 @@
 package io.holdfast.processor;
 
+import io.holdfast.api.internal.contract.Role;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -64,7 +65,7 @@ final class Inheritance {
                 for (ExecutableElement declared : ElementFilter.methodsIn(elements.getAllMembers(contract))) {
                     if (declared.getSimpleName().equals(method.getSimpleName())
                             && elements.overrides(method, declared, type)) {
-                        return Role.of(declared);
+                        return Roles.declaredBy(declared);
                     }
                 }
             }

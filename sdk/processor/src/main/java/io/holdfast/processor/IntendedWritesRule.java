@@ -22,7 +22,7 @@ final class IntendedWritesRule implements TypeRule {
     @Override
     public void check(TypeElement type) {
         String methods = ElementFilter.methodsIn(type.getEnclosedElements()).stream()
-                .filter(method -> Report.isSuppressed(Message.T13, method))
+                .filter(method -> Report.isSuppressed(Message.T13.code(), method))
                 .map(method -> method.getSimpleName() + "\n").collect(Collectors.joining());
         if (methods.isEmpty()) {
             return;

@@ -36,7 +36,7 @@ public final class LoadedClasses {
         Report report = new Report(found, HoldfastProcessor.codes(option));
         Elements elements = ClassModel.elements();
         Types types = ClassModel.types();
-        rules = List.of(new ContractRule(elements, types, new Payloads(types, report, type -> false), report),
+        rules = List.of(new BranchRule(elements, new Payloads(types, report, type -> false), report),
                 new ParticipantRule(elements, report), new TransactionRule(report));
     }
 
@@ -55,11 +55,7 @@ public final class LoadedClasses {
         if (type == null || type.getName().startsWith("java.") || !seen.add(type)) {
             return;
         }
-        List<String> suspending = suspendingOperations(type);
-        if (!suspending.isEmpty()) {
-            suspending.forEach(name -> mistakes.add("[holdfast C10] " + name + " is a suspending function: its work has"
-                    + " to be done when it returns. Remove suspend (" + type.getName() + ")"));
-        } else if (isMarked(type)) {
+        if (isMarked(type)) {
             found.messages.clear();
             rules.forEach(rule -> rule.check(ClassModel.type(type)));
             found.messages.forEach(
@@ -69,16 +65,6 @@ public final class LoadedClasses {
             check(contract, mistakes);
         }
         check(type.getSuperclass(), mistakes);
-    }
-
-    /** The compiler never sees these, and its rules would describe the signatures that Kotlin generates. */
-    private static List<String> suspendingOperations(Class<?> type) {
-        return !type.isInterface() || !hasMark(type.getDeclaredAnnotations())
-                ? List.of()
-                : Stream.of(type.getMethods()).filter(method -> hasMark(method.getDeclaredAnnotations()))
-                        .filter(method -> Stream.of(method.getParameterTypes())
-                                .anyMatch(parameter -> parameter.getName().equals("kotlin.coroutines.Continuation")))
-                        .map(Method::getName).sorted().toList();
     }
 
     private static String kotlinHint(Class<?> type, String message) {

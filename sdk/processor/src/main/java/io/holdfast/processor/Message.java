@@ -1,99 +1,89 @@
 package io.holdfast.processor;
 
+import io.holdfast.api.internal.contract.ContractMessage;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.tools.Diagnostic.Kind;
 
 /**
- * Everything that the checker says: what is wrong, and what to write instead. The first three characters of a name are the code.
+ * The processor's diagnostics, apart from the shared {@link ContractMessage}s. The first three characters of a name are the code.
  * <p>
- * An error is wrong under every setting. A warning is wrong in most programs, but a correct program can look the same.
+ * An error is a defect in any configuration. A warning usually is, but a correct program can look the same.
  */
 enum Message {
 
-    C01(Kind.ERROR, "%s is no interface. Write: @Branch interface, and let %1$s implement it"),
-    C02(Kind.ERROR, "%s has nothing to call. Mark one method @Try, or @Action for a Saga"),
-    C03(Kind.ERROR, "%s has more than one %s. Make one interface for each, or let the one take a list"),
-    C04(Kind.ERROR, "%s: nothing makes the hold of %s final. Add: @Confirm void confirm(%s);"),
-    C05(Kind.ERROR, "%s: nothing releases the hold of %s. Add: @Cancel void cancel(%s);"),
-    C06(Kind.ERROR, "%s: nothing takes back %s. Add: @Compensate void undo(%s);"),
-    C07(Kind.ERROR, "%s has @Try and @Action: it is TCC or Saga. Make two interfaces"),
-    C08(Kind.ERROR, "%s takes what %s %s: %s. Write: void %s(%s);"),
-    C09(Kind.ERROR, "%s returns %s, which a Saga drops. Return void"),
-    C10(Kind.ERROR, "%s returns %s: the hold has to be there when it returns. Return the value"),
-    C11(Kind.ERROR, "%s takes %s values, a branch takes one. Put them into a record"),
-    C12(Kind.ERROR, "%s throws %s, which does not travel. Say no with RejectedException"),
-    C13(Kind.ERROR, "%s.%s is neither Try, Confirm nor Cancel. Move it to another interface"),
-    C13_SAGA(Kind.ERROR, "%s.%s is neither Action nor Compensate. Move it to another interface"),
-    C14(Kind.ERROR, "%s has a body here. Leave it to the participant"),
-    C15(Kind.ERROR, "%s has type parameters, but payloads are read by their declared type. Name it"),
-    C16(Kind.ERROR, "branch name \"%s\"; allowed: a-z 0-9 . - , beginning with a letter, at most 64"),
-    C17(Kind.ERROR, "branch \"%s\" is also %s. Give one of them another name"),
-    C18(Kind.ERROR, "%s"),
-    C19(Kind.ERROR, "%s returns %s, which is lost. Return void; throw if it is not done"),
-    C20(Kind.ERROR, "%s.%s is marked %s outside a branch. Put the mark into the interface with @Branch"),
-    C21(Kind.ERROR, "%s returns boolean, and after a false its Cancel would release what was never held."
-            + " Return void or the hold; say no with RejectedException"),
-    C22(Kind.ERROR, "the database itself confirms and cancels %s. Remove %s, or (xa = true)"),
+    C17(Kind.ERROR, "branch name \"%s\" is already used by %s. Rename one of the branches"),
+    C20(Kind.ERROR, "%s.%s is annotated with %s outside a branch interface. Move the annotation to the @Branch"
+            + " interface"),
 
-    D01(Kind.ERROR, "%s is of type %s; allowed: records, enums, text, numbers, dates, lists and maps of them"),
-    D01_KOTLIN(Kind.ERROR,
-            "%s is of type %s; allowed: records (in Kotlin: @JvmRecord data class), enums, text, numbers, dates,"
-                    + " lists and maps of them"),
-    D02(Kind.ERROR, "%s holds bytes, which would all go through the log. Pass a reference"),
-    D03(Kind.ERROR, "%s has a %s of what? Write %s, for example"),
-    D04(Kind.ERROR, "%s has a Map with %s keys, and JSON has text keys. Write Map<String, ...>"),
-    D05(Kind.ERROR, "%s is an @Entity, which loads more when it is read. Copy what is needed into a record"),
+    D01(Kind.ERROR, "%s has the unsupported type %s. Use records, enums, strings, numbers, dates, or lists and maps"
+            + " of these"),
+    D01_KOTLIN(Kind.ERROR, "%s has the unsupported type %s. Use records (in Kotlin: @JvmRecord data class), enums,"
+            + " strings, numbers, dates, or lists and maps of these"),
+    D02(Kind.ERROR, "%s contains a byte array, which would be stored in the coordinator's log. Pass a reference to"
+            + " the data instead"),
+    D03(Kind.ERROR, "%s uses the raw type %s. Add type arguments, for example %s"),
+    D04(Kind.ERROR, "%s contains a Map with %s keys, but JSON keys are strings. Use Map<String, ...>"),
+    D05(Kind.ERROR, "%s is an @Entity, so serializing it can trigger lazy loading. Copy the required fields into a"
+            + " record"),
 
-    P01(Kind.ERROR, "%s does %s and %s. Make one class for each"),
-    P02(Kind.ERROR, "%s is gone before its Confirm comes. Remove the scope"),
-    P03(Kind.ERROR, "%s writes in a transaction without the fence. Write plain @Transactional, or none"),
-    P03_FINAL(Kind.ERROR,
-            "%s is final (a record is), so Spring cannot wrap it. Remove @Transactional, or write a class"),
-    P04(Kind.ERROR, "%s is @Async: it would answer before it is done. Remove it"),
-    P05(Kind.ERROR, "%s is part of its caller's transaction. Remove @GlobalTransaction"),
-    P06(Kind.WARNING, "%s does nothing, so what Try holds stays held. Give it back"),
-    P07(Kind.WARNING, "%s does the same as %s, word for word. It has to undo it"),
-    P08(Kind.ERROR, "%s says no after the decision, and would be asked for ever. Check it in Try"),
-    P09(Kind.WARNING, "%s swallows %s and would answer that it is done. Throw it on"),
-    P10(Kind.WARNING, "%s takes a connection without the fence. Use JdbcTemplate, or Fence.joining(dataSource)"),
-    P11(Kind.WARNING, "%s would answer while this still runs. Do it here"),
-    P12(Kind.WARNING, "%s may be cut off half way, and its Cancel gives back what was never taken."
-            + " Use hold, confirm and release of RedisFence"),
+    P01(Kind.ERROR, "%s implements both %s and %s. Use one participant class for each branch"),
+    P02(Kind.ERROR, "%s is not a singleton, so the instance may be discarded before Confirm arrives. Remove the"
+            + " scope"),
+    P03(Kind.ERROR, "%s would write outside the fence's transaction. Use plain @Transactional, or remove the"
+            + " annotation"),
+    P03_FINAL(Kind.ERROR, "%s is a final class or a record, so Spring cannot proxy it. Remove @Transactional, or use"
+            + " a non-final class"),
+    P04(Kind.ERROR, "%s is @Async, so it would respond before its work is done. Remove @Async"),
+    P05(Kind.ERROR, "%s already runs in its caller's transaction. Remove @GlobalTransaction"),
+    P06(Kind.WARNING, "%s is empty, so the reservation made by Try is never released. Release it in this method"),
+    P07(Kind.WARNING, "%s has the same body as %s. It must reverse that operation"),
+    P08(Kind.ERROR, "%s rejects the call after the decision, so it would be retried forever. Validate in Try instead"),
+    P09(Kind.WARNING, "%s swallows %s and would report success. Rethrow the exception"),
+    P10(Kind.WARNING, "%s opens a connection outside the fence's transaction. Use JdbcTemplate or"
+            + " Fence.joining(dataSource)"),
+    P11(Kind.WARNING, "%s would respond while this task is still running. Run the task synchronously"),
+    P12(Kind.WARNING, "%s can fail partway through, and Cancel would then release more than was reserved. Use the"
+            + " hold, confirm and release methods of RedisFence"),
 
-    T01(Kind.ERROR, "%s is declared here and done elsewhere. Put @GlobalTransaction on the method of the class"),
-    T02(Kind.ERROR, "%s is private, so Spring cannot wrap it. Make it public"),
-    T03(Kind.ERROR, "%s is static, so Spring cannot wrap it. Make it a method of a bean"),
-    T04(Kind.ERROR, "%s is final, so Spring cannot wrap it. Remove final (a record is final too)"),
-    T05(Kind.ERROR,
-            "%s is also @Transactional: what it writes would stay when the rest is cancelled. Make that a branch"),
-    T06(Kind.ERROR, "%s is also @Async: its outcome would be lost. Remove one of them"),
-    T07(Kind.ERROR, "%s returns %s: it would be decided before that is done. Return the value"),
-    T08(Kind.ERROR, "%s runs before Spring has wrapped it. Call it from an ApplicationRunner"),
+    T01(Kind.ERROR, "%s is only a declaration. Move @GlobalTransaction to the implementing method"),
+    T02(Kind.ERROR, "%s is private, so Spring cannot proxy it. Make it public"),
+    T03(Kind.ERROR, "%s is static, so Spring cannot proxy it. Make it an instance method of a bean"),
+    T04(Kind.ERROR, "%s is final, so Spring cannot proxy it. Remove final (records are implicitly final)"),
+    T05(Kind.ERROR, "%s is also @Transactional, so its writes would remain if the global transaction is cancelled."
+            + " Move them into a branch"),
+    T06(Kind.ERROR, "%s is also @Async, so its outcome would be lost. Remove one of the annotations"),
+    T07(Kind.ERROR, "%s returns %s, so the transaction would be decided before the result is available. Return the"
+            + " value itself"),
+    T08(Kind.ERROR, "%s runs before Spring creates the proxy. Call it from an ApplicationRunner"),
     T09(Kind.ERROR, "%s"),
-    T10(Kind.WARNING, "%s goes on after a failed Try, which cancels everything. Catch it where %1$s is called"),
-    T10_BODY(Kind.WARNING,
-            "the body goes on after a failed Try, which cancels everything. Look at the outcome instead"),
-    T11(Kind.WARNING, "this call of %s goes past Spring and begins no transaction. Call it from another bean"),
-    T12(Kind.ERROR,
-            "the transaction does not follow to other threads. Use holdfast.tcc().and(...), or TransactionContext.propagating"),
-    T13(Kind.WARNING, "%s writes here, and that stays when the rest is cancelled. Make it a branch"),
-    T14(Kind.ERROR,
-            "%s would hold again each time it is repeated. Put @Retryable on the method with @GlobalTransaction"),
-    T15(Kind.WARNING,
-            "a service called by this begins a transaction of its own, and keeps it when this one is cancelled."
-                    + " Take the builder that Spring injects"),
+    T10(Kind.WARNING, "%s continues after a failed Try, but the transaction will be cancelled. Catch the exception"
+            + " in the caller of %1$s"),
+    T10_BODY(Kind.WARNING, "the transaction body continues after a failed Try, but the transaction will be"
+            + " cancelled. Check the outcome instead"),
+    T11(Kind.WARNING, "this call to %s bypasses the Spring proxy and begins no transaction. Call it from another"
+            + " bean"),
+    T12(Kind.ERROR, "the transaction is not propagated to other threads. Use holdfast.tcc().and(...) or"
+            + " TransactionContext.propagating"),
+    T13(Kind.WARNING, "%s writes outside a branch, so the write would remain if the transaction is cancelled. Move"
+            + " it into a branch"),
+    T14(Kind.ERROR, "%s would make another reservation on each retry. Move @Retryable to the @GlobalTransaction"
+            + " method"),
+    T15(Kind.WARNING, "this client does not propagate the transaction, so changes in the called service would remain"
+            + " after a cancellation. Use the builder that Spring injects"),
 
-    K01(Kind.ERROR, "%s is called by the coordinator, after the decision. Remove the call"),
-    K02(Kind.ERROR, "this names no branch. Write the method of one, for example stock::reserve"),
-    K03(Kind.ERROR, "%s is a Try, and a Saga runs actions. Use holdfast.tcc()"),
-    K03_TCC(Kind.ERROR, "%s is an action, and a TCC runs Trys. Use holdfast.saga()"),
-    K04(Kind.WARNING, "the outcome is dropped, and it may be cancelled. Add .get()"),
-    K05(Kind.ERROR, "this is never run. Add .run()"),
-    K05_MESSAGE(Kind.ERROR, "this is never sent. Add .send()");
+    K01(Kind.ERROR, "only the coordinator may call %s, after the decision. Remove the call"),
+    K02(Kind.ERROR, "this argument does not refer to a branch. Use a method reference such as stock::reserve"),
+    K03(Kind.ERROR, "%s is a @Try method, but a Saga runs @Action methods. Use holdfast.tcc()"),
+    K03_TCC(Kind.ERROR, "%s is an @Action method, but a TCC transaction runs @Try methods. Use holdfast.saga()"),
+    K04(Kind.WARNING, "the outcome is ignored, so a cancellation would go unnoticed. Add .get()"),
+    K05(Kind.ERROR, "this transaction is never run. Add .run()"),
+    K05_MESSAGE(Kind.ERROR, "this message is never sent. Add .send()");
 
     private static final int CODE_CHARS = 3;
 
@@ -113,12 +103,14 @@ enum Message {
         return kind;
     }
 
-    /** As the compiler prints it. */
+    /** Formats the diagnostic as the compiler prints it. */
     String with(Object... words) {
         return "[holdfast " + code() + "] " + String.format(Locale.ROOT, text, words);
     }
 
     static Set<String> codes() {
-        return Arrays.stream(values()).map(Message::code).collect(Collectors.toCollection(TreeSet::new));
+        return Stream.concat(Arrays.stream(values()).map(Message::code),
+                Arrays.stream(ContractMessage.values()).map(ContractMessage::code))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

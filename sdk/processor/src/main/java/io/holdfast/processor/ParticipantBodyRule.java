@@ -12,6 +12,7 @@ import com.sun.source.tree.StatementTree;
 import com.sun.source.tree.ThrowTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.util.TreeScanner;
+import io.holdfast.api.internal.contract.Role;
 import java.util.List;
 import java.util.Set;
 import javax.lang.model.element.Element;

@@ -1,5 +1,6 @@
 package io.holdfast.processor;
 
+import io.holdfast.api.internal.contract.Role;
 import java.util.Iterator;
 import java.util.Set;
 import javax.lang.model.element.AnnotationMirror;

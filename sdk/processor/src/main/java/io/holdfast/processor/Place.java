@@ -16,6 +16,7 @@ import com.sun.source.tree.VariableTree;
 import com.sun.source.util.TreePath;
 import com.sun.source.util.TreePathScanner;
 import com.sun.source.util.Trees;
+import io.holdfast.api.internal.contract.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

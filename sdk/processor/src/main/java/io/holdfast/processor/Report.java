@@ -1,9 +1,11 @@
 package io.holdfast.processor;
 
+import io.holdfast.api.internal.contract.Violation;
 import java.util.Arrays;
 import java.util.Set;
 import javax.annotation.processing.Messager;
 import javax.lang.model.element.Element;
+import javax.tools.Diagnostic;
 import org.jspecify.annotations.Nullable;
 
 /** Prints messages through the compiler, except those that are switched off for the compilation or for a part of the source. */
@@ -23,16 +25,22 @@ final class Report {
         }
     }
 
+    void at(Element element, Violation<?> violation) {
+        if (!isSuppressed(violation.code(), element) && !off.contains(violation.code())) {
+            messager.printMessage(Diagnostic.Kind.ERROR, violation.text(), element);
+        }
+    }
+
     /** Whether neither the option nor {@code @SuppressWarnings} at the element, or around it, switches the message off. */
     boolean isOn(Message message, @Nullable Element element) {
-        return !isSuppressed(message, element) && !off.contains(message.code());
+        return !isSuppressed(message.code(), element) && !off.contains(message.code());
     }
 
     /** Whether {@code @SuppressWarnings} at the element, or around it, names the message. */
-    static boolean isSuppressed(Message message, @Nullable Element element) {
+    static boolean isSuppressed(String code, @Nullable Element element) {
         for (Element part = element; part != null; part = part.getEnclosingElement()) {
             SuppressWarnings suppressed = part.getAnnotation(SuppressWarnings.class);
-            if (suppressed != null && Arrays.asList(suppressed.value()).contains("holdfast:" + message.code())) {
+            if (suppressed != null && Arrays.asList(suppressed.value()).contains("holdfast:" + code)) {
                 return true;
             }
         }

@@ -66,7 +66,7 @@ final class TransactionBodyRule implements BodyRule {
     }
 
     private static void checkCatches(TryTree tried, Place place) {
-        if (!place.isInTransaction() || !place.uses(tried.getBlock(), Role::isCalledByCallers)) {
+        if (!place.isInTransaction() || !place.uses(tried.getBlock(), Roles::isCalledByCallers)) {
             return;
         }
         for (CatchTree caught : tried.getCatches()) {
@@ -127,7 +127,7 @@ final class TransactionBodyRule implements BodyRule {
 
     private static void checkThread(Tree tree, List<? extends ExpressionTree> work, Place place) {
         if (place.isInTransaction()
-                && work.stream().anyMatch(part -> place.uses(part, Role::isCalledByCallers, "propagating"))) {
+                && work.stream().anyMatch(part -> place.uses(part, Roles::isCalledByCallers, "propagating"))) {
             place.report(tree, Message.T12);
         }
     }
@@ -147,7 +147,7 @@ final class TransactionBodyRule implements BodyRule {
     private static void checkRetry(MethodInvocationTree call, @Nullable Element called,
             Place place) {
         ExecutableElement method = place.method();
-        if (method != null && Role.isCalledByCallers(called) && Annotations.has(method, RETRY)
+        if (method != null && Roles.isCalledByCallers(called) && Annotations.has(method, RETRY)
                 && !place.isInTransaction() && place.role() == null) {
             place.report(call, Message.T14, method.getSimpleName());
         }

@@ -12,48 +12,66 @@ import org.junit.jupiter.api.Test;
 class ChecksPageTest {
 
     private static final String ABOUT = """
-            # Checks at compile time
+            # Compile-time and startup checks
 
-            `javac` finds mistakes in the use of Holdfast and says what to write instead, at the line of the mistake:
+            Holdfast's annotation processor reports incorrect use of the API at the offending line and suggests a fix:
 
             ```
-            Stock.java:5: error: [holdfast C05] Stock: nothing releases the hold of reserve. Add: @Cancel void cancel(String asked);
+            Stock.java:5: error: [holdfast C05] Stock has no method that releases the reservation made by reserve. Add: @Cancel void cancel(String request);
             ```
 
-            An error is wrong under every setting. A warning, marked *(w)* below, may be intended. What depends on settings is checked
-            when the application starts.
+            An error is a defect in any configuration. A warning, marked *(w)* below, may be intentional. Checks that depend on the
+            configuration run at application startup.
 
-            ## Switch it on
+            ## Enabling the checks
 
-            The checker is an annotation processor. It writes no code and needs no other library. It lists the methods that suppress T13 in
-            `META-INF/holdfast`, because Spring applications also [refuse such writes](../guides/spring.md#callers) at run time.
-
-            | build | add |
+            | Build | Setup |
             |---|---|
-            | Maven | the dependency `io.holdfast:holdfast-processor` with `<optional>true</optional>`, and on JDK 23 or later the property `<maven.compiler.proc>full</maven.compiler.proc>` |
-            | Maven with `annotationProcessorPaths` (Lombok, MapStruct) | `holdfast-processor` to that list |
-            | Gradle | `annotationProcessor("io.holdfast:holdfast-processor:VERSION")` |
+            | Maven | Add `io.holdfast:holdfast-processor` with `<optional>true</optional>`. On JDK 23 or later, also set `<maven.compiler.proc>full</maven.compiler.proc>`. |
+            | Maven with `annotationProcessorPaths` (Lombok, MapStruct) | Add `holdfast-processor` to that list. |
+            | Gradle | Add `annotationProcessor("io.holdfast:holdfast-processor:VERSION")`. |
 
-            With other compilers, such as that of Eclipse, it checks declarations only: C, D, P01 to P05 and T01 to T09. A Spring Boot
-            application checks these again when it starts, in case the compiler did not. It also reads the class files for P03, P10, T11, T12, T13,
-            T15 and K05, and for P13: an operation that reads and writes [under a lock](../start/spring-boot.md#rules) outside the database.
+            The processor generates no code and needs no other library. It lists the methods that suppress T13 under `META-INF/holdfast`,
+            because Spring applications also [reject such writes](../guides/spring.md#callers) at run time.
 
-            ## Switch it off
-
-            | for | write |
+            | Where | Checks |
             |---|---|
-            | one class, method or variable | `@SuppressWarnings("holdfast:T13")` |
-            | some codes | the compiler option `-Aholdfast.checks=T13,K04` |
-            | everything | the compiler option `-Aholdfast.checks=off` |
-            | the checks when a Spring Boot application starts | the property `holdfast.checks=T05`, or `off` |
+            | `javac` | Declarations and method bodies |
+            | Other compilers, such as Eclipse's | Declarations only: C, D, P01 to P05 and T01 to T09 |
+            | Spring Boot startup | Declarations again, in case the processor did not run; bytecode for P03, P10, T11, T12, T13, T15 and K05 |
+            | The client, on first use of a branch interface | The C rules that it needs to call the branch. These cannot be disabled. |
+
+            ## Disabling checks
+
+            | Scope | Setting |
+            |---|---|
+            | One class, method or variable | `@SuppressWarnings("holdfast:T13")` |
+            | Selected codes | Compiler option `-Aholdfast.checks=T13,K04` |
+            | All compile-time checks | Compiler option `-Aholdfast.checks=off` |
+            | Checks in a Spring Boot application | Property `holdfast.checks=T05`, or `off` |
+
+            ## Checks specific to Spring Boot
+
+            The starter runs these checks at startup or during a call. The compiler option does not accept their codes.
+
+            | Code | Problem |
+            |---|---|
+            | P13 | An operation reads and writes [under a lock](../start/spring-boot.md#rules) that is released before the fence commits. |
+            | P14 | An operation generates an id in its payload, which Confirm, Cancel and Compensate never receive. |
+            | P15 | A table uses a non-transactional storage engine. |
+            | P16 | An operation continues after one of its transactions was marked rollback-only. |
+            | P17 | A workflow depends on a value that it read between steps and that has changed since. |
+            | P18 | The fence's database does not flush its log on every commit. |
+            | P19 | An XA branch uses a MariaDB database with partitioned tables. |
+            | T16 | A global transaction changes a JPA entity outside a branch, so the change is not saved. |
             """;
 
     private enum Group {
         C("Contracts", "`Depot` and `Stock` are interfaces with `@Branch`."),
-        D("Payloads", "A payload is what the methods of a contract take and return, with all that is inside."),
+        D("Payloads", "Payloads are the arguments and results of branch methods, including all nested values."),
         P("Participants",
-                "`Warehouse` implements `Stock`, which has `reserve`, `sell` and `release` as Try, Confirm and Cancel."),
-        T("Transactions", "`order` of `Orders` has `@GlobalTransaction`."),
+                "`Warehouse` implements `Stock`, whose Try, Confirm and Cancel are `reserve`, `sell` and `release`."),
+        T("Transactions", "The `order` method of `Orders` is annotated with `@GlobalTransaction`."),
         K("Callers", "`stock` and `holdfast` are injected.");
 
         private final String title;
@@ -80,7 +98,7 @@ class ChecksPageTest {
         List<Program> wrong = Program.wrong().stream().filter(Program::isOnPage).toList();
         for (Group group : Group.values()) {
             page.append("\n## ").append(group.title).append("\n\n").append(group.about)
-                    .append("\n\n| code | wrong program | message |\n|---|---|---|\n");
+                    .append("\n\n| Code | Example | Message |\n|---|---|---|\n");
             for (Program program : wrong) {
                 if (program.code().startsWith(group.name())) {
                     String[] kindAndText = program.message().split(": ", 2);
@@ -90,7 +108,7 @@ class ChecksPageTest {
                 }
             }
         }
-        page.append("\n## Correct, though it may look wrong\n\nThe checker says nothing about these:\n\n");
+        page.append("\n## Accepted patterns\n\nThe following patterns are valid and are not reported:\n\n");
         Program.correct().stream().filter(Program::isOnPage)
                 .forEach(program -> page.append("- ").append(program.title()).append('\n'));
         return page.toString();

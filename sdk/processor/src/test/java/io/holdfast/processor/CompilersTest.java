@@ -55,7 +55,7 @@ class CompilersTest {
         List<Finding> findings = Javac
                 .check(Program.of("class First {} interface Orders { @GlobalTransaction void order(); }"), failing);
         assertThat(findings).hasSize(2);
-        assertThat(findings.get(0).text()).startsWith("warning: [holdfast] a check has failed").contains("broken rule");
+        assertThat(findings.get(0).text()).startsWith("warning: [holdfast] a check failed").contains("broken rule");
         assertThat(findings.get(1).text()).startsWith("error: [holdfast T01]");
     }
 
@@ -96,7 +96,7 @@ class CompilersTest {
         assertThat(Javac.check(program,
                 List.of(new HoldfastProcessor(), new Generating("record Generated(Thread item) {}"))))
                 .extracting(Finding::text).singleElement().asString()
-                .contains("[holdfast D01] Generated.item is of type Thread");
+                .contains("[holdfast D01] Generated.item has the unsupported type Thread");
     }
 
     private static List<String> texts(Program program, Processor processor) {

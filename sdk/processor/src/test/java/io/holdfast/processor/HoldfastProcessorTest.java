@@ -3,7 +3,6 @@ package io.holdfast.processor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.processor.Javac.Finding;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -52,6 +51,5 @@ class HoldfastProcessorTest {
     void everyMessageHasAProgram() {
         Set<String> seen = Program.wrong().stream().map(Program::code).collect(Collectors.toCollection(TreeSet::new));
         assertThat(seen).isEqualTo(Message.codes());
-        assertThat(Arrays.stream(Message.values()).map(Message::code).distinct()).hasSameSizeAs(seen);
     }
 }

@@ -38,7 +38,7 @@ class SwitchesTest {
     void unknownCodeIsAnError() {
         assertThat(Javac.check(Program.of("class Orders {}"), new HoldfastProcessor(), "-Aholdfast.checks=T13,T99"))
                 .containsExactly(new Finding(0, "error: [holdfast] -Aholdfast.checks=T13,T99: unknown code \"T99\";"
-                        + " allowed: off, or the codes to switch off, such as T13,K04"));
+                        + " allowed: off, or the codes to disable, such as T13,K04"));
     }
 
     @ParameterizedTest

@@ -192,7 +192,7 @@ final class AdvisedOperation {
             }
             if (!hasReturned && (hasReachedMethod || definition.style() != FenceStyle.NONE)) {
                 throw new IllegalStateException("advice around " + name() + " returned although the method has not"
-                        + " completed. Let the advice throw an exception instead");
+                        + " completed. Throw an exception from the advice instead");
             }
             return result;
         }
@@ -216,8 +216,8 @@ final class AdvisedOperation {
                 Object result = proceed(invocation);
                 if (isTransactional && DeclaredTransaction.isRollbackOnly()) {
                     throw new IllegalStateException(name() + " returned normally, but its transaction is marked"
-                            + " rollback-only: it has called setRollbackOnly(), or caught the exception of a @Transactional method."
-                            + " Throw RejectedException to reject the call");
+                            + " rollback-only: it called setRollbackOnly(), or caught an exception from a"
+                            + " @Transactional method. Throw RejectedException to reject the call");
                 }
                 failure = null;
                 hasReturned = true;

@@ -18,8 +18,8 @@ final class AwaitedTaskCheck {
 
     static final String CODE = "T12";
     private static final String WITHOUT_TRANSACTION = "outside the global transaction, so its effects would remain"
-            + " after a cancel";
-    private static final String ADD_ELEMENT = "Write runBlocking(TransactionElement.current()) in the body";
+            + " after a cancellation";
+    private static final String ADD_ELEMENT = "Use runBlocking(TransactionElement.current()) in the transaction body";
     private static final String ENTITY_MANAGER = "jakarta.persistence.EntityManager";
     private static final Pattern COLLECTION_CHANGE = Pattern.compile(
             "(java\\.util\\.(Collection|List|Set|Map)|kotlin\\.collections\\.CollectionsKt)\\.(add|remove|retain|put|clear).*");
@@ -42,7 +42,7 @@ final class AwaitedTaskCheck {
             for (Call call : task.calls()) {
                 if (writes(task, call)) {
                     throw refusal(task, call, "outside the database transaction of its branch, so the write would"
-                            + " remain when the operation fails", "Write on the thread of the branch");
+                            + " remain when the operation fails", "Perform the write on the branch's thread");
                 }
             }
             requireNoDetachedChange(task, code.regionOf(operation));
@@ -89,8 +89,8 @@ final class AwaitedTaskCheck {
         for (AwaitedTask task : AwaitedTask.ofBody(code, method, body)) {
             if (refusesWrites) {
                 task.calls().stream().filter(call -> writes(task, call)).findFirst().ifPresent(call -> {
-                    throw refusal(task, call, "outside a branch, so the write would remain after a cancel",
-                            "Make the write a branch");
+                    throw refusal(task, call, "outside a branch, so the write would remain after a cancellation",
+                            "Move the write into a branch");
                 });
                 requireNoDetachedChange(task, body);
             }
@@ -180,8 +180,8 @@ final class AwaitedTaskCheck {
                         + task.handoff().description() + " that loads " + change.type().getSimpleName()
                         + ". That entity is detached, so JPA would not save a change through "
                         + WritingCalls.name(change) + ".",
-                        "Load and change it on the thread of a branch. If the change is not meant to be saved, switch"
-                                + " the check off:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
+                        "Load and change the entity on a branch's thread. If the change should not be saved, disable"
+                                + " the check:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
             }
         }
     }
@@ -234,7 +234,7 @@ final class AwaitedTaskCheck {
         return new WrongSetupException("[holdfast " + CODE + "] " + task.path() + " waits for "
                 + task.handoff().description() + " that calls " + WritingCalls.name(call) + ". That runs " + problem
                 + ".",
-                action + ". If the effect is meant to remain, run it in TransactionContext.independently, or switch"
-                        + " the check off:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
+                action + ". If the effect should remain, run it in TransactionContext.independently, or disable the"
+                        + " check:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
     }
 }

@@ -44,7 +44,8 @@ final class BetweenSteps implements TransactionSynchronization {
 
     static IllegalStateException refusal() {
         return RecordedSteps.refusal(
-                "a statement writes between the steps of a workflow, so each run would repeat it. Move it into a step");
+                "a statement writes between the steps of a workflow, so each replay would repeat it. Move it into a"
+                        + " step");
     }
 
     /** Returns the action that allows writes again. */

@@ -83,7 +83,8 @@ final class BodyCheck implements SmartInitializingSingleton {
         if (write != null && !new IndependentCode(code, method).has(region -> plainJdbcWrite(region).isPresent())) {
             throw new WrongSetupException("[holdfast " + BodyWrites.CODE + "] " + write.path() + " writes with JDBC "
                     + StrayWrite.IN_BODY.explanation() + ".",
-                    "To allow writes in all bodies:\n\n" + DeclarationChecks.SETTING + "=" + BodyWrites.CODE);
+                    "To allow writes in all transaction bodies:\n\n" + DeclarationChecks.SETTING + "="
+                            + BodyWrites.CODE);
         }
         if (DeclarationChecks.isOn(beans, UnjoinedClientCheck.CODE)) {
             UnjoinedClientCheck.verify(code, method, body);

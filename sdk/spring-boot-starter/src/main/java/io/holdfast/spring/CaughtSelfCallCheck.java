@@ -36,11 +36,10 @@ final class CaughtSelfCallCheck {
                 .filter(caller -> transactions.contains(caller) || KotlinSelfCallCheck.usesTcc(code, type, caller))
                 .flatMap(caller -> transactions.stream()
                         .filter(called -> !called.equals(caller) && survivesFailure(code, type, caller, called))
-                        .map(called -> "[holdfast " + KotlinSelfCallCheck.CODE + "] the call of "
-                                + KotlinSelfCallCheck.name(called) + " in "
-                                + KotlinSelfCallCheck.name(caller)
-                                + " bypasses the proxy, so a failure that is caught would not cancel the"
-                                + " transaction. Call it from another bean (" + type.getName() + ")"))
+                        .map(called -> "[holdfast " + KotlinSelfCallCheck.CODE + "] the call to "
+                                + KotlinSelfCallCheck.name(called) + " in " + KotlinSelfCallCheck.name(caller)
+                                + " bypasses the proxy, so a caught exception would not cancel the transaction. Call"
+                                + " it from another bean (" + type.getName() + ")"))
                 .toList();
     }
 

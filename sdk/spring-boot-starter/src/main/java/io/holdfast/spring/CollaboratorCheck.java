@@ -44,7 +44,7 @@ final class CollaboratorCheck {
                 }
             } catch (LinkageError | TypeNotPresentException e) {
                 LOG.warn(
-                        "The beans that {} of branch {} calls cannot be checked, because they refer to missing classes",
+                        "Cannot check the beans called by {} of branch {}, because they refer to missing classes",
                         operation.getName(), definition.branch(), e);
             }
         }
@@ -98,10 +98,12 @@ final class CollaboratorCheck {
         TransactionAttribute attribute = new AnnotationTransactionAttributeSource(false).getTransactionAttribute(method,
                 call.type());
         if (attribute != null && !attribute.isReadOnly() && DeclaredTransaction.leavesTransaction(attribute)) {
-            throw new WrongSetupException(describe(definition, call) + ", which has the propagation REQUIRES_NEW or"
-                    + " NOT_SUPPORTED. Its writes would remain when the operation fails, and be repeated by a retry.",
-                    "Write plain @Transactional there, or readOnly = true if it only reads. If its writes may remain,"
-                            + " as those of an audit log:\n\n" + (definition.style() == FenceStyle.STEPS
+            throw new WrongSetupException(describe(definition, call) + ", which uses propagation REQUIRES_NEW or"
+                    + " NOT_SUPPORTED. Its writes would remain if the operation fails, and a retry would repeat"
+                    + " them.",
+                    "Use plain @Transactional on that method, or readOnly = true if it only reads. If its writes may"
+                            + " remain, as in an audit log, set:\n\n"
+                            + (definition.style() == FenceStyle.STEPS
                                     ? DeclarationChecks.SETTING + "=" + SecondTransaction.CHECK
                                     : ParticipantFences.key(definition.branch()) + "=" + definition.fenceKind()));
         }

@@ -59,7 +59,7 @@ final class DatabaseChecks implements DatabaseCheck {
             throw e;
         } catch (SQLException | RuntimeException e) {
             // A router may have no default database.
-            LOG.debug("The database of the fence {} cannot be checked", fence.kind(), e);
+            LOG.debug("Cannot check the database of fence {}", fence.kind(), e);
             return;
         }
         passed.add(new Passed(use, route));

@@ -69,10 +69,10 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
                 String code = mistakes.get(0).replaceFirst("^\\[holdfast (\\w+)].*", "$1");
                 // A contract that breaks its rules cannot run.
                 throw new WrongSetupException(String.join("\n", mistakes),
-                        "Correct the declarations that are listed above."
+                        "Correct the declarations listed above."
                                 + (code.startsWith("C")
                                         ? ""
-                                        : " If it is meant so, switch the check off:\n\n" + SETTING + "=" + code));
+                                        : " If this is intentional, disable the check:\n\n" + SETTING + "=" + code));
             }
         }
         return true;
@@ -94,7 +94,7 @@ final class DeclarationChecks implements InstantiationAwareBeanPostProcessor {
         } catch (RuntimeException | LinkageError e) {
             if (!hasFailed) {
                 hasFailed = true;
-                LOG.debug("{} cannot be checked: it names types that are not there", type, e);
+                LOG.debug("{} cannot be checked, because it refers to missing classes", type, e);
             }
             return List.of();
         }

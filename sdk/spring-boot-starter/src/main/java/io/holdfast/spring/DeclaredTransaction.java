@@ -93,8 +93,8 @@ record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
             return manager;
         }
         throw definition.refusal(chain.targetClass(), operation,
-                "names the transaction manager " + qualifier + ", which does not manage the database of the fence.",
-                "Remove the qualifier, or write:\n\n" + ParticipantFences.key(definition.branch()) + "=intent");
+                "specifies the transaction manager " + qualifier + ", which does not manage the fence's database.",
+                "Remove the qualifier, or set:\n\n" + ParticipantFences.key(definition.branch()) + "=intent");
     }
 
     private static void verify(ParticipantDefinition definition, AdviceChain chain, Method operation,
@@ -102,15 +102,16 @@ record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
         if (leavesTransaction(attribute)
                 || attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NEVER) {
             throw definition.refusal(chain.targetClass(), operation,
-                    "has the propagation REQUIRES_NEW, NOT_SUPPORTED or NEVER, so it would commit separately from the"
+                    "uses propagation REQUIRES_NEW, NOT_SUPPORTED or NEVER, so it would commit separately from the"
                             + " fence.",
-                    "Write plain @Transactional, or none. Each call already runs in a new transaction.");
+                    "Use plain @Transactional, or remove the annotation. Each call already runs in a new"
+                            + " transaction.");
         }
         if (definition.style() == FenceStyle.STEPS && ParticipantDefinition.isAction(operation)
                 && !attribute.isReadOnly()
                 && attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_SUPPORTS) {
             throw definition.refusal(chain.targetClass(), operation,
-                    "is a workflow and @Transactional, but each of its steps has a transaction of its own.",
+                    "is a workflow and @Transactional, but each step runs in its own transaction.",
                     "Remove @Transactional from the method and its class.");
         }
         if (attribute instanceof RuleBasedTransactionAttribute rules) {
@@ -118,8 +119,8 @@ record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
                 if (rule instanceof NoRollbackRuleAttribute
                         && !rule.getExceptionName().endsWith(OngoingException.class.getSimpleName())) {
                     throw definition.refusal(chain.targetClass(), operation, "has noRollbackFor "
-                            + rule.getExceptionName() + ". A failed operation is always rolled back, because nothing"
-                            + " would release what it has written.",
+                            + rule.getExceptionName() + ". A failed operation is always rolled back, because no"
+                            + " later call would undo its writes.",
                             "Remove noRollbackFor. Catch the exception if the operation has succeeded, or record the"
                                     + " failure in a @TransactionalEventListener(phase = AFTER_ROLLBACK).");
                 }
@@ -186,9 +187,9 @@ record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
         namedManagers.forEach((qualifier, named) -> {
             DataSource managed = TransactionGuard.databaseOf(named);
             if (managed != null && !OtherDatabases.sharesTransaction(managed, database)) {
-                throw new IllegalStateException("the participant names the transaction manager " + qualifier
-                        + ", which manages another database than that of its fence. Declare a Fence bean on that"
-                        + " database, and name it in holdfast.branches.NAME.fence");
+                throw new IllegalStateException("the participant specifies the transaction manager " + qualifier
+                        + ", which does not manage the fence's database. Declare a Fence bean for the manager's"
+                        + " database, and set holdfast.branches.NAME.fence to the bean name");
             }
         });
     }

@@ -35,9 +35,9 @@ final class DeferredListenerCheck {
         CurrentScope.checkAtEnd(() -> {
             if (!published.equals(client.threadState()) && inheritsState.get()) {
                 throw new IllegalStateException("the listener " + listener.getDeclaringClass().getSimpleName() + "."
-                        + listener.getName() + " runs when the operation ends, and would use another tenant, table name"
-                        + " or sharding hint than the call that has published its event. Set that state in the listener,"
-                        + " or use @EventListener");
+                        + listener.getName() + " runs when the operation ends, and would use a different tenant,"
+                        + " table name or sharding hint from the call that published the event. Set that state in"
+                        + " the listener, or use @EventListener");
             }
         });
     }

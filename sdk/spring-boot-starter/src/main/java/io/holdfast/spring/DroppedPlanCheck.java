@@ -44,9 +44,10 @@ final class DroppedPlanCheck {
                 @Override
                 public MethodVisitor visitMethod(int access, String name, String descriptor, String generics,
                         String[] exceptions) {
-                    return new Chains(() -> mistakes.add("[holdfast " + CODE + "] " + name + " makes a plan or message"
-                            + " that never runs. Each then of Messages begins a new one: chain the calls, and end with"
-                            + " send(), start() or run() (" + type.getName() + ")"));
+                    return new Chains(() -> mistakes.add("[holdfast " + CODE + "] " + name
+                            + " builds a transaction or message that never runs. Each call to Messages.then starts a"
+                            + " new message: chain the calls, and end with send(), start() or run() ("
+                            + type.getName() + ")"));
                 }
             });
         }

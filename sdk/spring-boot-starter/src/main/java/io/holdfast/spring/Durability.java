@@ -21,14 +21,14 @@ final class Durability {
         for (Map.Entry<String, DataSource> database : beans.getBeansOfType(DataSource.class).entrySet()) {
             boolean isInMemory = EmbeddedDatabaseConnection.isEmbedded(database.getValue());
             if (folder.isEmpty() && !isInMemory) {
-                return "The embedded coordinator lives in memory, and the database " + database.getKey() + " does not:"
-                        + " what transactions hold when the application ends stays held. Write holdfast.data=FOLDER, with"
-                        + " the module holdfast-embedded-store";
+                return "The embedded coordinator is in-memory, but the database " + database.getKey()
+                        + " is persistent: reservations that are open at shutdown are never released. Set"
+                        + " holdfast.data=DIRECTORY and add the holdfast-embedded-store dependency";
             }
             if (!folder.isEmpty() && isInMemory) {
-                return "The embedded coordinator keeps its transactions in " + folder + ", and the database "
-                        + database.getKey() + " lives in memory: after a restart it has nothing of what they hold."
-                        + " Remove holdfast.data, or use a database that lasts";
+                return "The embedded coordinator stores its transactions in " + folder + ", but the database "
+                        + database.getKey() + " is in-memory: their reservations are lost on restart. Remove"
+                        + " holdfast.data, or use a persistent database";
             }
         }
         return null;

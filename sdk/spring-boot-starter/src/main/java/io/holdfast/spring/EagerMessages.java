@@ -33,7 +33,7 @@ final class EagerMessages implements SmartInitializingSingleton {
             try {
                 beans.getBean(Messages.class);
             } catch (BeansException unavailable) {
-                LOG.debug("Messages are not available. A sender gets this error when it requests the bean",
+                LOG.debug("The Messages bean is not available. Requesting it will fail with this error",
                         unavailable);
             }
         }

@@ -27,8 +27,8 @@ final class EarlySnapshot implements CallObserver {
         private static final long serialVersionUID = 1L;
 
         HidesRowsException() {
-            super("the operation would read the snapshot of an earlier query after a lock or write. It is"
-                    + " repeated with the isolation level SERIALIZABLE");
+            super("the operation would read the snapshot of an earlier query after a lock or write. It is retried"
+                    + " with isolation level SERIALIZABLE");
         }
     }
 

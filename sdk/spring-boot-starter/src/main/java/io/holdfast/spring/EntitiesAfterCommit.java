@@ -28,8 +28,9 @@ final class EntitiesAfterCommit {
         if (!session.isTransactionInProgress() && TransactionSynchronizationManager.isActualTransactionActive()) {
             if (CurrentScope.isActive() && !CurrentScope.isInBody()) {
                 throw new IllegalStateException(
-                        "a listener of a branch saves an entity after the end of its JPA transaction, which"
-                                + " never writes it. Use the phase BEFORE_COMMIT, or @Transactional(propagation = REQUIRES_NEW)");
+                        "a listener of a branch saves an entity after its JPA transaction has ended, so the entity"
+                                + " is never written. Use the BEFORE_COMMIT phase, or @Transactional(propagation ="
+                                + " REQUIRES_NEW)");
             }
             note(session, Effect.SAVE);
         }
@@ -60,9 +61,10 @@ final class EntitiesAfterCommit {
             session.getEventListenerManager().addListener(new Reset(session));
         } else if (earlier != effect) {
             throw new IllegalStateException(
-                    "a listener sends a message or begins a global transaction, and changes an entity"
-                            + " after the end of its JPA transaction, which never writes that entity. Use"
-                            + " @Transactional(propagation = REQUIRES_NEW) on the listener, or the phase BEFORE_COMMIT");
+                    "a listener that sends a message or begins a global transaction changes an entity after its JPA"
+                            + " transaction has ended, so the entity is never written. Use"
+                            + " @Transactional(propagation = REQUIRES_NEW) on the listener, or the BEFORE_COMMIT"
+                            + " phase");
         }
     }
 

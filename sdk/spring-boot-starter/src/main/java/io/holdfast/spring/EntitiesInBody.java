@@ -96,9 +96,10 @@ final class EntitiesInBody implements BodyChecks.Check {
                         .stream())
                 .findFirst()
                 .ifPresent(attribute -> {
-                    throw new IllegalStateException("[holdfast " + CODE + "] " + attribute + " was changed in a global"
-                            + " transaction, which is no database transaction and does not save it. Change it in a"
-                            + " branch. If it is saved in another way, set " + DeclarationChecks.SETTING + "=" + CODE);
+                    throw new IllegalStateException("[holdfast " + CODE + "] " + attribute
+                            + " was changed in a global transaction, which is not a database transaction and does"
+                            + " not save it. Change it in a branch. If other code saves it, set "
+                            + DeclarationChecks.SETTING + "=" + CODE);
                 });
     }
 

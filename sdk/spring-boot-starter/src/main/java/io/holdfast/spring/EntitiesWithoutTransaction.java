@@ -38,8 +38,8 @@ final class EntitiesWithoutTransaction {
 
     private static IllegalStateException refusal(String problem) {
         return new IllegalStateException(problem + ". Holdfast opens no database transaction for this branch or"
-                + " listener: write @Transactional, without readOnly, on the operation or on a method that loads and"
-                + " changes the entity; on a listener with propagation = REQUIRES_NEW");
+                + " listener: add @Transactional, without readOnly, to the operation or to a method that loads and"
+                + " changes the entity. A listener also needs propagation = REQUIRES_NEW");
     }
 
     static boolean isFlushed() {

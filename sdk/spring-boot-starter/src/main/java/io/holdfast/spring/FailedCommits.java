@@ -63,7 +63,7 @@ final class FailedCommits implements TransactionSynchronization {
                 connection.rollback();
             }
         } catch (SQLException e) {
-            LOG.debug("The connection of a failed transaction is lost", e);
+            LOG.debug("Lost the connection of a failed transaction", e);
         }
     }
 }

@@ -55,10 +55,10 @@ final class FenceIsolation {
     }
 
     static IllegalStateException fixedLevel() {
-        return new IllegalStateException("this operation needs another isolation level than its pool has."
-                + " ShardingSphere reports READ UNCOMMITTED as its default, which the connection would have"
-                + " afterwards. Set the level of the databases on the pool around ShardingSphere, for example with"
-                + " spring.datasource.hikari.transaction-isolation=TRANSACTION_REPEATABLE_READ");
+        return new IllegalStateException("this operation needs a different isolation level from that of its"
+                + " connection pool. ShardingSphere reports READ UNCOMMITTED as its default, so the connection would"
+                + " be reset to that level. Set the databases' level on the pool that wraps ShardingSphere, for"
+                + " example with spring.datasource.hikari.transaction-isolation=TRANSACTION_REPEATABLE_READ");
     }
 
     /** Of a transaction whose level this has chosen. */

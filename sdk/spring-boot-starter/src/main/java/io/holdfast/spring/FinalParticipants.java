@@ -38,7 +38,7 @@ final class FinalParticipants implements BeanPostProcessor, Ordered {
                 throw new WrongSetupException(
                         "The participant " + name + " is final and has advice, so Spring can proxy"
                                 + " only its interfaces, and none of them declares " + method.getName() + ".",
-                        "Make " + type.getSimpleName() + " a class that is not final.");
+                        "Make " + type.getSimpleName() + " a non-final class.");
             }
         }
         return new ProxyFactory(bean).getProxy(type.getClassLoader());

@@ -104,10 +104,9 @@ final class GeneratedIdCheck {
         if (!Objects.equals(key.original(), key.value().get())) {
             throw new IllegalStateException(
                     "[holdfast " + CODE + "] the operation has generated an id in its payload, "
-                            + key.owner().getClass().getSimpleName()
-                            + ". Confirm, Cancel and Compensate get the payload without it."
-                            + " Assign the id in the caller. If they find the row by another key, set "
-                            + DeclarationChecks.SETTING + "=" + CODE);
+                            + key.owner().getClass().getSimpleName() + ". Confirm, Cancel and Compensate receive the"
+                            + " payload without that id. Assign the id in the caller. If they look up the row by"
+                            + " another key, set " + DeclarationChecks.SETTING + "=" + CODE);
         }
     }
 }

@@ -3,10 +3,10 @@ package io.holdfast.spring;
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.api.UnknownOutcomeException;
+import io.holdfast.api.internal.Durations;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Tcc;
-import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.Fingerprint;
 import io.holdfast.client.internal.caller.ReturnedValues;
 import java.lang.reflect.Method;
@@ -74,11 +74,13 @@ final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPostProce
         String where = "[holdfast T07] " + method.getDeclaringClass().getSimpleName() + "." + method.getName();
         if (ReturnedValues.isSuspending(method)) {
             throw new WrongSetupException(where + " is a suspending function: it would run outside its transaction.",
-                    "Remove suspend, and call suspending functions in it with runBlocking.");
+                    "Remove suspend, and wrap calls to suspending functions in runBlocking.");
         }
         if (ReturnedValues.isLazy(method.getReturnType())) {
             throw new WrongSetupException(where + " returns " + method.getReturnType().getSimpleName()
-                    + ": it would be decided before that is done.", "Wait for it, and return the value or a list.");
+                    + ", so the transaction would be decided before the result is available.",
+                    "Wait for the result,"
+                            + " and return the value or a list.");
         }
     }
 
@@ -107,7 +109,7 @@ final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPostProce
                     Arrays.asList(invocation.getMethod().getName(), Arrays.asList(invocation.getArguments())));
             String deadline = deadline(invocation);
             if (!deadline.isEmpty()) {
-                plan.deadline(ClientRuntime.span("deadline", deadline));
+                plan.deadline(Durations.parse("deadline", deadline));
             }
             AtomicReference<@Nullable Object> value = new AtomicReference<>();
             // An action that is repeated finds the transaction that it has begun, but not the value of its body.

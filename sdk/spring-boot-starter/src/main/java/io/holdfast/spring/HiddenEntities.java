@@ -59,8 +59,8 @@ final class HiddenEntities implements SessionEventListener {
                 .flatMap(hidden -> hidden.detached.stream()).flatMap(entity -> entity.changedAttribute().stream())
                 .findFirst().ifPresent(attribute -> {
                     throw new IllegalStateException(attribute
-                            + " cannot be saved: a branch has hidden its row behind the"
-                            + " restriction of the entity, which is therefore detached. Change it in that branch");
+                            + " cannot be saved: a branch changed its row so that it no longer matches the entity's"
+                            + " restriction, and the entity is now detached. Change it in that branch");
                 });
     }
 }

@@ -64,8 +64,8 @@ public class HoldfastAutoConfiguration {
         if (found instanceof ClientRuntime client) {
             return client;
         }
-        throw new IllegalStateException("the bean of type Holdfast is a " + found.getClass().getName()
-                + ". Let Holdfast.connect make it, or remove it");
+        throw new IllegalStateException("the Holdfast bean has the unsupported type " + found.getClass().getName()
+                + ". Create it with Holdfast.connect, or remove it");
     }
 
     @Bean(destroyMethod = "close")

@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.api.internal.Durations;
 import io.holdfast.client.internal.ClientRuntime;
 import java.time.Duration;
 import java.util.Locale;
@@ -50,10 +51,10 @@ final class HoldfastSettings {
         String path = known.get(HTTP_PATH);
         if (!path.isEmpty() && !PATH.matcher(path).matches()) {
             throw new IllegalArgumentException(
-                    HTTP_PATH + "=" + path + " is not allowed; allowed: for example /holdfast");
+                    HTTP_PATH + "=" + path + " is not allowed; allowed: a path such as /holdfast");
         }
         if (path.isEmpty() && !known.get(HTTP_TOKEN).isEmpty()) {
-            throw new IllegalArgumentException(HTTP_TOKEN + " does nothing without " + HTTP_PATH);
+            throw new IllegalArgumentException(HTTP_TOKEN + " has no effect without " + HTTP_PATH);
         }
         settings.forEach((name, value) -> {
             if (name.endsWith(THREAD_LOCALS) && !Set.of("verify", IGNORE).contains(value.strip())) {
@@ -65,10 +66,11 @@ final class HoldfastSettings {
     }
 
     private static void warnOfLongRetention(String keep) {
-        if (!keep.isEmpty() && ClientRuntime.span(FENCE_KEEP, keep).compareTo(COORDINATOR_RETENTION) >= 0) {
-            LOG.warn("{}={} is not shorter than the default retention of the coordinator, {} days. Raise"
-                    + " retention.confirmedMillis and retention.cancelledMillis above it, or a gid that is repeated"
-                    + " after its retention skips its calls", FENCE_KEEP, keep, COORDINATOR_RETENTION.toDays());
+        if (!keep.isEmpty() && Durations.parse(FENCE_KEEP, keep).compareTo(COORDINATOR_RETENTION) >= 0) {
+            LOG.warn("{}={} is not shorter than the coordinator's default retention of {} days. Raise"
+                    + " retention.confirmedMillis and retention.cancelledMillis above it. Otherwise, the fence skips"
+                    + " the calls of a transaction that reuses an expired gid", FENCE_KEEP, keep,
+                    COORDINATOR_RETENTION.toDays());
         }
     }
 

@@ -42,17 +42,19 @@ final class HttpAccess {
             String given = String.valueOf(request.getHeader("Authorization"));
             boolean isRight = given.regionMatches(true, 0, BEARER, 0, BEARER.length()) && MessageDigest.isEqual(token,
                     given.substring(BEARER.length()).strip().getBytes(StandardCharsets.UTF_8));
-            return isRight ? null : "a valid token is required: Authorization: Bearer TOKEN, with holdfast.http.token";
+            return isRight
+                    ? null
+                    : "a valid token is required: send Authorization: Bearer TOKEN with the value of"
+                            + " holdfast.http.token";
         }
         // Filters may have replaced the address by one that a header names.
         HttpServletRequest received = received(request);
         if (!isLoopback(received.getRemoteAddr()) || !isLoopbackName(received.getServerName())
                 || received.getAttribute(IS_FORWARDED) != null || hasHeader(received, HttpAccess::isOfProxy)) {
-            return "without holdfast.http.token only programs on this machine are answered, at localhost and"
-                    + " through no proxy";
+            return "without holdfast.http.token, only direct requests to localhost from this machine are accepted";
         }
         if (hasHeader(received, name -> name.equals("origin") || name.startsWith("sec-fetch-"))) {
-            return "without holdfast.http.token no web page is answered";
+            return "without holdfast.http.token, requests from browsers are rejected";
         }
         return null;
     }

@@ -73,7 +73,7 @@ final class HttpClientCustomizers implements ImportBeanDefinitionRegistrar {
                 (self, method, arguments) -> switch (method.getName()) {
                     case "equals" -> self == arguments[0];
                     case "hashCode" -> System.identityHashCode(self);
-                    case "toString" -> "joins transactions";
+                    case "toString" -> "Holdfast transaction propagation";
                     default -> {
                         customizer.accept(arguments[0]);
                         yield null;

@@ -56,14 +56,15 @@ final class HttpParticipants implements Filter {
         // A web page can make a browser send a GET without a trace of the page.
         if (!request.getMethod().equals("POST") && !(access.hasToken() && request.getMethod().equals("GET"))) {
             response.setHeader("Allow", "POST");
-            answer(response, HttpServletResponse.SC_METHOD_NOT_ALLOWED, "allowed: POST");
+            answer(response, HttpServletResponse.SC_METHOD_NOT_ALLOWED, "unsupported method; allowed: POST");
             return;
         }
         String[] names = below(request).split("/", -1);
         Participant participant = names.length <= 2 ? client.participant(names[0]) : null;
         if (participant == null) {
             answer(response, HttpServletResponse.SC_NOT_FOUND,
-                    "no participant here does this branch; allowed: " + path + "/BRANCH or " + path + "/BRANCH/OP");
+                    "no participant in this application implements this branch; allowed: " + path + "/BRANCH or "
+                            + path + "/BRANCH/OP");
             return;
         }
         BranchCall call;
@@ -77,7 +78,7 @@ final class HttpParticipants implements Filter {
         byte[] payload = request.getInputStream().readNBytes(MAX_BODY_BYTES + 1);
         if (payload.length > MAX_BODY_BYTES) {
             answer(response, HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE,
-                    "allowed: a payload of " + MAX_BODY_BYTES + " bytes");
+                    "the payload is too large; allowed: at most " + MAX_BODY_BYTES + " bytes");
             return;
         }
         answer(response, call.operation(), participant.call(new BranchRequest(call.gid(), call.branchId(),
@@ -93,7 +94,7 @@ final class HttpParticipants implements Filter {
 
     private static void requireFits(Operation operation, String[] names, Participant participant) {
         if (names.length == 2 && !names[1].equals(operation.wireName())) {
-            throw new IllegalArgumentException("the path and the query parameter op name different operations");
+            throw new IllegalArgumentException("the path and the query parameter op specify different operations");
         }
         if (!participant.operations().contains(operation)) {
             throw new IllegalArgumentException("branch " + participant.branch() + " has no " + operation.wireName()

@@ -43,9 +43,9 @@ record JoiningIsolationCheck(TransactionAttributeSource source) implements Trans
                 && !(declared.isReadOnly() && StringUtils.hasText(declared.getQualifier()))
                 && isAboveOpenTransaction(declared.getIsolationLevel())) {
             throw new IllegalTransactionStateException(method.getDeclaringClass().getSimpleName() + "."
-                    + method.getName()
-                    + " declares a stricter isolation than the transaction of the branch has, which it would join."
-                    + " Declare that isolation on the pool, or on the operation unless it is a workflow");
+                    + method.getName() + " declares a stricter isolation level than the branch transaction that it"
+                    + " would join. Set that level on the connection pool, or on the operation unless it is a"
+                    + " workflow");
         }
         if (declared != null && declared.getIsolationLevel() == TransactionDefinition.ISOLATION_READ_COMMITTED
                 && Library.JDBC.isPresent() && !DeclaredTransaction.leavesTransaction(declared)) {
@@ -68,7 +68,7 @@ record JoiningIsolationCheck(TransactionAttributeSource source) implements Trans
             }
             return strictest != TransactionDefinition.ISOLATION_DEFAULT && level > strictest;
         } catch (SQLException e) {
-            throw new CannotCreateTransactionException("the isolation of the transaction of the branch cannot be read",
+            throw new CannotCreateTransactionException("cannot read the isolation level of the branch transaction",
                     e);
         }
     }

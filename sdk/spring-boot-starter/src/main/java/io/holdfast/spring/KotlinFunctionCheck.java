@@ -37,7 +37,7 @@ final class KotlinFunctionCheck {
                     open.add(type);
                     Stream.of(type.getDeclaredMethods()).filter(KotlinFunctionCheck::isTransaction)
                             .forEach(function -> mistakes.add("[holdfast " + CODE + "] " + function.getName()
-                                    + " belongs to no bean, so Spring cannot wrap it. Make it a function of a bean ("
+                                    + " is not a member of a bean, so Spring cannot proxy it. Move it into a bean ("
                                     + type.getName() + ")"));
                 }
             }

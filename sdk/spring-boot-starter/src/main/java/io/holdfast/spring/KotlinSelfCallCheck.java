@@ -48,9 +48,9 @@ final class KotlinSelfCallCheck {
         List<String> mistakes = new ArrayList<>();
         callers.forEach((caller, calls) -> transactions.stream()
                 .filter(called -> calls.stream().anyMatch(call -> invokes(call, called)))
-                .forEach(called -> mistakes.add("[holdfast " + CODE + "] the call of " + name(called) + " in " + caller
-                        + " bypasses the proxy and begins no transaction. Call it from another bean (" + type.getName()
-                        + ")")));
+                .forEach(called -> mistakes.add("[holdfast " + CODE + "] the call to " + name(called) + " in "
+                        + caller + " bypasses the proxy and begins no transaction. Call it from another bean ("
+                        + type.getName() + ")")));
         return mistakes;
     }
 

@@ -71,10 +71,10 @@ final class LateLocks implements FlushEntityEventListener {
         try (StoredCopies copies = new StoredCopies(session)) {
             Optional.ofNullable(copies.of(entry)).flatMap(copy -> EntityState.staleAttribute(entry, copy, session))
                     .ifPresent(attribute -> {
-                        throw new OptimisticLockingFailureException("the operation has loaded " + entry.getEntityName()
-                                + " " + entry.getId() + " before it has locked it, and " + attribute
-                                + " has changed in between. A locking query does not reload an entity: lock it with"
-                                + " its first query, or refresh it with the lock");
+                        throw new OptimisticLockingFailureException("the operation loaded " + entry.getEntityName()
+                                + " " + entry.getId() + " before locking it, and " + attribute
+                                + " has changed in between. A locking query does not reload an entity: take the lock"
+                                + " in the first query, or refresh the entity with the lock");
                     });
         }
     }

@@ -33,7 +33,7 @@ record ListenerWrites(Connection connection) implements TransactionSynchronizati
                 connection.commit();
             }
         } catch (SQLException e) {
-            LOG.error("The writes of a listener after the commit of an operation are lost", e);
+            LOG.error("Writes made by a listener after the operation committed were lost", e);
         }
     }
 }

@@ -62,11 +62,11 @@ final class LogFlushCheck {
                 && !variables.getOrDefault(SYNC, "1").equals("1");
         if ((flush.matches("[02]") || lacksSync) && !"ON".equals(variables.get(GALERA))) {
             String setting = lacksSync ? SYNC : FLUSH;
-            throw new WrongSetupException("[holdfast " + CODE + "] The database of a fence has " + setting + "="
-                    + variables.get(setting)
-                    + ", so a crash would lose operations that the coordinator has recorded as done.",
-                    "Set it to 1. If a semi-synchronous replica takes over after every crash, or the data may be lost:\n\n"
-                            + DeclarationChecks.SETTING + "=" + CODE);
+            throw new WrongSetupException("[holdfast " + CODE + "] The fence's database has " + setting + "="
+                    + variables.get(setting) + ", so a crash would lose operations that the coordinator has recorded"
+                    + " as complete.",
+                    "Set it to 1. If a semi-synchronous replica takes over after every crash, or data loss is"
+                            + " acceptable, set:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
         }
     }
 }

@@ -22,23 +22,23 @@ final class MissingBranchFailureAnalyzer extends AbstractInjectionFailureAnalyze
         if (type == null || !ClientRuntime.isContract(type)) {
             return null;
         }
-        String needs = (place == null ? "A bean" : place) + " needs branch " + ClientRuntime.nameOf(type) + " ("
-                + type.getName() + "), and ";
+        String needs = (place == null ? "A bean" : place) + " requires branch " + ClientRuntime.nameOf(type) + " ("
+                + type.getName() + "), but ";
         if (cause instanceof NoUniqueBeanDefinitionException several) {
-            return new FailureAnalysis(needs + "several beans do it: "
+            return new FailureAnalysis(needs + "several beans implement it: "
                     + String.join(", ", Objects.requireNonNull(several.getBeanNamesFound())) + ".",
                     ParticipantBeans.ONE_FOR_EACH, cause);
         }
         String name = type.getSimpleName();
-        return new FailureAnalysis(needs + "no bean does it.", """
-                If another service does it, add to a class with @Configuration:
+        return new FailureAnalysis(needs + "no bean implements it.", """
+                If another service implements it, add this to a @Configuration class:
 
                     @Bean
                     %1$s %2$s(Holdfast holdfast) {
                         return holdfast.branch(%1$s.class);
                     }
 
-                If this application does it, write the participant:
+                If this application implements it, add a participant:
 
                     @Component
                     class %1$sParticipant implements %1$s { ... }""".formatted(name,

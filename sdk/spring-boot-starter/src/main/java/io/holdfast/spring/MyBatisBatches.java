@@ -59,8 +59,8 @@ final class MyBatisBatches implements TransactionSynchronization {
     @Override
     public void beforeCommit(boolean isReadOnly) {
         if (hasIgnoredSavepoint) {
-            throw new IllegalStateException("this transaction of a branch or message has rolled back to a savepoint,"
-                    + " which the batch executor of MyBatis ignores. Use the simple executor with NESTED");
+            throw new IllegalStateException("the transaction of this branch or message has rolled back to a"
+                    + " savepoint, which the MyBatis batch executor ignores. Use the simple executor with NESTED");
         }
     }
 

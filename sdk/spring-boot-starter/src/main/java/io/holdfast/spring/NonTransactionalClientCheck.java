@@ -112,12 +112,12 @@ final class NonTransactionalClientCheck {
         String setting = ParticipantFences.key(branch);
         // Only its own fence binds a branch to one Redis.
         String separate = client.getName().equals(REDIS_FENCE) ? "redis" : "intent";
-        return new WrongSetupException("Branch " + branch + ": " + finding + ". The fence " + fence + " rolls back only"
-                + " its database, so effects in another system would remain after a failure.",
+        return new WrongSetupException("Branch " + branch + ": " + finding + ". The " + fence
+                + " fence rolls back only its database, so effects in another system would remain after a failure.",
                 (fence.equals("xa") ? "Give the branch a Confirm and a Cancel, and choose" : "Choose")
-                        + " the fence that records each call before it runs, and write @Transactional on the operations,"
-                        + " because it opens no transaction:\n\n" + setting + "=" + separate + "\n\nIf the client"
-                        + " only reads, or its effects may remain:\n\n" + setting + "=" + fence);
+                        + " the following fence, which records each call before it runs. It opens no transaction, so"
+                        + " add @Transactional to the operations:\n\n" + setting + "=" + separate
+                        + "\n\nIf the client only reads, or its effects may remain:\n\n" + setting + "=" + fence);
     }
 
     private static @Nullable String clientIn(ResolvableType type, int nesting) {

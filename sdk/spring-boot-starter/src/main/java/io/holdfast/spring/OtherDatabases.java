@@ -134,11 +134,11 @@ final class OtherDatabases implements TransactionSynchronization, AutoCloseable 
     }
 
     private static IllegalStateException refusal() {
-        return new IllegalStateException("branch " + TransactionContext.current().branch() + " writes to a second"
-                + " database, which the transaction of its fence does not hold: a crash would leave half of it. Make"
-                + " that write a branch of its own, or write holdfast.branches.NAME.fence=intent. If it is the same"
-                + " database, write through the DataSource of the fence; with a routing data source, that has to be the"
-                + " router");
+        return new IllegalStateException("branch " + TransactionContext.current().branch()
+                + " writes to a second database, outside the fence's transaction, so a crash could leave a partial"
+                + " update. Move that write into its own branch, or set holdfast.branches.NAME.fence=intent. If it"
+                + " is the same database, write through the fence's DataSource; with a routing data source, that"
+                + " must be the router");
     }
 
     /** Another transaction begins within the branch. It reads, and has connections of its own. */
@@ -173,7 +173,7 @@ final class OtherDatabases implements TransactionSynchronization, AutoCloseable 
             try {
                 connection.close();
             } catch (SQLException e) {
-                LOG.debug("a connection for reading could not be closed", e);
+                LOG.debug("A read-only connection could not be closed", e);
             }
         }
     }

@@ -128,8 +128,8 @@ final class OverwrittenEntities {
         for (LoadedEntity entity : List.copyOf(detached)) {
             entity.lostAttribute(EntityTransactions::stored).ifPresent(attribute -> {
                 throw new IllegalStateException(attribute + " was changed and not saved. Its entity is detached,"
-                        + " because it is, or refers to, one whose row has changed since an earlier call loaded it."
-                        + " Load it again before you change it");
+                        + " because its row, or that of an associated entity, has changed since an earlier call"
+                        + " loaded it. Reload the entity before you change it");
             });
         }
     }

@@ -26,10 +26,10 @@ final class OwnConnectionCheck {
             if (beginsJpaTransaction(call) || opensConnection(call) && calls.stream()
                     .anyMatch(other -> other.path().startsWith(call.path()) && WritingCalls.isPlainJdbc(other))) {
                 throw new WrongSetupException("[holdfast " + CODE + "] Branch " + definition.branch() + ": "
-                        + call.path() + " writes on a connection of its own. That would remain when the operation"
-                        + " fails, and be repeated by a retry.",
-                        "Use JdbcTemplate, DataSourceUtils.getConnection or the injected EntityManager. If the write is"
-                                + " meant to remain:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
+                        + call.path() + " writes on a separate connection. The write would remain if the operation"
+                        + " fails, and a retry would repeat it.",
+                        "Use JdbcTemplate, DataSourceUtils.getConnection or the injected EntityManager. If the write"
+                                + " should remain, set:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
             }
         }
     }

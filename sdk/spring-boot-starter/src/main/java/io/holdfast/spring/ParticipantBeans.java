@@ -38,7 +38,8 @@ final class ParticipantBeans
             BeanFactoryAware {
 
     /** What to do about two beans for one branch. */
-    static final String ONE_FOR_EACH = "A branch has one participant. Remove @Component or @Bean from the others.";
+    static final String ONE_FOR_EACH = "A branch can have only one participant. Remove @Component or @Bean from the"
+            + " others.";
 
     private final Map<String, String> names = new ConcurrentHashMap<>();
     /** The participants that were injected before they were initialized, because of a circular reference. */

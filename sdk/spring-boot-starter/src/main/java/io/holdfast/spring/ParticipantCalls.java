@@ -57,7 +57,7 @@ final class ParticipantCalls implements SmartLifecycle, ApplicationListener<Avai
         settings.warnOfOtherFences(fences.kinds().keySet());
         if (!settings.get(HoldfastSettings.HTTP_PATH).isEmpty()
                 && !beans.containsBean(HttpAutoConfiguration.PARTICIPANTS)) {
-            LOG.warn("{} does nothing: this application has no server for servlets", HoldfastSettings.HTTP_PATH);
+            LOG.warn("{} has no effect: this is not a servlet web application", HoldfastSettings.HTTP_PATH);
         }
         if (!fences.kinds().isEmpty() && HAS_DATABASES) {
             String problem = Durability.problem(settings, beans);
@@ -94,16 +94,18 @@ final class ParticipantCalls implements SmartLifecycle, ApplicationListener<Avai
         }
         String addresses = nodes.stream().map(NodeStatus::address).collect(Collectors.joining(", "));
         if (nodes.stream().anyMatch(NodeStatus::isOutdated)) {
-            throw new WrongSetupException("The coordinator at " + addresses + " is older than the client of this"
-                    + " application.", """
-                            Update the coordinator first: replace its program and start it again, it keeps its data.
-                            For development, this application can run one itself:
+            throw new WrongSetupException("The coordinator at " + addresses + " is older than this application's"
+                    + " client library.",
+                    """
+                            Upgrade the coordinator first: install the new version and restart it. Its data is preserved.
+                            For development, use an embedded coordinator:
 
                             holdfast.server=embedded""");
         }
-        LOG.warn("No coordinator takes requests at {}: {}. The application starts without it, and connects when it can."
-                + " Start one with \"holdfast server\", write where it is (holdfast.server=http://HOST:36789), or let"
-                + " the application run one itself, for development (holdfast.server=embedded)", addresses,
+        LOG.warn("No coordinator is available at {}: {}. The application starts anyway and keeps trying to connect."
+                + " Start a coordinator with \"holdfast server\", set its address"
+                + " (holdfast.server=http://HOST:36789), or use an embedded one for development"
+                + " (holdfast.server=embedded)", addresses,
                 nodes.get(0).problem());
     }
 

@@ -20,9 +20,9 @@ final class ParticipantClassFailureAnalyzer extends AbstractInjectionFailureAnal
         for (Class<?> contract : ParticipantBeans.contractsOf(wanted)) {
             if (ReplacedParticipant.class.isAssignableFrom(cause.getActualType())) {
                 String name = contract.getSimpleName();
-                return new FailureAnalysis((place == null ? "A bean" : place) + " needs " + wanted.getName()
-                        + ", which does branch " + ClientRuntime.nameOf(contract)
-                        + ". Callers get a stand-in for it, which calls the branch in their transaction.",
+                return new FailureAnalysis((place == null ? "A bean" : place) + " requires " + wanted.getName()
+                        + ", which implements branch " + ClientRuntime.nameOf(contract)
+                        + ". Callers receive an interface proxy that invokes the branch in their transaction.",
                         "Inject the interface instead of " + wanted.getSimpleName() + ":\n\n    " + name + " "
                                 + Introspector.decapitalize(name),
                         cause);

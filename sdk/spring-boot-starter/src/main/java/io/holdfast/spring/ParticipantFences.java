@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.api.internal.Durations;
 import io.holdfast.client.Messages;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.internal.ClientRuntime;
@@ -85,8 +86,10 @@ final class ParticipantFences {
             return transactionsOn(database, SecondTransaction.ALLOWED);
         });
         if (databases.isEmpty() || fence.kind().equals(XA)) {
-            throw new WrongSetupException("The fence " + fence.kind() + " is no part of a database transaction, and"
-                    + " messages have to be.", "Write which one they use:\n\n" + key(MESSAGES) + "=local");
+            throw new WrongSetupException("Messages require a fence that takes part in the database transaction, and"
+                    + " the " + fence.kind() + " fence does not.",
+                    "Select a fence for messages:\n\n"
+                            + key(MESSAGES) + "=local");
         }
         all.putIfAbsent(shared, fence);
         ofBranches.put(MESSAGES, fence);
@@ -128,10 +131,12 @@ final class ParticipantFences {
             throw e;
         } catch (Exception e) {
             if (e instanceof IllegalStateException && fence.kind().equals(XA)) {
-                throw new WrongSetupException("The database of branch " + branch + " cannot hold what it writes.",
+                throw new WrongSetupException("The database of branch " + branch + " is not ready for XA"
+                        + " transactions.",
                         String.valueOf(e.getMessage()));
             }
-            LOG.warn("The fence of branch {} cannot be reached. Its calls wait until it can", branch, e);
+            LOG.warn("The fence of branch {} is unreachable. Calls to the branch wait until it is available", branch,
+                    e);
             return false;
         }
     }
@@ -179,7 +184,7 @@ final class ParticipantFences {
         try {
             clean.call();
         } catch (Exception e) {
-            LOG.warn("Finished rows of the fence {} could not be deleted. The next attempt is in an hour",
+            LOG.warn("Could not delete the finished rows of fence {}. Retrying in one hour",
                     fence.kind(), e);
         }
     }
@@ -207,7 +212,7 @@ final class ParticipantFences {
         }
         if (own.length > 1) {
             throw new WrongSetupException("There are several beans of type Fence: " + String.join(", ", own) + ".",
-                    "Write which one is for branch " + branch + ":\n\n" + key + "=" + own[0]);
+                    "Select the fence for branch " + branch + ":\n\n" + key + "=" + own[0]);
         }
         if (isXa) {
             return known.computeIfAbsent(XA, name -> named(key, name));
@@ -250,7 +255,7 @@ final class ParticipantFences {
                 return fence;
             }
         }
-        throw new WrongSetupException(key + "=redis needs the module holdfast-redis.",
+        throw new WrongSetupException(key + "=redis requires the holdfast-redis module.",
                 "Add the dependency io.holdfast:holdfast-redis.");
     }
 
@@ -262,11 +267,11 @@ final class ParticipantFences {
             return beans.getBean(names.get(0), DataSource.class);
         }
         if (names.isEmpty()) {
-            throw new WrongSetupException("A participant needs a fence, and there is no " + DATA_SOURCE
-                    + " for its table.",
-                    "Add a database, for example with spring-boot-starter-jdbc, or holdfast-redis"
-                            + " where there is Redis alone. If the participant itself remembers what it has"
-                            + " done, write:\n\n" + key + "=none");
+            throw new WrongSetupException("A participant requires a fence, but there is no " + DATA_SOURCE
+                    + " for the fence table.",
+                    "Add a database, for example with spring-boot-starter-jdbc, or add holdfast-redis if the"
+                            + " application uses only Redis. If the participant handles duplicate and out-of-order"
+                            + " calls itself, set:\n\n" + key + "=none");
         }
         DataSource primary = beans.getBeanProvider(DataSource.class).getIfUnique();
         if (primary instanceof RoutingDataSource) {
@@ -275,8 +280,8 @@ final class ParticipantFences {
         String suggested = names.stream().filter(name -> beans.getBean(name).equals(primary)).findFirst()
                 .orElse(names.get(0));
         throw new WrongSetupException("There are several databases: " + String.join(", ", names)
-                + ". The table of the fence belongs to the one that the participants write to.", """
-                        Name it in a class with @Configuration:
+                + ". The fence table must be in the one that the participants write to.", """
+                        Select the database in a @Configuration class:
 
                             @Bean
                             Fence fence(@Qualifier("%s") DataSource db) {
@@ -288,7 +293,7 @@ final class ParticipantFences {
         return FenceSettings.defaults()
                 .withTable(settings.get("holdfast.fence.table", FenceSettings.defaults().table()))
                 .withCreate(create(settings.get("holdfast.fence.create", "embedded")))
-                .withKeep(ClientRuntime.span(HoldfastSettings.FENCE_KEEP,
+                .withKeep(Durations.parse(HoldfastSettings.FENCE_KEEP,
                         settings.get(HoldfastSettings.FENCE_KEEP, "30d")));
     }
 

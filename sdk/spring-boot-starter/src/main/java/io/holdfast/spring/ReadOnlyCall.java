@@ -26,8 +26,8 @@ final class ReadOnlyCall {
         EntityEntry entry = entities.contains(entity) ? session.getPersistenceContextInternal().getEntry(entity) : null;
         if (entry != null && EntityState.isLoaded(entry) && EntityState.isChanged(entity, entry, session)) {
             throw new IllegalStateException("a readOnly method has changed " + entry.getEntityName() + " "
-                    + entry.getId() + ", which the transaction of the operation would save. Change a copy, or remove"
-                    + " readOnly if the change is to be saved");
+                    + entry.getId() + ", which the operation's transaction would save. Change a copy, or remove"
+                    + " readOnly if the change should be saved");
         }
     }
 }

@@ -31,7 +31,7 @@ final class ReadinessGate implements Watcher {
         client.watch(this);
         CompletableFuture.delayedExecutor(MAX_DELAY.toSeconds(), TimeUnit.SECONDS).execute(() -> {
             if (isWaiting) {
-                LOG.warn("The application is not ready after {} s. Its participants take calls now",
+                LOG.warn("The application is not ready after {} s. Its participants start accepting calls anyway",
                         MAX_DELAY.toSeconds());
                 open();
             }

@@ -1,6 +1,6 @@
 package io.holdfast.spring;
 
-import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.api.internal.Durations;
 import io.holdfast.redis.RedisFence;
 import io.lettuce.core.AbstractRedisClient;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ public class RedisFenceAutoConfiguration {
         String log = settings.get("holdfast.redis.log");
         String keep = settings.get(HoldfastSettings.FENCE_KEEP);
         return new RedisFence(own == null ? clientOfSpring(beans) : own, log.isEmpty() ? null : Path.of(log),
-                keep.isEmpty() ? RedisFence.KEEP : ClientRuntime.span(HoldfastSettings.FENCE_KEEP, keep));
+                keep.isEmpty() ? RedisFence.KEEP : Durations.parse(HoldfastSettings.FENCE_KEEP, keep));
     }
 
     private static AbstractRedisClient clientOfSpring(ConfigurableListableBeanFactory beans) {
@@ -43,9 +43,8 @@ public class RedisFenceAutoConfiguration {
                 return SpringDataRedis.clientOf(factory);
             }
         }
-        throw new WrongSetupException("The fence in Redis has no client.",
-                "Add spring-boot-starter-data-redis, or write"
-                        + " one bean of type RedisClient or RedisClusterClient.");
+        throw new WrongSetupException("The Redis fence requires a Redis client.",
+                "Add spring-boot-starter-data-redis, or declare one bean of type RedisClient or RedisClusterClient.");
     }
 
     /** The one bean of a type, which then ends after the fence; null if there is none. */
@@ -59,8 +58,8 @@ public class RedisFenceAutoConfiguration {
             beans.registerDependentBean(found.getBeanName(), ParticipantFences.REDIS);
             return found.getBeanInstance();
         } catch (NoUniqueBeanDefinitionException e) {
-            throw new WrongSetupException("The fence in Redis finds several connections: " + String.join(", ", names)
-                    + ".", "Put @Primary on the one whose Redis keeps the holds.");
+            throw new WrongSetupException("The Redis fence found several connections: " + String.join(", ", names)
+                    + ".", "Add @Primary to the connection whose Redis stores the reservations.");
         }
     }
 
@@ -71,7 +70,7 @@ public class RedisFenceAutoConfiguration {
             // The client of such a factory has no address.
             if (new DirectFieldAccessor(factory)
                     .getPropertyValue("configuration") instanceof RedisStaticMasterReplicaConfiguration) {
-                throw new WrongSetupException("The fence in Redis does not support a static list of primary and"
+                throw new WrongSetupException("The Redis fence does not support a static list of primary and"
                         + " replicas (spring.data.redis.masterreplica.nodes).",
                         "Use Sentinel or Cluster, or declare a bean of type RedisClient for the primary.");
             }

@@ -103,7 +103,8 @@ final class ReleasedLockCheck {
         if (DeclarationChecks.isOn(definition.beans(), CODE)
                 && inside.stream().anyMatch(link -> LockingAdvice.includes(link.advisor(), code))) {
             verify(definition, new IndependentCode(code, operation),
-                    operation.getName() + ", whose aspect has no @Order before the transaction,", code.from(operation));
+                    operation.getName() + ", whose aspect has no @Order that places it before the transaction,",
+                    code.from(operation));
         }
     }
 
@@ -121,8 +122,9 @@ final class ReleasedLockCheck {
             throw new WrongSetupException("[holdfast " + CODE + "] Branch " + definition.branch() + ": " + path
                     + " reads and writes under a monitor or lock. It is released before the fence commits, so"
                     + " concurrent calls would overwrite each other.",
-                    "Remove it, and use select ... for update, @Version or a single conditional update. A lock aspect with an @Order can also stand on the operation itself. If one of"
-                            + " them already protects the rows:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
+                    "Remove the lock, and use select ... for update, @Version or a single conditional update."
+                            + " Alternatively, apply a lock aspect with an @Order to the operation itself. If one of"
+                            + " these already protects the rows, set:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
         }
     }
 

@@ -61,8 +61,8 @@ final class ReplacedAttributes implements SessionEventListener {
             Type type = old.persister().getPropertyTypes()[old.index()];
             if (old.isReplaced() && !old.content().equals(AttributeContent.of(type, old.value(), session))) {
                 throw new OptimisticLockException("this code has changed " + old.persister().getEntityName() + "."
-                        + old.persister().getPropertyNames()[old.index()] + " through a reference from before " + cause
-                        + ", which has reloaded the entity. Read the attribute again after it");
+                        + old.persister().getPropertyNames()[old.index()] + " through a reference obtained before "
+                        + cause + " reloaded the entity. Read the attribute again after the reload");
             }
         }
     }

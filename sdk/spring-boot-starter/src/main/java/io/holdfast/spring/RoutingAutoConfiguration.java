@@ -25,7 +25,7 @@ public class RoutingAutoConfiguration {
     @Bean
     @ConditionalOnClass(name = ShardingHints.MANAGER)
     SmartInitializingSingleton holdfastShardingHints(ObjectProvider<Holdfast> client, HoldfastSettings settings) {
-        return () -> HoldfastAutoConfiguration.client(client).verify(new CallerState("the hint of ShardingSphere",
+        return () -> HoldfastAutoConfiguration.client(client).verify(new CallerState("the ShardingSphere hint",
                 new ShardingHints(), settings::verifiesThreadLocals));
     }
 
@@ -58,7 +58,7 @@ public class RoutingAutoConfiguration {
                 Supplier<String> state = MyBatisPlusState.of(beans);
                 if (state != null) {
                     HoldfastAutoConfiguration.client(client).verify(new CallerState(
-                            "the tenant or table name of MyBatis-Plus", state, settings::verifiesThreadLocals));
+                            "the MyBatis-Plus tenant or table name", state, settings::verifiesThreadLocals));
                 }
             };
         }

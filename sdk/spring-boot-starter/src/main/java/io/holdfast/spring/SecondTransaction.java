@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** Whether an operation may begin a writing transaction beside that of its fence. */
 enum SecondTransaction {
     ALLOWED(null),
-    REFUSED_IN_OPERATION("name the fence in holdfast.branches.NAME.fence"),
+    REFUSED_IN_OPERATION("set holdfast.branches.NAME.fence explicitly"),
     REFUSED_IN_STEP("set " + DeclarationChecks.SETTING + "=" + SecondTransaction.CHECK);
 
     /** A workflow always names its fence, so it accepts them by switching off this check. */
@@ -21,9 +21,9 @@ enum SecondTransaction {
     /** @throws IllegalStateException unless it may */
     void requireAllowed() {
         if (optOut != null) {
-            throw new IllegalStateException("branch " + TransactionContext.current().branch() + " begins a second"
-                    + " writing transaction, which would remain when the operation fails. Use the propagation"
-                    + " REQUIRED, or " + optOut + " if these writes may remain");
+            throw new IllegalStateException("branch " + TransactionContext.current().branch()
+                    + " begins a second read-write transaction, whose writes would remain if the operation fails."
+                    + " Use propagation REQUIRED, or " + optOut + " if these writes may remain");
         }
     }
 }

@@ -36,9 +36,9 @@ final class SessionRollbacks implements Interceptor {
     }
 
     private static void refuse() {
-        throw new IllegalStateException("the method has continued after SqlSession.rollback(), which reverts"
-                + " nothing in a transaction of Spring. Let the exception propagate, or use the propagation NESTED"
-                + " without that call");
+        throw new IllegalStateException("the method continued after SqlSession.rollback(), which has no effect in a"
+                + " Spring-managed transaction. Let the exception propagate, or use propagation NESTED instead of"
+                + " that call");
     }
 
     /** A library, such as the batch helper of MyBatis-Plus, rethrows the failure. */

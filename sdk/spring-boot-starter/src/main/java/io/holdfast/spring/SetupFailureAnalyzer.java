@@ -20,8 +20,8 @@ final class SetupFailureAnalyzer implements FailureAnalyzer {
                 return new FailureAnalysis(wrong.problem(), wrong.action(), wrong);
             }
             if (cause instanceof MissingFenceTableException missing) {
-                return new FailureAnalysis("The table " + missing.table() + " is missing. Participants remember there"
-                        + " what they have done.",
+                return new FailureAnalysis("The table " + missing.table() + " is missing. Participants record their"
+                        + " completed operations in it.",
                         missing.isSharded()
                                 ? "Create it directly on one shard, and list it in ShardingSphere's rule !SINGLE:\n\n"
                                         + missing.createSql()

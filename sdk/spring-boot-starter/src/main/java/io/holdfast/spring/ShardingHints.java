@@ -20,7 +20,7 @@ final class ShardingHints implements Supplier<String> {
     ShardingHints() {
         Field field = Objects.requireNonNull(ReflectionUtils.findField(
                 ClassUtils.resolveClassName(MANAGER, ShardingHints.class.getClassLoader()), "HINT_MANAGER_HOLDER"),
-                "this version of ShardingSphere does not show its hints");
+                "this version of ShardingSphere does not expose its hints");
         ReflectionUtils.makeAccessible(field);
         holder = (ThreadLocal<?>) Objects.requireNonNull(ReflectionUtils.getField(field, null));
     }

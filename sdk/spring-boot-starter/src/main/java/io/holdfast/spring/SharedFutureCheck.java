@@ -35,9 +35,8 @@ final class SharedFutureCheck {
                         + " reserves in " + callee.name() + ", and may share a future with other callers through "
                         + source.get() + ". That stage would run in the transaction of the caller that has created the"
                         + " future.",
-                        "Call join() on the future, and reserve after it. If the stage belongs to a future of its own,"
-                                + " switch the check off:\n\n" + DeclarationChecks.SETTING + "="
-                                + AwaitedTaskCheck.CODE);
+                        "Call join() on the future before reserving. If the future is not shared, disable the"
+                                + " check:\n\n" + DeclarationChecks.SETTING + "=" + AwaitedTaskCheck.CODE);
             }
         }
     }

@@ -21,9 +21,9 @@ final class SilentRollbacks {
 
     private static void requireNone(Set<String> rolledBack) {
         if (!rolledBack.isEmpty()) {
-            throw new IllegalStateException("[holdfast " + CODE + "] the operation has continued, but a transaction of"
-                    + " it was marked rollback-only " + rolledBack + ". Throw an exception instead. If the operation"
-                    + " handles that rollback, set " + DeclarationChecks.SETTING + "=" + CODE);
+            throw new IllegalStateException("[holdfast " + CODE + "] the operation continued, but one of its"
+                    + " transactions was marked rollback-only " + rolledBack + ". Throw an exception instead. If the"
+                    + " operation handles that rollback, set " + DeclarationChecks.SETTING + "=" + CODE);
         }
     }
 

@@ -46,12 +46,13 @@ final class SpringCommits implements Commits {
         // After the completion, an earlier callback that has joined the transaction has cleared this flag.
         if (!TransactionSynchronizationManager.isActualTransactionActive()
                 && !(progress == TransactionProgress.COMPLETED && isBoundByManager())) {
-            throw new IllegalStateException("no database transaction is open, so nothing could decide whether to send."
-                    + " Write @Transactional on the method that sends, and call it from another bean. It must not suspend"
-                    + (DynamicTransactions.isOpen() ? ". @DSTransactional does not count" : ""));
+            throw new IllegalStateException("no database transaction is open, and a message is sent only when one"
+                    + " commits. Add @Transactional to the sending method, and call it from another bean. It must"
+                    + " not be a suspending function"
+                    + (DynamicTransactions.isOpen() ? ". @DSTransactional is not supported" : ""));
         }
         if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
-            throw new IllegalStateException("a transaction that only reads sends nothing. Remove readOnly = true");
+            throw new IllegalStateException("a read-only transaction cannot send a message. Remove readOnly = true");
         }
         if (!isBoundByManager() && !isEnlisted()) {
             throw otherDatabase();
@@ -73,7 +74,7 @@ final class SpringCommits implements Commits {
     }
 
     private static IllegalStateException notTaken(SQLException cause) {
-        return new IllegalStateException("the database does not take the message: " + cause.getMessage()
+        return new IllegalStateException("cannot record the message in the database: " + cause.getMessage()
                 + (AbortedTransactions.isConsequence(cause)
                         ? ". Let the exception of the earlier statement propagate"
                         : ""),
@@ -174,7 +175,7 @@ final class SpringCommits implements Commits {
     private static IllegalStateException otherDatabase() {
         return new IllegalStateException("the database transaction "
                 + Objects.requireNonNullElse(TransactionSynchronizationManager.getCurrentTransactionName(), "")
-                + " is not on the database of the fence, so a message cannot belong to it. Use the transaction manager"
+                + " is not on the fence's database, so a message cannot be part of it. Use the transaction manager"
                 + " of that database, or set holdfast.branches.messages.fence to a fence on the same DataSource");
     }
 
@@ -331,8 +332,8 @@ final class SpringCommits implements Commits {
                     message.submitIfCommitted(connection);
                 }
             } catch (SQLException | RuntimeException e) {
-                LOG.error("Message {} is not sent, because its transaction has failed. If a statement such as truncate"
-                        + " has committed the writes before it, send it again", message.gid(), e);
+                LOG.error("Message {} was not sent, because its transaction failed. If a statement such as TRUNCATE"
+                        + " implicitly committed the earlier writes, send the message again", message.gid(), e);
             } finally {
                 message.ended();
             }
@@ -386,8 +387,8 @@ final class SpringCommits implements Commits {
                     commit();
                 }
             } catch (SQLException | IllegalStateException e) {
-                LOG.error("Message {} was sent in a transaction callback, and its commit has failed. The coordinator"
-                        + " shows whether it is delivered", message.gid(), e);
+                LOG.error("Message {} was sent in a transaction callback, and its commit failed. Query the"
+                        + " coordinator to see whether it is delivered", message.gid(), e);
             } finally {
                 message.ended();
             }

@@ -164,8 +164,9 @@ final class SpringSurroundings implements Surroundings {
     @Override
     public void beforeIndependentWrites() {
         if (cachesRows() && StaleEntities.haveChanges(TransactionSynchronizationManager.getResourceMap().values())) {
-            throw new IllegalStateException("this request has changed entities, which a transaction in independently"
-                    + " would save although the rest may be cancelled. Change them in a branch, or inside that block");
+            throw new IllegalStateException("this request has changed entities, which a transaction inside"
+                    + " TransactionContext.independently would save even if the global transaction is cancelled."
+                    + " Change them in a branch, or inside that block");
         }
         afterBranches();
     }
@@ -181,8 +182,8 @@ final class SpringSurroundings implements Surroundings {
     @Override
     public void requireNoDatabaseTransaction(String what) {
         if (DynamicTransactions.isOpen()) {
-            throw new IllegalStateException(what + " while a transaction of @DSTransactional is open: that one would be"
-                    + " committed after the decision. Remove @DSTransactional there");
+            throw new IllegalStateException(what + " while a @DSTransactional transaction is open: it would commit"
+                    + " after the decision. Remove @DSTransactional from the calling method");
         }
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
             if (TransactionProgress.isBetweenTransactions()) {
@@ -191,11 +192,11 @@ final class SpringSurroundings implements Surroundings {
             }
             String name = TransactionSynchronizationManager.getCurrentTransactionName();
             throw new IllegalStateException(what + " while a database transaction is open"
-                    + (name == null ? "" : " (" + name + ")") + ": that one could still roll back after the decision."
+                    + (name == null ? "" : " (" + name + ")") + ": it could still roll back after the decision."
                     + (ClientRuntime.operation() == null
-                            ? " Remove @Transactional there, or give that method propagation = NOT_SUPPORTED"
-                            : " Send a message, or give the branch the fence intent. In a workflow, start() a Saga and"
-                                    + " ask for its outcome"));
+                            ? " Remove @Transactional from that method, or set propagation = NOT_SUPPORTED"
+                            : " Send a message, or use the intent fence for this branch. In a workflow, start() a"
+                                    + " Saga and query its outcome"));
         }
     }
 }

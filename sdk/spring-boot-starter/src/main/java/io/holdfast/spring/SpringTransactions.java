@@ -200,9 +200,10 @@ final class SpringTransactions implements Transactions {
             manager.commit(transaction);
         } catch (RuntimeException e) {
             if (e instanceof UnexpectedRollbackException && !isCommitted.get()) {
-                throw new UnexpectedRollbackException("the transaction of the operation, step or undo is rollback-only."
-                        + " It has called setRollbackOnly(), or caught the exception of a @Transactional method. Let an"
-                        + " exception propagate. Throw an OngoingException outside any TransactionTemplate",
+                throw new UnexpectedRollbackException("the transaction of the operation, step or undo is"
+                        + " rollback-only. The code called setRollbackOnly(), or caught an exception from a"
+                        + " @Transactional method. Let the exception propagate. Throw OngoingException outside any"
+                        + " TransactionTemplate",
                         e);
             }
             if (!isCommitted.get()) {

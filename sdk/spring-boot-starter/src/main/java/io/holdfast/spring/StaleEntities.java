@@ -102,8 +102,9 @@ final class StaleEntities {
                 // After the reload, because the request may still merge these entities.
                 manager.clear();
                 LOG.error(
-                        "A global transaction was cancelled while this request had unsaved entity changes. Its entities"
-                                + " are detached, as after a rollback: those changes and later ones need a save");
+                        "A global transaction was cancelled while this request had unsaved entity changes. Its"
+                                + " entities are detached, as after a rollback: save those and any later changes"
+                                + " explicitly");
             }
         } catch (RuntimeException e) {
             // The outcome is final, and has to reach the caller.

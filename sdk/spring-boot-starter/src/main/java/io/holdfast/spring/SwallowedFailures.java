@@ -31,7 +31,7 @@ final class SwallowedFailures implements Filter {
         chain.doFilter(request, response);
         if (request.getAttribute(HANDLED) instanceof Throwable failure && response instanceof HttpServletResponse http
                 && isUntouched(http) && isMistakenForDisconnect(failure)) {
-            LOG.error("A request has failed, because its transaction or database has lost a connection", failure);
+            LOG.error("A request failed, because it lost a connection that its transaction or database needs", failure);
             http.sendError(HttpServletResponse.SC_INTERNAL_SERVER_ERROR);
         }
     }

@@ -13,8 +13,10 @@ import org.slf4j.LoggerFactory;
 enum TableCheck {
     /** No rollback reverts them. */
     WITHOUT_TRANSACTIONS("P15", "engine in ('MyISAM', 'MRG_MyISAM', 'Aria', 'MEMORY', 'ARCHIVE', 'CSV')",
-            "The storage engine of the tables %s has no transactions, so the writes of a failed operation would remain in them.",
-            "Convert them with \"alter table ... engine = InnoDB\". If no branch writes them, or its writes may remain:"),
+            "The tables %s use a non-transactional storage engine, so the writes of a failed operation would not be"
+                    + " rolled back.",
+            "Convert them with \"alter table ... engine = InnoDB\". If no branch writes to them, or such writes may"
+                    + " remain, set:"),
     /** An online rebuild does not wait for a prepared transaction that has left its session, and omits its rows. */
     PARTITIONED_UNDER_XA("P19", "create_options like '%partitioned%' and version() like '%MariaDB%'",
             "The tables %s are partitioned. MariaDB loses the writes of prepared XA branches when it alters or optimizes such a table online.",

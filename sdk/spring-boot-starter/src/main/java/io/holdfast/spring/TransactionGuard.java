@@ -43,12 +43,12 @@ final class TransactionGuard implements BeanPostProcessor {
             StrayWrite stray = StrayWrite.ofCurrentThread();
             if (stray != null) {
                 throw stray.refusal(nameOf(transaction) + " writes " + stray.explanation()
-                        + ". If it only reads, write @Transactional(readOnly = true)");
+                        + ". If it only reads, use @Transactional(readOnly = true)");
             }
             if (RecordedSteps.isBetweenSteps()) {
                 throw RecordedSteps.refusal(nameOf(transaction)
-                        + " writes between the steps of a workflow: that would happen again in each run. Write it into"
-                        + " a step, or make it @Transactional(readOnly = true)");
+                        + " writes between the steps of a workflow, so each replay would repeat the write. Move it"
+                        + " into a step, or use @Transactional(readOnly = true)");
             }
             if (Library.JDBC.isPresent()) {
                 OtherDatabases.requireFenced(manager);

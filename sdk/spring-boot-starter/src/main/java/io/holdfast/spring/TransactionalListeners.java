@@ -79,10 +79,10 @@ final class TransactionalListeners implements BeanDefinitionRegistryPostProcesso
             if (adapter.getTransactionPhase() == TransactionPhase.BEFORE_COMMIT && ReturnedValues.isSuspending(method)
                     && beans != null && DeclarationChecks.isOn(beans, CODE)) {
                 throw new WrongSetupException("[holdfast " + CODE + "] the listener " + type.getSimpleName() + "."
-                        + method.getName() + " is a suspending function. Spring neither waits for it before the commit,"
-                        + " nor lets its exception prevent that.",
-                        "Remove suspend, and call suspending functions in it with runBlocking. If it listens to"
-                                + " reactive transactions, switch the check off:\n\n" + DeclarationChecks.SETTING + "="
+                        + method.getName() + " is a suspending function. Spring commits without waiting for it, even"
+                        + " if it throws an exception.",
+                        "Remove suspend, and wrap calls to suspending functions in runBlocking. If it listens to"
+                                + " reactive transactions, disable the check:\n\n" + DeclarationChecks.SETTING + "="
                                 + CODE);
             }
             return adapter;

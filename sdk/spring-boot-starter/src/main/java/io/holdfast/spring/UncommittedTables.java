@@ -97,10 +97,10 @@ final class UncommittedTables implements CallObserver, TransactionSynchronizatio
     }
 
     private static IllegalStateException refusalOf(String table) {
-        return new IllegalStateException("the operation reads " + table + " on another connection, which does not see"
-                + " what it has written there: its fence commits all calls at the end. Read on its thread, without"
-                + " REQUIRES_NEW or NOT_SUPPORTED, or before the write. If the earlier rows are meant, make the"
-                + " operation @Transactional, or read in TransactionContext.independently");
+        return new IllegalStateException("the operation reads " + table + " on another connection, which cannot see"
+                + " its uncommitted writes: the fence commits when the operation ends. Read on the operation's"
+                + " thread, without REQUIRES_NEW or NOT_SUPPORTED, or before the write. To read the previously"
+                + " committed rows, make the operation @Transactional, or use TransactionContext.independently");
     }
 
     @Override

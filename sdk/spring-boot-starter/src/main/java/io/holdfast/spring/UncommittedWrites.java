@@ -18,9 +18,9 @@ final class UncommittedWrites {
 
     private static void requireNone(AtomicBoolean hasLostAWrite) {
         if (hasLostAWrite.get()) {
-            throw new IllegalStateException("the operation has written without a transaction, and the pool has"
-                    + " auto-commit off, so nothing was committed. The fence of this branch opens no transaction: write"
-                    + " @Transactional on the operation");
+            throw new IllegalStateException("the operation wrote without a transaction, and the pool has auto-commit"
+                    + " off, so nothing was committed. The fence of this branch opens no transaction: add"
+                    + " @Transactional to the operation");
         }
     }
 

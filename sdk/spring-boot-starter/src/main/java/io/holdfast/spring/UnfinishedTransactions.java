@@ -38,7 +38,7 @@ final class UnfinishedTransactions {
     private void requireNone() {
         forgetCompleted();
         if (!open.isEmpty()) {
-            throw new IllegalStateException("the operation has begun a database transaction and has not completed it."
+            throw new IllegalStateException("the operation began a database transaction and did not complete it."
                     + " Call commit or rollback on every path after getTransaction, or use a TransactionTemplate");
         }
     }
@@ -49,7 +49,7 @@ final class UnfinishedTransactions {
             try {
                 transaction.manager().rollback(transaction.status());
             } catch (RuntimeException e) {
-                LOG.warn("The rollback of a transaction that an operation has left open has failed", e);
+                LOG.warn("Could not roll back a transaction that an operation left open", e);
             }
         }
     }

@@ -56,15 +56,14 @@ final class UnjoinedClientCheck {
         if (use.isPresent() && !new IndependentCode(code, method).has(UnjoinedClientCheck::sendsRequest)) {
             throw new WrongSetupException(
                     "[holdfast " + CODE + "] " + method.getDeclaringClass().getSimpleName() + "." + method.getName()
-                            + " sends a request with a client that does not carry the transaction ("
-                            + use.get().replace('#', '.')
-                            + "). The called service would keep its effect after a cancel.",
-                    "Make a client of Spring a bean, or build it from an injected builder; one that is static, replaced or"
-                            + " lazily created does not join by itself. Add interceptors instead of replacing them."
-                            + " With other clients, use"
-                            + " TransactionContext.current().send. If the effect is meant to remain, run it in"
-                            + " TransactionContext.independently, or switch the check off:\n\n"
-                            + DeclarationChecks.SETTING + "=" + CODE);
+                            + " sends a request with a client that does not propagate the transaction ("
+                            + use.get().replace('#', '.') + "). The changes in the called service would remain after"
+                            + " a cancellation.",
+                    "Declare the Spring HTTP client as a bean, or build it from an injected builder; static,"
+                            + " replaced and lazily created clients are not instrumented. Add interceptors instead"
+                            + " of replacing them. With other clients, use TransactionContext.current().send. If the"
+                            + " effect should remain, run the call in TransactionContext.independently, or disable"
+                            + " the check:\n\n" + DeclarationChecks.SETTING + "=" + CODE);
         }
     }
 

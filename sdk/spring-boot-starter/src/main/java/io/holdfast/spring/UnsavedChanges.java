@@ -52,8 +52,8 @@ final class UnsavedChanges implements SessionEventListener {
     public void end() {
         if (!isSaved) {
             LOG.error(
-                    "This request has changed entities and ends without saving them. A global transaction is no database"
-                            + " transaction: change them in a branch");
+                    "This request has changed entities and ends without saving them. A global transaction is not a"
+                            + " database transaction: change them in a branch");
         }
     }
 }

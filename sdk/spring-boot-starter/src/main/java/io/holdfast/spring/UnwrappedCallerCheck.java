@@ -34,10 +34,10 @@ final class UnwrappedCallerCheck {
     static void verify(Object bean, Set<Object> beans) {
         for (Object held : HeldObjects.of(bean, value -> !beans.contains(value) && !transactions(value).isEmpty())) {
             throw new WrongSetupException("[holdfast " + KotlinFunctionCheck.CODE + "] " + bean.getClass().getName()
-                    + " can call " + transactions(held).get(0)
-                    + " without the proxy of Spring, so no transaction would begin.",
-                    "Make its object a bean, and inject it. If it is meant so, switch the check off:\n\n"
-                            + DeclarationChecks.SETTING + "=" + KotlinFunctionCheck.CODE);
+                    + " can call " + transactions(held).get(0) + " without the Spring proxy, so no transaction would"
+                    + " begin.",
+                    "Declare the called object as a bean, and inject it. If this is intentional, disable the"
+                            + " check:\n\n" + DeclarationChecks.SETTING + "=" + KotlinFunctionCheck.CODE);
         }
     }
 

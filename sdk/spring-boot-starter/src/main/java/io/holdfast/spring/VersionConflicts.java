@@ -146,8 +146,8 @@ final class VersionConflicts implements TransactionSynchronization {
     private void requireComplete() {
         requireNoneLost();
         if (!unflushed.isEmpty()) {
-            throw new IllegalStateException("the method has queued a write in a batch executor of MyBatis that"
-                    + " nothing has flushed. Flush the session that it has opened, write in a @Transactional method, or use the"
+            throw new IllegalStateException("the method queued a write in a MyBatis batch executor that was never"
+                    + " flushed. Flush the session that it opened, write in a @Transactional method, or use the"
                     + " simple executor");
         }
     }
@@ -184,8 +184,8 @@ final class VersionConflicts implements TransactionSynchronization {
 
     private void requireNoneLost() {
         if (lacksCounts && owner != Owner.APPLICATION) {
-            throw new IllegalStateException("the driver reports no update counts for this batch, so a conflict of"
-                    + " @Version would be lost. Switch off useBulkStmts, or update the rows one by one");
+            throw new IllegalStateException("the driver reports no update counts for this batch, so a @Version"
+                    + " conflict would go undetected. Disable useBulkStmts, or update the rows one by one");
         }
         Stream<Target> lost = switch (owner) {
             case APPLICATION -> Stream.empty();
@@ -194,9 +194,9 @@ final class VersionConflicts implements TransactionSynchronization {
         };
         lost.findFirst().ifPresent(target -> {
             throw new OptimisticLockingFailureException("the update " + target.description()
-                    + " has found another @Version, or no row, and the method has continued without it. Let it fail, or examine the count,"
-                    + " and repeat the update in the same transaction, with an entity that is loaded again."
-                    + " A batch does not return its counts");
+                    + " found a different @Version or no row, and the method ignored the conflict. Throw an"
+                    + " exception, or check the update count, reload the entity and retry in the same transaction. A"
+                    + " batch does not return update counts");
         });
     }
 

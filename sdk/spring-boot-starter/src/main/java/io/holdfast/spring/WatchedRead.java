@@ -25,10 +25,9 @@ record WatchedRead(String name, QueryResult result, Function<List<String>, Set<F
         if (changed.isPresent()) {
             throw new IllegalStateException("[holdfast " + DecidingReads.CODE + "] " + changed.get()
                     + " has changed by the end of step \"" + steps.get(steps.size() - 1)
-                    + "\". The workflow has read it"
-                    + " between steps, and uses it there or in a later step, where a replay would have the new value."
-                    + " Read it in a step that returns it. If nothing depends on it, set " + DeclarationChecks.SETTING
-                    + "=" + DecidingReads.CODE);
+                    + "\". The workflow read it between steps and uses it there or in a later step, where a replay"
+                    + " would see the new value. Read it in a step that returns it. If nothing depends on it, set "
+                    + DeclarationChecks.SETTING + "=" + DecidingReads.CODE);
         }
     }
 

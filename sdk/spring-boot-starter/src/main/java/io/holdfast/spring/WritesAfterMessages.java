@@ -45,7 +45,7 @@ final class WritesAfterMessages {
                 connection.commit();
             }
         } catch (SQLException e) {
-            throw new IllegalStateException("a listener has sent a message, and its later writes have not committed",
+            throw new IllegalStateException("a listener sent a message, but its later writes were not committed",
                     e);
         }
     }

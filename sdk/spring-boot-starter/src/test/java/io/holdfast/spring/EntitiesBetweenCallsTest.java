@@ -297,7 +297,7 @@ class EntitiesBetweenCallsTest extends JpaApplication {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anEarlierEntityNeitherRestoresNorSkipsItsOldValues(boolean isSaved) {
-        check("whose row has changed", 0, calls -> {
+        check("has changed since an earlier call", 0, calls -> {
             Wallet wallet = calls.wallet();
             calls.wallets.credit();
             if (isSaved) {
@@ -340,7 +340,7 @@ class EntitiesBetweenCallsTest extends JpaApplication {
     @ParameterizedTest
     @ValueSource(strings = {"save", "change", "change of owner"})
     void itCannotBeWrittenAfterThat(String write) {
-        check("whose row has changed", 0, calls -> {
+        check("has changed since an earlier call", 0, calls -> {
             Card card = calls.wallets.cards().get(0);
             Wallet wallet = calls.wallet();
             calls.wallets.credit();
@@ -355,7 +355,7 @@ class EntitiesBetweenCallsTest extends JpaApplication {
 
     @Test
     void aChangeToAStaleValueFails() {
-        check("whose row has changed", 0, calls -> {
+        check("has changed since an earlier call", 0, calls -> {
             Wallet wallet = calls.wallet();
             calls.wallets.credit();
             wallet.balance.cents += 5;
@@ -498,7 +498,7 @@ class EntitiesBetweenCallsTest extends JpaApplication {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, whose row has changed", "false, was changed and not saved"})
+    @CsvSource({"true, has changed since an earlier call", "false, was changed and not saved"})
     void aDetachedOriginalCannotLoseAWrite(boolean isCopied, String response) {
         check(response, 0, calls -> {
             sql.update("insert into Coupon (id, cents, used) values (1, 30, 0)");
@@ -634,7 +634,7 @@ class EntitiesBetweenCallsTest extends JpaApplication {
 
     @Test
     void aStaleCollectionOfAChangedEntityFails() {
-        check("whose row has changed", 0, calls -> {
+        check("has changed since an earlier call", 0, calls -> {
             Wallet wallet = calls.wallet();
             assertThat(wallet.notes).isEmpty();
             sql.update("insert into Wallet_notes values (1, 'paid')");

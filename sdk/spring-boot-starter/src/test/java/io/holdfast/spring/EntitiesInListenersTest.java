@@ -60,7 +60,8 @@ class EntitiesInListenersTest extends JpaApplication {
                             listener.completeExceptionally(catchThrowable((savesFirst ? send : save)::run));
                         }
                     }));
-            assertThatThrownBy(() -> listener.getNow(null)).hasMessageContaining("never writes that entity");
+            assertThatThrownBy(() -> listener.getNow(null))
+                    .hasMessageContaining("changes an entity after its JPA transaction has ended");
         });
     }
 
@@ -91,7 +92,7 @@ class EntitiesInListenersTest extends JpaApplication {
                     }
                 });
             });
-            assertThat(refusals.get(0)).hasMessageContaining("never writes that entity");
+            assertThat(refusals.get(0)).hasMessageContaining("changes an entity after its JPA transaction has ended");
         });
     }
 
@@ -124,7 +125,7 @@ class EntitiesInListenersTest extends JpaApplication {
             context.getSourceApplicationContext().addApplicationListener(listener);
             transaction(context)
                     .executeWithoutResult(status -> context.publishEvent(entities(context).merge(new Voucher())));
-            assertThat(failures.get(0)).hasMessageContaining("never writes that entity");
+            assertThat(failures.get(0)).hasMessageContaining("changes an entity after its JPA transaction has ended");
         });
     }
 

@@ -432,13 +432,13 @@ class HoldfastAutoConfigurationTest {
     void coordinatorAndDatabaseRememberTheSame(@TempDir Path folder) {
         ApplicationContextRunner lasting = application.withUserConfiguration(HasADatabaseThatLasts.class)
                 .withPropertyValues("test.folder=" + folder);
-        lasting.run(context -> assertThat(problem(context, "")).contains("coordinator lives in memory")
+        lasting.run(context -> assertThat(problem(context, "")).contains("coordinator is in-memory")
                 .contains("holdfast.data=FOLDER"));
         lasting.run(context -> assertThat(problem(context, folder.toString())).isNull());
         ApplicationContextRunner forgetful = application.withUserConfiguration(RemembersByItself.class)
                 .withPropertyValues("holdfast.branches.stock.fence=none");
         forgetful.run(context -> assertThat(problem(context, "")).isNull());
-        forgetful.run(context -> assertThat(problem(context, folder.toString())).contains("db lives in memory"));
+        forgetful.run(context -> assertThat(problem(context, folder.toString())).contains("db is in-memory"));
     }
 
     private static @Nullable String problem(AssertableApplicationContext context, String data) {

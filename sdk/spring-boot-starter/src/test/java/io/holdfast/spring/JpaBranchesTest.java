@@ -151,7 +151,7 @@ class JpaBranchesTest extends JpaApplication {
     @Test
     void xaDoesNotStartWhenHibernateSelectsTheSchema() {
         withSchemas().withBean(Prepared.class, () -> number -> code.run()).run(context -> assertThat(context)
-                .getFailure().hasStackTraceContaining("cannot hold what it writes"));
+                .getFailure().hasStackTraceContaining("is not ready for XA transactions"));
     }
 
     @Test

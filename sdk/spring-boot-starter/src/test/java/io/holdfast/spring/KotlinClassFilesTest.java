@@ -131,7 +131,7 @@ class KotlinClassFilesTest {
     @Test
     void aTransactionOnATopLevelFunctionIsRefused() {
         assertThat(new KotlinFunctionCheck().mistakes(Controller.class)).singleElement().asString()
-                .contains("T03", "order belongs to no bean");
+                .contains("T03", "order is not a member of a bean");
     }
 
     @Test

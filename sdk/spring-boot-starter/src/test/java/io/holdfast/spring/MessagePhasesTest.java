@@ -396,7 +396,7 @@ class MessagePhasesTest {
                     new DataSourceTransactionManager(Databases.fresh())).executeWithoutResult(status -> {
                         new JdbcTemplate(pool).execute("select 1");
                         assertThatThrownBy(() -> context.getBean(Sender.class).send("tea"))
-                                .hasMessageContaining("is not on the database of the fence");
+                                .hasMessageContaining("is not on the fence's database");
                     }));
         }
     }

@@ -168,7 +168,7 @@ class MyBatisInListenersTest {
                         context.getBean(Messages.class).then(context.getBean(Banks.Payment.class)::pay, 30)::send)));
             };
             context.getBean(TransactionTemplate.class).executeWithoutResult(status -> context.publishEvent(event));
-            assertThat(refusal.getNow(null)).hasMessageContaining("another @Version");
+            assertThat(refusal.getNow(null)).hasMessageContaining("a different @Version");
         });
     }
 

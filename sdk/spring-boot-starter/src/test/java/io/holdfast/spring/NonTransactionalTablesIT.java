@@ -25,7 +25,7 @@ class NonTransactionalTablesIT {
             var application = Banks.on(database, Banks.Bank.class).withPropertyValues("holdfast.fence.create=always");
 
             application.run(context -> assertThat(context).getFailure()
-                    .hasStackTraceContaining("[holdfast P15] The storage engine of the tables [account]"));
+                    .hasStackTraceContaining("[holdfast P15] The tables [account]"));
             application.withPropertyValues("holdfast.checks=P15").run(context -> assertThat(context).hasNotFailed());
             db.execute("alter table account engine = InnoDB");
             application.run(context -> assertThat(context).hasNotFailed());

@@ -87,7 +87,7 @@ class ParticipantTransactionsTest {
 
             assertThatThrownBy(Banks.hold(context, Declares.ROLLS_BACK)::get).hasStackTraceContaining("rollback-only");
             assertThatThrownBy(Banks.hold(context, Declares.WRITES_SEPARATELY)::get)
-                    .hasStackTraceContaining("second writing transaction");
+                    .hasStackTraceContaining("second read-write transaction");
             assertThat(account(context)).isEqualTo(PAID);
         });
     }
@@ -223,7 +223,7 @@ class ParticipantTransactionsTest {
                         () -> new DataSourceTransactionManager(Banks.database()))
                 .run(context -> {
                     assertThatThrownBy(Banks.hold(context, 30)::get)
-                            .hasStackTraceContaining("manages another database");
+                            .hasStackTraceContaining("does not manage the fence's database");
                     assertThat(account(context)).isEqualTo(UNTOUCHED);
                 });
     }
@@ -278,8 +278,8 @@ class ParticipantTransactionsTest {
 
     @Test
     void writesThatWouldOutliveARollbackAreRefused() {
-        Map.of(CommitsSeparately.class, "hold has the propagation", KeepsFailures.class, "hold has noRollbackFor",
-                Audited.class, "Audit.log, which has the propagation")
+        Map.of(CommitsSeparately.class, "hold uses propagation", KeepsFailures.class, "hold has noRollbackFor",
+                Audited.class, "Audit.log, which uses propagation")
                 .forEach((participant, message) -> Banks.with(Audit.class, participant)
                         .run(context -> assertThat(context).getFailure().hasStackTraceContaining(message)));
         Banks.with(Audit.class, Audited.class).withPropertyValues("holdfast.branches.money.fence=local")
@@ -335,7 +335,7 @@ class ParticipantTransactionsTest {
             BranchRequest action = new BranchRequest("order", "payment.1", Operation.ACTION, "branch:payment",
                     BranchMethod.payload(30), Duration.ofSeconds(20));
             assertThat(Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("payment")).call(action))
-                    .asString().contains("second writing transaction", "P03");
+                    .asString().contains("second read-write transaction", "P03");
             assertThat(account(context)).isEqualTo(UNTOUCHED);
         });
         application.withPropertyValues("holdfast.checks=P03").run(context -> {

@@ -270,7 +270,7 @@ class RoutingTest extends TwoTenants {
                 .withBean(Shelf.class, () -> new Shelf(usual)).run(context -> {
                     Outcome<Void> outcome = context.getBean(Holdfast.class).tcc()
                             .and(context.getBean(Stock.class)::reserve, "tea").run();
-                    assertThatThrownBy(outcome::get).hasMessageContaining("the DataSource of the fence");
+                    assertThatThrownBy(outcome::get).hasMessageContaining("the fence's DataSource");
                     assertThat(entries(usual)).isEmpty();
                 });
     }

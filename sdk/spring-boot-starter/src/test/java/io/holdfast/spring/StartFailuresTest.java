@@ -124,7 +124,7 @@ class StartFailuresTest {
     void aBranchThatNoBeanDoesIsShownWithTheBean() {
         FailureAnalysis analysis = analysis(CallsWhatNobodyDoes.class);
         assertThat(analysis.getDescription()).startsWith("Parameter 0 of method orders in ")
-                .contains("needs branch stock (io.holdfast.spring.Stock), and no bean does it");
+                .contains("requires branch stock (io.holdfast.spring.Stock), but no bean implements it");
         assertThat(analysis.getAction()).contains("""
                     @Bean
                     Stock stock(Holdfast holdfast) {
@@ -180,7 +180,7 @@ class StartFailuresTest {
         for (Class<?> application : new Class<?>[]{InjectsTheClass.class, InjectsTheClassEarly.class}) {
             FailureAnalysis analysis = analysis(application);
             assertThat(analysis.getDescription())
-                    .contains("needs io.holdfast.spring.StartFailuresTest$Depot, which does branch stock");
+                    .contains("requires io.holdfast.spring.StartFailuresTest$Depot, which implements branch stock");
             assertThat(analysis.getAction()).isEqualTo("Inject the interface instead of Depot:\n\n    Stock stock");
         }
     }
@@ -206,7 +206,7 @@ class StartFailuresTest {
         for (Class<?> application : new Class<?>[]{ShopWithTwoParticipants.class, CallsOneOfTwoParticipants.class}) {
             FailureAnalysis analysis = analysis(application);
             assertThat(analysis.getDescription()).contains("ranch stock").contains("warehouse").contains("depot");
-            assertThat(analysis.getAction()).contains("A branch has one participant");
+            assertThat(analysis.getAction()).contains("A branch can have only one participant");
         }
     }
 
@@ -228,8 +228,9 @@ class StartFailuresTest {
     void aMistakeInAContractIsShownAsByTheCompiler() {
         FailureAnalysis analysis = analysis(HasAnUnfinishedContract.class);
         assertThat(analysis.getDescription())
-                .startsWith("[holdfast C04] Flight: nothing makes the hold of book final. Add: @Confirm");
-        assertThat(analysis.getAction()).isEqualTo("Add: @Confirm void confirm(int held);");
+                .startsWith(
+                        "[holdfast C04] Flight has no method that confirms the reservation made by book. Add: @Confirm");
+        assertThat(analysis.getAction()).isEqualTo("Add: @Confirm void confirm(int reservation);");
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -243,8 +244,8 @@ class StartFailuresTest {
         try {
             String address = "http://127.0.0.1:" + old.getPort();
             FailureAnalysis analysis = analysis(OnlyCalls.class, "holdfast.server=" + address);
-            assertThat(analysis.getDescription()).contains(address).contains("older than the client");
-            assertThat(analysis.getAction()).contains("Update the coordinator first");
+            assertThat(analysis.getDescription()).contains(address).contains("older than this application's client");
+            assertThat(analysis.getAction()).contains("Upgrade the coordinator first");
         } finally {
             old.shutdownNow();
         }
@@ -273,8 +274,9 @@ class StartFailuresTest {
     void whatTheCompilerDidNotCheckIsCheckedAtTheStart() {
         FailureAnalysis analysis = analysis(HasMistakes.class);
         assertThat(analysis.getDescription())
-                .contains("[holdfast T05] pay is also @Transactional: what it writes would stay")
-                .contains("[holdfast T09] deadline \"30\" has no unit. Use an integer and a unit, such as 500ms, 3s, 5min, 1h or 1d");
+                .contains("[holdfast T05] pay is also @Transactional, so its writes would remain")
+                .contains(
+                        "[holdfast T09] deadline \"30\" has no unit. Use an integer and a unit, such as 500ms, 3s, 5min, 1h or 1d");
         assertThat(analysis.getAction()).contains("\nholdfast.checks=T0");
         assertThat(analysis(HasMistakes.class, "holdfast.checks=T05").getDescription()).doesNotContain("T05");
         start(HasMistakes.class, "holdfast.checks=T05,T09").close();

@@ -123,7 +123,7 @@ class UnfinishedTransactionsTest {
     @Test
     void anOperationThatDoesNotCommitFails() {
         Banks.with(ForgetsToCommit.class).withPropertyValues("holdfast.branches.payment.fence=intent").run(context -> {
-            assertThat(Banks.deliverPayment(context, 30)).asString().contains("has not completed it");
+            assertThat(Banks.deliverPayment(context, 30)).asString().contains("did not complete it");
             assertThat(TransactionSynchronizationManager.isActualTransactionActive()).isFalse();
             assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
         });

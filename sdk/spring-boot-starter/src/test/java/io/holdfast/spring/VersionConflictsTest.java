@@ -213,15 +213,16 @@ class VersionConflictsTest {
             for (int way : List.of(6, 7, QUERIES, OPENS_A_CURSOR, COPIES_FOR_A_WRAPPER, AUDITS_A_WRAPPER, SAVES_TWICE,
                     IN_A_LISTENER, IGNORES_A_HELPER,
                     RETRIES_WITHOUT_LOADING, RETRIES_WITH_A_COPY)) {
-                assertThatThrownBy(Banks.hold(context, way)::get).hasStackTraceContaining("another @Version");
+                assertThatThrownBy(Banks.hold(context, way)::get).hasStackTraceContaining("a different @Version");
             }
-            assertThatThrownBy(Banks.hold(context, NEVER_FLUSHES)::get).hasStackTraceContaining("nothing has flushed");
+            assertThatThrownBy(Banks.hold(context, NEVER_FLUSHES)::get).hasStackTraceContaining("was never flushed");
             assertThatThrownBy(Banks.hold(context, ROLLS_BACK)::get).hasStackTraceContaining("SqlSession.rollback()");
-            assertThatThrownBy(Banks.hold(context, BY_A_WRAPPER)::get).hasStackTraceContaining("another @Version");
-            assertThatThrownBy(Banks.hold(context, WITHOUT_AN_ENTITY)::get).hasStackTraceContaining("another @Version");
+            assertThatThrownBy(Banks.hold(context, BY_A_WRAPPER)::get).hasStackTraceContaining("a different @Version");
+            assertThatThrownBy(Banks.hold(context, WITHOUT_AN_ENTITY)::get)
+                    .hasStackTraceContaining("a different @Version");
             if (executor == ExecutorType.SIMPLE) {
                 assertThatThrownBy(Banks.hold(context, REPEATS_A_WRAPPER)::get)
-                        .hasStackTraceContaining("another @Version");
+                        .hasStackTraceContaining("a different @Version");
                 Banks.hold(context, TESTS_A_WRAPPER).get();
                 Banks.hold(context, RETRIES).get();
                 assertThat(db.queryForObject("select held from purse", Integer.class)).isEqualTo(30);
@@ -235,7 +236,7 @@ class VersionConflictsTest {
             Runnable sender = () -> assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
                 save(purses, new Purse(1));
                 messages.then(context.getBean(Banks.Payment.class)::pay, 30).send();
-            })).hasStackTraceContaining("another @Version");
+            })).hasStackTraceContaining("a different @Version");
             sender.run();
             if (executor == ExecutorType.SIMPLE) {
                 transaction.executeWithoutResult(status -> {
@@ -247,7 +248,7 @@ class VersionConflictsTest {
             if (executor == ExecutorType.SIMPLE) {
                 Purse retried = new Purse(
                         Objects.requireNonNull(db.queryForObject("select version - 1 from purse", Integer.class)));
-                for (String failure : List.of("conflict", "another @Version", "conflict")) {
+                for (String failure : List.of("conflict", "a different @Version", "conflict")) {
                     assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
                         if (purses.updateById(retried) == 0) {
                             throw new IllegalStateException("conflict");
@@ -260,7 +261,7 @@ class VersionConflictsTest {
             assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
                 Integer unused = purses.updateById(argument);
                 messages.then(context.getBean(Banks.Payment.class)::pay, 30).send();
-            })).hasStackTraceContaining("another @Version");
+            })).hasStackTraceContaining("a different @Version");
             assertThat(argument.version).as("for a retry with the same entity").isEqualTo(1);
             assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
                 Purse stale = new Purse(
@@ -271,7 +272,7 @@ class VersionConflictsTest {
                     }
                 }
                 messages.then(context.getBean(Banks.Payment.class)::pay, 30).send();
-            })).hasStackTraceContaining("another @Version");
+            })).hasStackTraceContaining("a different @Version");
             transaction.executeWithoutResult(status -> TransactionSynchronizationManager
                     .registerSynchronization(new TransactionSynchronization() {
                         @Override
@@ -281,9 +282,10 @@ class VersionConflictsTest {
                     }));
         });
         application.withPropertyValues("holdfast.branches.money.fence=intent").run(context -> {
-            assertThatThrownBy(Banks.hold(context, LOGS_THE_COUNT)::get).hasStackTraceContaining("another @Version");
-            assertThatThrownBy(Banks.hold(context, WAITS)::get).hasStackTraceContaining("another @Version");
-            assertThatThrownBy(Banks.hold(context, NEVER_FLUSHES)::get).hasStackTraceContaining("nothing has flushed");
+            assertThatThrownBy(Banks.hold(context, LOGS_THE_COUNT)::get)
+                    .hasStackTraceContaining("a different @Version");
+            assertThatThrownBy(Banks.hold(context, WAITS)::get).hasStackTraceContaining("a different @Version");
+            assertThatThrownBy(Banks.hold(context, NEVER_FLUSHES)::get).hasStackTraceContaining("was never flushed");
         });
     }
 }

@@ -270,7 +270,7 @@ class XaTest {
     void aDatabaseThatPreparesNothingEndsTheStart() {
         application().withUserConfiguration(Participants.class).withBean(Unprepared.class)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining(
-                        "The database of branch account cannot hold what it writes. Set max_prepared_transactions"));
+                        "The database of branch account is not ready for XA transactions. Set max_prepared_transactions"));
     }
 
     @Test

@@ -90,16 +90,16 @@ class BeanCheckTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            held = held         | held = held - 1, free = free + 1 | R1  A Confirm makes the hold of its Try final
-            held = held - 1     | held = held - 1, free = free + 2 | R2  A Cancel gives back all that its Try has taken
-            held = held - 1     | held = held - 1                  | R2  A Cancel gives back all that its Try has taken
-            held = 0            | held = held - 1, free = free + 1 | R11 Branches and transactions do not touch each other
-            held = held - 1     | free = free + held, held = 0     | R11 Branches and transactions do not touch each other
+            held = held         | held = held - 1, free = free + 1 | R1  Confirm commits the reservation made by Try
+            held = held - 1     | held = held - 1, free = free + 2 | R2  Cancel restores exactly what Try took
+            held = held - 1     | held = held - 1                  | R2  Cancel restores exactly what Try took
+            held = 0            | held = held - 1, free = free + 1 | R11 Branches and transactions are independent of each other
+            held = held - 1     | free = free + held, held = 0     | R11 Branches and transactions are independent of each other
             """)
     void theFenceDoesNotHideAMistakeBehindIt(String sell, String release, String rule, Holdfast holdfast,
             TestCoordinator coordinator) {
         assertThatThrownBy(() -> checkShelf(holdfast, coordinator, sell, release)).isInstanceOf(AssertionError.class)
-                .hasMessageStartingWith("stock: 1 of 12 rules broken\n" + rule + "\n");
+                .hasMessageStartingWith("stock: 1 of 12 rules violated\n" + rule + "\n");
     }
 
     /** The model participant as a bean with marks of its own. */
@@ -159,7 +159,7 @@ class BeanCheckTest {
 
         assertThatThrownBy(() -> coordinator.check(stock::reserve, "tea").watching(marked.warehouse::amounts).run())
                 .isInstanceOf(AssertionError.class)
-                .hasMessageStartingWith("stock: 1 of 12 rules broken\n" + mistake.rule() + " ");
+                .hasMessageStartingWith("stock: 1 of 12 rules violated\n" + mistake.rule() + " ");
     }
 
     @Branch("account")
@@ -218,7 +218,7 @@ class BeanCheckTest {
         assertThatThrownBy(() -> coordinator.check(money::charge, 450L)
                 .watching(() -> Map.of("balance", amounts[0], "held", amounts[1])).run())
                 .as("this fence does not undo what a method does before it fails")
-                .hasMessageStartingWith("money: 1 of 12 rules broken\nR10 ");
+                .hasMessageStartingWith("money: 1 of 12 rules violated\nR10 ");
     }
 
     @Test
@@ -230,6 +230,6 @@ class BeanCheckTest {
         assertThatThrownBy(() -> coordinator.check(offered::sell, "tea")).hasMessageContaining("Try or Action");
         assertThatThrownBy(() -> coordinator.check(offered::reserve, "tea").run()).hasMessageContaining(".watching(");
         assertThatThrownBy(() -> coordinator.check(offered::reserve, "tea").watching(() -> 1).run())
-                .isInstanceOf(IllegalStateException.class).hasMessageContaining("no call moves any");
+                .isInstanceOf(IllegalStateException.class).hasMessageContaining("no call changes any");
     }
 }

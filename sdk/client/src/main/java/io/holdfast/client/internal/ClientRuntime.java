@@ -143,11 +143,6 @@ public final class ClientRuntime implements Holdfast {
         return Proxy.isProxyClass(branch.getClass()) && Proxy.getInvocationHandler(branch) instanceof StandIn;
     }
 
-    /** A time as it is written in marks and settings, for example {@code 3s}. */
-    public static Duration span(String name, String text) {
-        return Spans.parse(name, text);
-    }
-
     /** What the branch on this thread does; null where none runs. */
     public static @Nullable Operation operation() {
         return Scope.current() instanceof BranchScope branch ? branch.operation() : null;

@@ -1,5 +1,6 @@
 package io.holdfast.client.internal;
 
+import io.holdfast.api.internal.Durations;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -39,8 +40,8 @@ public record ClientSettings(String server, Duration deadline, Duration waiting,
         }
         String token = settings.getOrDefault("holdfast.token", "").strip();
         return new ClientSettings(settings.getOrDefault("holdfast.server", DEFAULT_SERVER).strip(),
-                Spans.parse("holdfast.deadline", settings.getOrDefault("holdfast.deadline", "30s")),
-                Spans.parse("holdfast.wait", settings.getOrDefault("holdfast.wait", "1s")),
+                Durations.parse("holdfast.deadline", settings.getOrDefault("holdfast.deadline", "30s")),
+                Durations.parse("holdfast.wait", settings.getOrDefault("holdfast.wait", "1s")),
                 token.isEmpty() ? null : token, urls(settings),
                 settings.getOrDefault("holdfast.name", "application").strip());
     }

@@ -1,22 +1,13 @@
 package io.holdfast.client.internal;
 
-import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
-import io.holdfast.api.Cancel;
-import io.holdfast.api.Compensate;
-import io.holdfast.api.Confirm;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
+import io.holdfast.api.internal.Durations;
 import io.holdfast.client.internal.payload.Payloads;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record Contract(Class<?> type, String name, Duration timeout, Map<Operation, Method> operations) {
 
-    private static final Map<Class<? extends Annotation>, Operation> MARKS = Map.of(Try.class, Operation.TRY,
-            Confirm.class, Operation.CONFIRM, Cancel.class, Operation.CANCEL, Action.class, Operation.ACTION,
-            Compensate.class, Operation.COMPENSATE);
     /** The interfaces that are looked at once. Contracts are few and live as long as the application. */
     private static final ClassValue<Contract> KNOWN = new ClassValue<>() {
         @Override
@@ -55,33 +43,8 @@ public record Contract(Class<?> type, String name, Duration timeout, Map<Operati
         if (mark == null) {
             throw new IllegalArgumentException(type.getSimpleName() + " has no @Branch");
         }
-        Map<Operation, Method> operations = new EnumMap<>(Operation.class);
-        List<Method> methods = Arrays.stream(type.getMethods())
-                .filter(method -> Modifier.isAbstract(method.getModifiers()))
-                .sorted(Comparator.comparing(Method::getName)).toList();
-        ContractRules rules = new ContractRules(type, mark);
-        for (Method method : methods) {
-            Operation operation = operationOf(method);
-            rules.marked(method, operation);
-            if (operation != null) {
-                // The interface need not be public.
-                method.trySetAccessible();
-                rules.single(operation, operations.put(operation, method));
-            }
-        }
-        Arrays.stream(type.getMethods()).filter(method -> method.isDefault() && operationOf(method) != null
-                && !operations.containsKey(operationOf(method))).forEach(rules::refuseBody);
-        rules.check(operations);
-        return new Contract(type, mark.value(), Spans.parse("timeout", mark.timeout()), Map.copyOf(operations));
-    }
-
-    private static @Nullable Operation operationOf(Method method) {
-        for (Map.Entry<Class<? extends Annotation>, Operation> mark : MARKS.entrySet()) {
-            if (method.isAnnotationPresent(mark.getKey())) {
-                return mark.getValue();
-            }
-        }
-        return null;
+        Map<Operation, Method> operations = ReflectedBranch.operations(type, mark);
+        return new Contract(type, mark.value(), Durations.parse("timeout", mark.timeout()), operations);
     }
 
     /** Whether it is a branch of a Saga. */

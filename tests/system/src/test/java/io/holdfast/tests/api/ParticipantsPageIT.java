@@ -85,7 +85,7 @@ class ParticipantsPageIT {
         serve(Files.readString(ROOT.resolve(SERVICE)));
 
         assertThat(run("check")).as("%s", shell.said("check")).isZero();
-        assertThat(shell.said("check")).startsWith("stock: all 12 rules kept in ");
+        assertThat(shell.said("check")).startsWith("stock: all 12 rules passed in ");
         assertThat(run("restart")).as("%s", shell.said("restart")).isZero();
     }
 
@@ -97,6 +97,6 @@ class ParticipantsPageIT {
         serve(service.replace(kept, "drop table if exists fence; create table fence"));
 
         assertThat(run("restart")).as("%s", shell.said("restart")).isEqualTo(1);
-        assertThat(shell.said("restart")).startsWith("stock: 1 of 10 rules broken\nR10 ");
+        assertThat(shell.said("restart")).startsWith("stock: 1 of 10 rules violated\nR10 ");
     }
 }

@@ -37,7 +37,7 @@ class CheckParticipantIT {
         try (WarehouseServer server = new WarehouseServer(5, null)) {
             assertThat(check(server, "--mode", mode, "--invariant", "free + held + sold = 5")).as("%s", out).isZero();
         }
-        assertThat(out.toString()).startsWith("stock: all " + rules + " rules kept in ");
+        assertThat(out.toString()).startsWith("stock: all " + rules + " rules passed in ");
     }
 
     @ParameterizedTest
@@ -46,7 +46,7 @@ class CheckParticipantIT {
         try (WarehouseServer server = new WarehouseServer(5, mistake)) {
             assertThat(check(server)).as("%s", out).isEqualTo(1);
         }
-        assertThat(out.toString()).startsWith("stock: 1 of 12 rules broken\n" + mistake.rule() + " ");
+        assertThat(out.toString()).startsWith("stock: 1 of 12 rules violated\n" + mistake.rule() + " ");
     }
 
     /** A Try whose answer is lost may still run when its Cancel comes: so this mistake can break a second rule. */
@@ -55,7 +55,7 @@ class CheckParticipantIT {
         try (WarehouseServer server = new WarehouseServer(5, Mistake.TWO_AT_ONCE_BOTH_ACT)) {
             assertThat(check(server)).as("%s", out).isEqualTo(1);
         }
-        assertThat(out.toString()).containsPattern("^stock: [12] of 12 rules broken\nR8 ");
+        assertThat(out.toString()).containsPattern("^stock: [12] of 12 rules violated\nR8 ");
     }
 
     @Test
