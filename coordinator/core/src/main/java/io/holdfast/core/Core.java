@@ -256,6 +256,11 @@ public final class Core {
         return ledger.finishedOrdinals();
     }
 
+    /** How many transactions were ever created. */
+    public long createdOrdinals() {
+        return ledger.createdOrdinals();
+    }
+
     /** Sequence of the last applied entry. */
     public long sequence() {
         return ledger.sequence();

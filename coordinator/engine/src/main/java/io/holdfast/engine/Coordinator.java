@@ -198,6 +198,22 @@ public interface Coordinator {
         }
     }
 
+    /** {@link #list} was given a cursor that this coordinator cannot have issued. */
+    final class InvalidCursor extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final String cursor;
+
+        public InvalidCursor(String cursor) {
+            super("the cursor was not issued by this coordinator", null, false, false);
+            this.cursor = cursor;
+        }
+
+        public String cursor() {
+            return cursor;
+        }
+    }
+
     /** Too many queries wait. Nothing was done: retry later. */
     final class Overloaded extends RuntimeException {
         private static final long serialVersionUID = 1L;

@@ -378,7 +378,9 @@ public final class Engine implements Coordinator, AutoCloseable {
         CompletableFuture<Page> found = new CompletableFuture<>();
         Listing listing = new Listing(query);
         ask(found, () -> {
-            if (!query.businessKey().isEmpty()) {
+            if (!listing.hasValidCursor(core)) {
+                found.completeExceptionally(new InvalidCursor(query.cursor()));
+            } else if (!query.businessKey().isEmpty()) {
                 listByKey(listing, found);
             } else if (listing.isInArchive()) {
                 listArchive(listing, core.finishedOrdinals() - core.finishedKept(), found);

@@ -8,6 +8,7 @@ import io.holdfast.engine.Coordinator.Page;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ final class Listing {
 
     private static final int MAX_VISITED = 20_000;
     private static final String ARCHIVE = "f";
+    private static final Pattern POSITION = Pattern.compile("0|[1-9][0-9]{0,17}");
     /** The archive can only be read forwards, so a backward list reads windows of this size. */
     private static final int WINDOW = 1_024;
 
@@ -31,6 +33,23 @@ final class Listing {
 
     Listing(ListQuery query) {
         this.query = query;
+    }
+
+    /**
+     * Whether a page of this coordinator can have ended at the cursor. The upper limits are replicated counters that never decrease, so a
+     * cursor stays valid after a restart, a leader change and the expiry of its transaction.
+     */
+    boolean hasValidCursor(Core core) {
+        if (query.cursor().isEmpty()) {
+            return true;
+        }
+        if (!POSITION.matcher(digits()).matches()) {
+            return false;
+        }
+        long position = position(0);
+        return isInArchive()
+                ? core.finishedOrdinals() > 0 && position <= core.finishedOrdinals()
+                : position > 0 && position < core.createdOrdinals();
     }
 
     /** Whether the cursor points into the archive. */
@@ -57,10 +76,10 @@ final class Listing {
     /** A page of the transactions in the core. It may be short or empty and still have a next one. */
     Page of(Core core) {
         if (query.backwards()) {
-            core.forEachBackwards(position(query.cursor(), Long.MAX_VALUE),
+            core.forEachBackwards(position(Long.MAX_VALUE),
                     (ordinal, transaction) -> visit(ordinal, transaction, ordinal + 1));
         } else {
-            core.forEach(position(query.cursor(), 0),
+            core.forEach(position(0),
                     (ordinal, transaction) -> visit(ordinal, transaction, ordinal));
         }
         long leftTheCore = core.finishedOrdinals() - core.finishedKept();
@@ -85,7 +104,7 @@ final class Listing {
      * @param before the first position, in the order of finishing, that is still in the core
      */
     Page of(Store store, long before) throws StorageException {
-        long position = position(query.cursor().substring(ARCHIVE.length()), 0);
+        long position = position(0);
         if (query.backwards()) {
             backwards(store, Math.min(before, position));
             return page();
@@ -179,12 +198,11 @@ final class Listing {
                 && (query.createdToWallMillis() == 0 || created <= query.createdToWallMillis());
     }
 
-    /** An unknown cursor starts at the beginning: it can only come from another server. */
-    private static long position(String cursor, long beginning) {
-        try {
-            return cursor.isEmpty() ? beginning : Math.max(0, Long.parseLong(cursor));
-        } catch (NumberFormatException e) {
-            return beginning;
-        }
+    private long position(long ofFirstPage) {
+        return query.cursor().isEmpty() ? ofFirstPage : Long.parseLong(digits());
+    }
+
+    private String digits() {
+        return query.cursor().substring(isInArchive() ? ARCHIVE.length() : 0);
     }
 }

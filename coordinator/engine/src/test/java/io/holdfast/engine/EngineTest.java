@@ -306,14 +306,17 @@ class EngineTest {
     }
 
     @Test
-    void aCursorFromNowhereHarmsNobody() throws StorageException {
+    void cursorThatWasNeverIssuedIsRejected() throws StorageException {
         Rig rig = new Rig();
         rig.begin("g", TCC);
-        for (String cursor : List.of("9223372036854775807", "4294967296", "77777777777777777777", "-5", "x", "1")) {
-            Page page = rig.ask(rig.engine.list(query(cursor, 10)));
-            assertThat(page.nextCursor()).isEmpty();
+        rig.begin("h", TCC);
+        assertThat(rig.ask(rig.engine.list(query("", 1))).nextCursor()).isEqualTo("1");
+        for (String cursor : List.of("9223372036854775807", "4294967296", "77777777777777777777", "-5", "x", "0", "2",
+                "01", "+1", " 1", "f", "f0", "f-1", "foo")) {
+            Throwable error = rig.ask(rig.engine.list(query(cursor, 10)).handle((page, failure) -> failure));
+            assertThat(error).as(cursor).isInstanceOf(Coordinator.InvalidCursor.class);
         }
-        assertThat(rig.ask(rig.engine.list(query("9223372036854775807", 10))).transactions()).isEmpty();
+        assertThat(rig.ask(rig.engine.list(query("1", 10))).transactions()).hasSize(1);
     }
 
     @Test

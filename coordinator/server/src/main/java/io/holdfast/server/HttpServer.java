@@ -7,7 +7,7 @@ import io.grpc.BindableService;
 import io.holdfast.config.ConfigException;
 import io.holdfast.config.tls.ServerCertificate;
 import io.holdfast.engine.Coordinator;
-import io.holdfast.server.api.EarlyBinding;
+import io.holdfast.engine.operations.EarlyBinding;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.api.grpc.GrpcEndpoints;
 import io.holdfast.server.api.rest.RestEndpoints;

@@ -2,14 +2,11 @@ package io.holdfast.embedded;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
-import io.holdfast.api.Operation;
-import io.holdfast.api.State;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Choice;
 import io.holdfast.client.internal.link.Link;
-import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NewTransaction;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.Participant;
@@ -18,31 +15,38 @@ import io.holdfast.client.internal.link.Registration;
 import io.holdfast.client.internal.link.Timeline;
 import io.holdfast.client.internal.link.TransactionStatus;
 import io.holdfast.core.Attributes;
-import io.holdfast.core.BranchSpec;
-import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command;
-import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
-import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.TransactionView;
-import io.holdfast.engine.TryAdmission;
+import io.holdfast.engine.EngineOptions;
+import io.holdfast.engine.operations.AddressCheck;
+import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.engine.operations.Beginning;
+import io.holdfast.engine.operations.Bounds;
+import io.holdfast.engine.operations.Decisions;
+import io.holdfast.engine.operations.EarlyBinding;
+import io.holdfast.engine.operations.NativeOperations;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A client's link to the engine in its own process. */
+/**
+ * Connects a client to an engine in the same process. Requests go through the same {@link NativeOperations} as on a server, with a server's
+ * default limits. Internal: public only for the test library. Thread-safe.
+ */
 public class EngineLink implements Link {
 
     private static final Duration DRAIN_LIMIT = Duration.ofSeconds(20);
+    private static final Duration MAX_WAIT = Duration.ofMillis(Bounds.MAX_WAIT_MILLIS);
 
+    private final NativeOperations operations = new NativeOperations(AddressCheck.SYNTAX_ONLY,
+            EngineOptions.DEFAULT.limits().maxBranches(), EarlyBinding.NONE);
     private final Runner runner;
     private final BranchCalls calls;
     private final Runnable whenClosed;
@@ -60,76 +64,41 @@ public class EngineLink implements Link {
 
     @Override
     public TransactionStatus begin(NewTransaction transaction) {
-        List<BranchSpec> branches = transaction.branches().stream()
-                .map(branch -> spec(branch, transaction.isSaga())).toList();
-        List<Attributes.Label> labels = transaction.labels().entrySet().stream()
-                .map(label -> new Attributes.Label(label.getKey(), label.getValue())).toList();
-        Reply.Done done = submit(new Command.Begin(transaction.gid(), transaction.isSaga() ? Mode.SAGA : Mode.TCC,
-                transaction.deadline().toMillis(), CallPolicy.NATIVE,
-                transaction.isSaga() ? order(transaction.branches()) : SagaOrder.SEQUENTIAL,
-                new Attributes("java", "", "", "", List.of(), false, labels), branches));
-        if (!done.changed()) {
-            requireSame(done.transaction(), branches);
-        }
-        return status(done.transaction(), done.changed());
-    }
-
-    /** A taken gid with other contents is a mistake: nothing of this attempt would ever run. */
-    private static void requireSame(Transaction known, List<BranchSpec> branches) {
-        for (BranchSpec branch : branches) {
-            if (known.branches().stream().noneMatch(one -> one.sameAs(branch))) {
-                throw new RefusedException(ErrorCode.BRANCH_CONFLICT, "gid " + known.gid()
-                        + " is taken, and branch " + branch.branchId() + " has other contents there",
-                        status(known, false));
-            }
-        }
-    }
-
-    private static BranchSpec spec(NewBranch branch, boolean isSaga) {
-        return new BranchSpec(branch.branchId(), branch.address(isSaga ? Operation.ACTION : Operation.CONFIRM),
-                branch.address(isSaga ? Operation.COMPENSATE : Operation.CANCEL), Payload.of(branch.payload()));
-    }
-
-    private static SagaOrder order(List<NewBranch> branches) {
-        Map<String, Integer> indexes = new HashMap<>();
-        List<List<Integer>> predecessors = new ArrayList<>();
-        for (int i = 0; i < branches.size(); i++) {
-            predecessors.add(branches.get(i).after().stream().map(indexes::get).toList());
-            indexes.put(branches.get(i).branchId(), i);
-        }
-        return new SagaOrder(true, predecessors);
+        Beginning beginning = LinkRequests.beginning(transaction);
+        return status(execute(engine -> {
+            RequestSize.check(beginning.branches(), List.of());
+            return operations.begin(engine, beginning);
+        }, transaction.limit()));
     }
 
     @Override
     public TransactionStatus register(String gid, Registration registration) {
-        List<Command.Tried> tried = registration.tried().stream().map(one -> {
-            byte[] result = one.result();
-            return new Command.Tried(one.branchId(), result == null ? null : Payload.of(result));
-        }).toList();
-        Reply.Done done = submit(new Command.Register(gid,
-                registration.branches().stream().map(branch -> spec(branch, false)).toList(), registration.isJoined(),
-                tried));
-        return status(done.transaction(), done.changed());
+        var branches = LinkRequests.branches(registration.branches(), Mode.TCC);
+        List<Command.Tried> tried = LinkRequests.tried(registration);
+        return status(execute(engine -> {
+            RequestSize.check(branches, tried);
+            return operations.register(engine, gid, branches, registration.isJoined(), tried);
+        }, registration.limit()));
     }
 
     @Override
     public String bind(String gid, String branchId, String address) {
-        Command.Bind bind = new Command.Bind(gid, branchId, address);
-        return bind.recordedIn(submit(bind).transaction()).toString();
+        return execute(engine -> operations.bind(engine, new Command.Bind(gid, branchId, address)), ANSWER_LIMIT)
+                .toString();
     }
 
     @Override
     public TransactionStatus decide(String gid, Choice choice) {
-        List<Command.TryResult> results = choice.tryResults().entrySet().stream()
-                .map(result -> new Command.TryResult(result.getKey(), Payload.of(result.getValue()))).toList();
-        Reply.Done done = submit(new Command.Decide(gid, choice.decision(), choice.reason(), results,
-                Command.CallChanges.NONE, choice.givenUp()));
-        TransactionStatus decided = status(done.transaction(), done.changed());
+        Command.Decide decide = LinkRequests.decision(gid, choice);
+        TransactionStatus decided = status(execute(engine -> {
+            RequestSize.check(decide);
+            return operations.decide(engine, decide);
+        }, choice.limit().plus(capped(choice.waiting()))));
         if (choice.waiting().isZero() || decided.state().isFinished()) {
             return decided;
         }
         try {
-            return await(gid, Until.FINISHED, choice.waiting());
+            return status(waitFor(gid, Until.FINISHED, choice.waiting()), decided.changed());
         } catch (NoAnswerException | RefusedException e) {
             // The decision is taken, whatever happens to the wait.
             return decided;
@@ -153,40 +122,40 @@ public class EngineLink implements Link {
         return new Timeline(transaction.terms().createdWallMillis(), transaction.decidedWallMillis());
     }
 
-    private Reply.Done submit(Command command) {
-        Reply.OfTransaction reply = await(runner.engine().submit(command), ANSWER_LIMIT).ofTransaction();
-        return switch (reply) {
-            case Reply.Done done -> done;
-            case Reply.Refused no -> throw refused(no.code(), no.message(), no.transaction());
-        };
-    }
-
-    private static RefusedException refused(ErrorCode code, String message, @Nullable Transaction transaction) {
-        return new RefusedException(code, message, transaction == null ? null : status(transaction, false));
-    }
-
-    private <T extends @Nullable Object> T await(CompletableFuture<T> answer, Duration atMost) {
+    /** Runs an operation, waits for its result, and reports a failure the way a remote link does. */
+    private <T> T execute(Function<Coordinator, CompletableFuture<T>> operation, Duration atMost) {
         try {
-            return runner.await(answer, atMost);
+            return runner.await(operation.apply(runner.engine()), atMost);
+        } catch (ApiProblem e) {
+            throw linkFailure(e);
         } catch (TimeoutException e) {
             throw new NoAnswerException(true, "no answer after " + atMost.toMillis() + " ms", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NoAnswerException(true, "interrupted while waiting for the coordinator", e);
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof Coordinator.Overloaded overloaded
-                    ? new RefusedException(ErrorCode.OVERLOADED, String.valueOf(overloaded.getMessage()), null)
-                    : new NoAnswerException(true, String.valueOf(e.getCause()), e);
+            Throwable cause = e.getCause();
+            throw linkFailure(cause == null ? e : cause);
         }
     }
 
+    private static RuntimeException linkFailure(Throwable failure) {
+        ApiProblem problem = ApiProblem.from(failure);
+        if (problem == null || problem.code() == ErrorCode.UNKNOWN_OUTCOME) {
+            return new NoAnswerException(true, problem == null ? failure.toString() : problem.said(), failure);
+        }
+        Transaction transaction = problem.transaction();
+        return new RefusedException(problem.code(), problem.said(),
+                transaction == null ? null : status(transaction, false));
+    }
+
+    private static TransactionStatus status(Reply.Done done) {
+        return status(done.transaction(), done.changed());
+    }
+
     private static TransactionStatus status(Transaction transaction, boolean changed) {
-        State state = transaction.state();
-        // The audit trail names the state in which an operator has settled it.
-        State decisive = state == State.SETTLED_BY_HAND && !transaction.audit().isEmpty()
-                ? transaction.audit().get(transaction.audit().size() - 1).stateBefore()
-                : state;
-        return new TransactionStatus(transaction.gid(), state, transaction.reason(), decisive.decision(), changed);
+        return new TransactionStatus(transaction.gid(), transaction.state(), transaction.reason(),
+                Decisions.of(transaction), changed);
     }
 
     @Override
@@ -195,32 +164,33 @@ public class EngineLink implements Link {
     }
 
     private TransactionView view(String gid) {
-        @Nullable
-        TransactionView found = await(runner.engine().find(gid), ANSWER_LIMIT);
-        if (found == null) {
-            throw new RefusedException(ErrorCode.NOT_FOUND, "no transaction with gid " + gid, null);
-        }
-        return found;
+        return execute(engine -> operations.find(engine, gid), ANSWER_LIMIT);
     }
 
     @Override
     public TransactionStatus await(String gid, Until until, Duration atMost) {
+        return status(waitFor(gid, until, atMost), false);
+    }
+
+    /** A server neither waits for the end of a transaction nor relays a Try for longer than this. */
+    private static Duration capped(Duration wait) {
+        return wait.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : wait;
+    }
+
+    private Transaction waitFor(String gid, Until until, Duration atMost) {
         CompletableFuture<Transaction> met = new CompletableFuture<>();
-        Coordinator.@Nullable Watch watch = await(runner.engine().watch(gid, transaction -> {
+        Coordinator.Watch watch = execute(engine -> operations.watch(engine, gid, transaction -> {
             if (until == Until.FINISHED ? transaction.state().isFinished() : !transaction.state().isUndecided()) {
                 met.complete(transaction);
             }
         }), ANSWER_LIMIT);
-        if (watch == null) {
-            throw new RefusedException(ErrorCode.NOT_FOUND, "no transaction with gid " + gid, null);
-        }
         try {
-            return status(runner.await(met, atMost), false);
+            return runner.await(met, until == Until.FINISHED ? capped(atMost) : atMost);
         } catch (TimeoutException e) {
-            return find(gid);
+            return view(gid).transaction();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return find(gid);
+            return view(gid).transaction();
         } catch (ExecutionException e) {
             throw new NoAnswerException(true, String.valueOf(e.getCause()), e);
         } finally {
@@ -230,19 +200,18 @@ public class EngineLink implements Link {
 
     @Override
     public Answer callTry(BranchRequest request) {
-        BranchAddress address = switch (await(
-                TryAdmission.check(runner.engine(), request.gid(), request.branchId(), request.address()),
-                ANSWER_LIMIT)) {
-            case TryAdmission.Admitted admitted -> admitted.address();
-            case TryAdmission.Rejected no -> throw refused(no.code(), no.message(), no.transaction());
-        };
+        long timeoutMillis = Math.max(1, capped(request.timeout()).toMillis());
+        BranchAddress address = execute(engine -> {
+            RequestSize.check(request.payload().length);
+            return operations.admitTry(engine, request.gid(), request.branchId(), request.address(), timeoutMillis);
+        }, ANSWER_LIMIT);
         Participant participant = calls.at(address.toString());
         if (participant == null) {
             return new Answer.Failed("no participant here does " + address
                     + ", and the embedded coordinator has no others");
         }
         return participant.call(new BranchRequest(request.gid(), request.branchId(), request.operation(),
-                address.toString(), request.payload(), request.timeout()));
+                address.toString(), request.payload(), Duration.ofMillis(timeoutMillis)));
     }
 
     @Override

@@ -7,6 +7,9 @@ import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.dispatch.Address;
+import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.engine.operations.Bounds;
+import io.holdfast.engine.operations.OperatorCommand;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -19,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * @param confirmCount for settle: the number of matches that a dry run returned; null if not given
  * @param cursor       where to continue; empty for the beginning
  */
-public record BatchOrder(NativeApi.Order order, Filter filter, boolean dryRun, @Nullable Integer confirmCount,
+public record BatchOrder(OperatorCommand order, Filter filter, boolean dryRun, @Nullable Integer confirmCount,
         String cursor) {
 
     public BatchOrder {
-        Bounds.text("cursor", cursor, 0, 64);
+        Bounds.cursor(cursor);
         if (confirmCount != null && order.action() != OperatorAction.SETTLE) {
             throw ApiProblem.field("confirmCount", "given", "only to settle");
         }

@@ -5,6 +5,8 @@ import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.Page;
+import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.engine.operations.Bounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +60,7 @@ final class BatchRun {
         }
         List<CompletableFuture<Reply>> replies = new ArrayList<>(gids.size());
         for (String gid : gids) {
-            replies.add(coordinator.submit(batch.order().about(gid)));
+            replies.add(coordinator.submit(batch.order().forGid(gid)));
         }
         return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new)).thenApply(all -> {
             List<BatchOrder.Refusal> refused = new ArrayList<>();

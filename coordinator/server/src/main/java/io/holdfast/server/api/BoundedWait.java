@@ -3,6 +3,7 @@ package io.holdfast.server.api;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.TransactionView;
+import io.holdfast.engine.operations.NativeOperations;
 import io.holdfast.server.http.Lifecycle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -27,11 +28,11 @@ final class BoundedWait {
         return ended.completeOnTimeout(false, timeoutMillis, TimeUnit.MILLISECONDS)
                 .whenComplete((isOver, failure) -> atStop.cancel()).thenCompose(isOver -> {
                     if (isOver) {
-                        return end.thenApply(last -> NativeApi.known(gid, last));
+                        return end.thenApply(last -> NativeOperations.known(gid, last));
                     }
                     // Lets the engine forget a watcher that is no longer needed.
                     end.cancel(false);
-                    return coordinator.find(gid).thenApply(view -> NativeApi.known(gid, view))
+                    return coordinator.find(gid).thenApply(view -> NativeOperations.known(gid, view))
                             .thenApply(TransactionView::transaction);
                 });
     }

@@ -1,128 +1,34 @@
 package io.holdfast.server.api;
 
-import io.holdfast.api.Decision;
-import io.holdfast.api.ErrorCode;
-import io.holdfast.api.internal.BranchAddress;
-import io.holdfast.core.BranchSpec;
-import io.holdfast.core.Command;
-import io.holdfast.core.Command.OperatorAction;
-import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
-import io.holdfast.engine.Coordinator.ListQuery;
-import io.holdfast.engine.Coordinator.Page;
 import io.holdfast.engine.Coordinator.TransactionView;
+import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.engine.operations.Bounds;
+import io.holdfast.engine.operations.EarlyBinding;
+import io.holdfast.engine.operations.NativeOperations;
+import io.holdfast.engine.operations.OperatorCommand;
 import io.holdfast.server.http.Lifecycle;
 import io.holdfast.server.participant.AddressGuard;
 import io.holdfast.server.participant.AddressRejected;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of the native interface. Each refuses with {@link ApiProblem}, thrown or in the future. If a future fails otherwise, the
- * outcome is unknown. Futures may complete on an engine thread. Thread-safe.
+ * The native API of a server: the {@link NativeOperations} plus what only a server needs, namely its allow-list, waits that end at shutdown,
+ * and the log of operator commands. Thread-safe.
  */
 public final class NativeApi {
 
-    /** Of a request from one service to another: the numbers of the requests that led to it. */
-    private static final Pattern CALL_PATH = Pattern.compile("\\d{1,6}(\\.\\d{1,6}){0,15}");
-
     private final Lifecycle lifecycle;
-    private final AddressGuard guard;
-    private final int maxBranches;
-    private final EarlyBinding earlyBinding;
+    private final NativeOperations operations;
 
     public NativeApi(Lifecycle lifecycle, AddressGuard guard, int maxBranches, EarlyBinding earlyBinding) {
         this.lifecycle = lifecycle;
-        this.earlyBinding = earlyBinding;
-        this.guard = guard;
-        this.maxBranches = maxBranches;
-    }
-
-    public List<String> newGids(Coordinator coordinator, int count) {
-        Bounds.number("count", count, 1, Bounds.MAX_AT_ONCE);
-        List<String> gids = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            gids.add(coordinator.newGid());
-        }
-        return gids;
-    }
-
-    /** Begins a transaction, or returns the existing one with this gid or business key. */
-    public CompletableFuture<Reply.Done> begin(Coordinator coordinator, Beginning beginning) {
-        Command.Begin begin = beginning.command(beginning.gid().isEmpty() ? coordinator.newGid() : "", maxBranches);
-        return checked(begin.gid(), begin.branches())
-                .thenCompose(nothing -> submit(coordinator, canBind(coordinator) ? earlyBinding.apply(begin) : begin))
-                .thenApply(done -> {
-                    BranchSpec other = done.changed()
-                            ? null
-                            : NewBranch.otherThanIn(done.transaction(), begin.branches());
-                    if (other != null) {
-                        throw new ApiProblem(ErrorCode.BRANCH_CONFLICT, "transaction " + done.transaction().gid()
-                                + " exists already, and branch " + other.branchId()
-                                + " is not registered with these contents", null, done.transaction());
-                    }
-                    return done;
-                });
-    }
-
-    /**
-     * @param joined whether another process than the one that decides calls the Trys of these branches
-     * @param tried  Trys that have succeeded
-     */
-    public CompletableFuture<Reply.Done> register(Coordinator coordinator, String gid, List<NewBranch> branches,
-            boolean joined, List<Command.Tried> tried) {
-        Bounds.knownGid("gid", gid);
-        Bounds.count("branches", branches.size(), maxBranches);
-        Bounds.count("tried", tried.size(), maxBranches);
-        if (branches.isEmpty() && tried.isEmpty()) {
-            throw ApiProblem.field("branches", "empty", "at least one branch");
-        }
-        tried.forEach(one -> checkResult("tried", one.branchId(), one.result()));
-        for (NewBranch branch : branches) {
-            if (!branch.after().isEmpty()) {
-                throw ApiProblem.field("after of branch " + branch.branchId(), "given",
-                        "only in the begin of a Saga of the order graph");
-            }
-        }
-        List<BranchSpec> specs = NewBranch.specs(branches);
-        return checked(gid, specs)
-                .thenCompose(nothing -> register(coordinator, new Command.Register(gid, specs, joined, tried)));
-    }
-
-    private CompletableFuture<Reply.Done> register(Coordinator coordinator, Command.Register register) {
-        Command.Register bound = canBind(coordinator) ? earlyBinding.apply(register) : register;
-        return coordinator.submit(bound).thenCompose(reply -> {
-            // The first copy of a repeated request may have been bound differently.
-            boolean mayBeRepeated = reply instanceof Reply.Refused refused
-                    && refused.code() == ErrorCode.BRANCH_CONFLICT && !bound.equals(register);
-            return mayBeRepeated ? submit(coordinator, register) : CompletableFuture.completedFuture(done(reply));
-        });
-    }
-
-    /** Older rules reject the repetition of a registration whose address was completed. */
-    private static boolean canBind(Coordinator coordinator) {
-        return coordinator.activeVersion() >= Command.Bind.SINCE_VERSION;
-    }
-
-    /** Completes with the address that is now recorded for the branch. */
-    public CompletableFuture<BranchAddress> bind(Coordinator coordinator, Command.Bind bind) {
-        Bounds.knownGid("gid", bind.gid());
-        Bounds.knownGid("branchId", bind.branchId());
-        if (BranchAddress.tryParse(bind.address()) == null) {
-            throw ApiProblem.field("address", ApiProblem.shown(bind.address()), BranchAddress.SYNTAX);
-        }
-        return submit(coordinator, bind).thenApply(done -> bind.recordedIn(done.transaction()));
-    }
-
-    private CompletableFuture<Void> checked(String gid, List<BranchSpec> specs) {
-        return guard.check(gid, specs).thenAccept(NativeApi::throwIfRejected);
+        this.operations = new NativeOperations(
+                (gid, branches) -> guard.check(gid, branches).thenAccept(NativeApi::throwIfRejected), maxBranches,
+                earlyBinding);
     }
 
     private static void throwIfRejected(@Nullable AddressRejected rejected) {
@@ -131,68 +37,8 @@ public final class NativeApi {
         }
     }
 
-    public CompletableFuture<Reply.Done> decide(Coordinator coordinator, Command.Decide decide) {
-        Bounds.knownGid("gid", decide.gid());
-        Bounds.prose("reason", decide.reason(), Bounds.MAX_REASON_CHARS);
-        Bounds.count("tryResults", decide.tryResults().size(), maxBranches);
-        Bounds.count("givenUp", decide.givenUp().size(), maxBranches);
-        if (decide.decision() == Decision.CONFIRM) {
-            require(decide.reason().isEmpty(), "reason", Decision.CANCEL);
-        } else {
-            require(decide.tryResults().isEmpty(), "tryResults", Decision.CONFIRM);
-            require(decide.givenUp().isEmpty(), "givenUp", Decision.CONFIRM);
-        }
-        decide.tryResults().forEach(result -> checkResult("tryResults", result.branchId(), result.payload()));
-        for (String path : decide.givenUp()) {
-            if (!CALL_PATH.matcher(path).matches()) {
-                throw ApiProblem.field("givenUp", ApiProblem.shown(path),
-                        "numbers with points between them, for example 2.1");
-            }
-        }
-        return submit(coordinator, decide);
-    }
-
-    private static void require(boolean isAbsent, String field, Decision only) {
-        if (!isAbsent) {
-            throw ApiProblem.field(field, "given",
-                    "only with the decision " + only.name().toLowerCase(Locale.ROOT));
-        }
-    }
-
-    private static void checkResult(String field, String branchId, @Nullable Payload result) {
-        if (result != null && result.sizeBytes() > Bounds.MAX_TRY_RESULT_BYTES) {
-            throw ApiProblem.tooLarge(field + "." + ApiProblem.shown(branchId), result.sizeBytes() + " bytes",
-                    "at most " + Bounds.MAX_TRY_RESULT_BYTES + " bytes");
-        }
-    }
-
-    private static CompletableFuture<Reply.Done> submit(Coordinator coordinator, Command command) {
-        return coordinator.submit(command).thenApply(NativeApi::done);
-    }
-
-    private static Reply.Done done(Reply reply) {
-        return switch (reply.ofTransaction()) {
-            case Reply.Done done -> done;
-            case Reply.Refused refused -> throw ApiProblem.refused(refused);
-        };
-    }
-
-    public CompletableFuture<TransactionView> find(Coordinator coordinator, String gid) {
-        Bounds.knownGid("gid", gid);
-        return coordinator.find(gid).thenApply(view -> known(gid, view));
-    }
-
-    static <T> T known(String gid, @Nullable T found) {
-        if (found == null) {
-            throw ApiProblem.notFound(gid);
-        }
-        return found;
-    }
-
-    public CompletableFuture<Page> list(Coordinator coordinator, ListQuery query) {
-        Bounds.number("limit", query.limit(), 1, Bounds.MAX_AT_ONCE);
-        Bounds.businessKey(query.businessKey());
-        return coordinator.list(query);
+    public NativeOperations operations() {
+        return operations;
     }
 
     /** Completes with the final state; at the time limit, or when the server stops, with the present state. */
@@ -200,71 +46,19 @@ public final class NativeApi {
         Bounds.knownGid("gid", gid);
         Bounds.number("timeoutMillis", timeoutMillis, 0, Bounds.MAX_WAIT_MILLIS);
         if (timeoutMillis == 0) {
-            return find(coordinator, gid).thenApply(TransactionView::transaction);
+            return operations.find(coordinator, gid).thenApply(TransactionView::transaction);
         }
         return new BoundedWait(coordinator, gid).within(timeoutMillis, lifecycle);
     }
 
-    /** As {@link Coordinator#watch}; refuses an unknown transaction. */
-    public CompletableFuture<Coordinator.Watch> watch(Coordinator coordinator, String gid,
-            Consumer<Transaction> watcher) {
-        Bounds.knownGid("gid", gid);
-        return coordinator.watch(gid, watcher).thenApply(watch -> known(gid, watch));
-    }
-
-    public CompletableFuture<Reply.Alive> heartbeat(Coordinator coordinator, List<String> gids) {
-        Bounds.count("gids", gids.size(), Bounds.MAX_AT_ONCE);
-        if (gids.isEmpty()) {
-            throw ApiProblem.field("gids", "empty", "1 to " + Bounds.MAX_AT_ONCE + " gids");
-        }
-        for (int i = 0; i < gids.size(); i++) {
-            Bounds.knownGid("gids[" + i + "]", gids.get(i));
-        }
-        return coordinator.submit(new Command.Heartbeat(gids)).thenApply(reply -> switch (reply) {
-            case Reply.Alive alive -> alive;
-            case Reply.Refused refused -> throw ApiProblem.refused(refused);
-            default -> throw new IllegalStateException("no reply to heartbeats: " + reply);
-        });
-    }
-
-    /**
-     * Carries out an order for one transaction.
-     *
-     * @param confirmGid the gid once more, required for settle
-     */
-    public CompletableFuture<Reply.Done> operate(Coordinator coordinator, String gid, Order order, String confirmGid) {
-        Bounds.knownGid("gid", gid);
-        if (order.action() == OperatorAction.SETTLE && !confirmGid.equals(gid)) {
-            throw ApiProblem.field("confirmGid", ApiProblem.shown(confirmGid),
-                    "the gid once more, to settle: no participant is called after it");
-        }
-        if (order.action() != OperatorAction.SETTLE && !confirmGid.isEmpty()) {
-            throw ApiProblem.field("confirmGid", "given", "only to settle");
-        }
-        Command.Operate ordered = order.about(gid);
-        return submit(coordinator, ordered).thenApply(done -> OrderLog.done(ordered, done));
+    /** Executes and logs {@link NativeOperations#operate}. */
+    public CompletableFuture<Reply.Done> operate(Coordinator coordinator, String gid, OperatorCommand command,
+            String confirmGid) {
+        return operations.operate(coordinator, gid, command, confirmGid)
+                .thenApply(done -> OrderLog.done(command.forGid(gid), done));
     }
 
     public CompletableFuture<BatchOrder.Result> operateAll(Coordinator coordinator, BatchOrder batch) {
         return new BatchRun(coordinator, batch).run();
-    }
-
-    /** An operator's order, with actor and reason. Checked. */
-    public record Order(OperatorAction action, String actor, String reason) {
-
-        private static final String NOBODY_NAMED = "api";
-
-        public Order {
-            Bounds.text("actor", actor, 0, Bounds.MAX_ACTOR_CHARS);
-            Bounds.prose("reason", reason, Bounds.MAX_REASON_CHARS);
-            if (action == OperatorAction.SETTLE && reason.isBlank()) {
-                throw ApiProblem.field("reason", "missing", "a reason, to settle: it is kept in the audit trail");
-            }
-            actor = actor.isBlank() ? NOBODY_NAMED : actor;
-        }
-
-        Command.Operate about(String gid) {
-            return new Command.Operate(gid, action, actor, reason);
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.holdfast.server.api;
 
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
+import io.holdfast.engine.operations.OperatorCommand;
 import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +25,7 @@ public final class OrderLog {
     }
 
     /** Logs an order for all transactions that match a filter. */
-    static void done(NativeApi.Order order, int applied, int refused) {
+    static void done(OperatorCommand order, int applied, int refused) {
         LOG.atInfo().addKeyValue("action", order.action().name().toLowerCase(Locale.ROOT))
                 .addKeyValue("actor", order.actor()).addKeyValue("reason", order.reason())
                 .addKeyValue("transactions", applied).addKeyValue("refusedOrders", refused)

@@ -5,6 +5,7 @@ import io.holdfast.config.ConfigException;
 import io.holdfast.config.ListenAddress;
 import io.holdfast.core.Limits;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
+import io.holdfast.engine.operations.Bounds;
 import io.holdfast.server.participant.AllowList;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -39,7 +40,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         int dtmGrpcPort) {
 
     public static final int DEFAULT_PORT = 36_789;
-    public static final int DEFAULT_MAX_REQUEST_BYTES = 8 << 20;
+    public static final int DEFAULT_MAX_REQUEST_BYTES = Bounds.DEFAULT_MAX_REQUEST_BYTES;
     public static final int DEFAULT_DRAIN_MILLIS = 10_000;
 
     public ServerConfig {

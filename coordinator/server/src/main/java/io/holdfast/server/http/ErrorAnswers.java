@@ -15,8 +15,7 @@ import com.linecorp.armeria.server.ServerErrorHandler;
 import com.linecorp.armeria.server.ServiceConfig;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.holdfast.api.ErrorCode;
-import io.holdfast.engine.Coordinator.EngineUnavailable;
-import io.holdfast.engine.Coordinator.Overloaded;
+import io.holdfast.engine.operations.ApiProblem;
 import io.netty.channel.unix.Errors.NativeIoException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -44,11 +43,13 @@ public final class ErrorAnswers implements ServerErrorHandler {
         Throwable cause = thrown instanceof CompletionException && thrown.getCause() != null
                 ? thrown.getCause()
                 : thrown;
+        ApiProblem problem = ApiProblem.from(cause);
+        if (problem != null) {
+            return error(problem);
+        }
         return switch (cause) {
             case ContentTooLargeException tooLarge -> tooLarge();
             case RequestBodies.Refused refused -> refused.answer();
-            case Overloaded overloaded -> Answers.error(ErrorCode.OVERLOADED, overloaded.getMessage() + "", null);
-            case EngineUnavailable unavailable -> unknownOutcome(unavailable.getMessage());
             case RequestTimeoutException timeout -> unknownOutcome("the request took too long");
             case ShuttingDownException stopping -> unknownOutcome("the server stopped before there was an answer");
             case ClosedStreamException closed ->
@@ -68,14 +69,16 @@ public final class ErrorAnswers implements ServerErrorHandler {
         return Answers.error(ErrorCode.INVALID, "the connection was closed", null);
     }
 
-    private static AggregatedHttpResponse unknownOutcome(@Nullable String why) {
-        return Answers.error(ErrorCode.UNKNOWN_OUTCOME,
-                "the outcome is unknown, ask again with the same gid: " + (why == null ? "no answer" : why), null);
+    private static AggregatedHttpResponse unknownOutcome(String cause) {
+        return error(ApiProblem.unknownOutcome(cause));
+    }
+
+    private static AggregatedHttpResponse error(ApiProblem problem) {
+        return Answers.error(problem.code(), problem.said(), problem.allowed());
     }
 
     private AggregatedHttpResponse tooLarge() {
-        return Answers.error(ErrorCode.TOO_LARGE, "the request body is larger than " + maxRequestBytes + " bytes",
-                "at most " + maxRequestBytes + " bytes");
+        return error(ApiProblem.requestTooLarge(maxRequestBytes));
     }
 
     private static AggregatedHttpResponse internal(String path, Throwable cause) {

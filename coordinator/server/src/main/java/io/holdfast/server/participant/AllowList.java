@@ -1,5 +1,6 @@
 package io.holdfast.server.participant;
 
+import io.holdfast.engine.operations.HostName;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashSet;

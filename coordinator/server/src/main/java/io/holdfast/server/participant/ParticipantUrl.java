@@ -1,6 +1,7 @@
 package io.holdfast.server.participant;
 
 import com.linecorp.armeria.common.RequestTarget;
+import io.holdfast.engine.operations.HostName;
 import java.net.InetAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

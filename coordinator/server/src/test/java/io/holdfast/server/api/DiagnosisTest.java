@@ -15,6 +15,7 @@ import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
+import io.holdfast.engine.operations.Decisions;
 import io.holdfast.server.testing.Transactions;
 import java.util.ArrayList;
 import java.util.List;

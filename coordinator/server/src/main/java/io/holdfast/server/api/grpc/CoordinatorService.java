@@ -5,6 +5,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.config.AccessToken;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.operations.Bounds;
+import io.holdfast.engine.operations.OperatorCommand;
 import io.holdfast.rpc.v1.BeginRequest;
 import io.holdfast.rpc.v1.BindReply;
 import io.holdfast.rpc.v1.BindRequest;
@@ -32,7 +34,6 @@ import io.holdfast.rpc.v1.VerifyContextReply;
 import io.holdfast.rpc.v1.VerifyContextRequest;
 import io.holdfast.rpc.v1.WaitRequest;
 import io.holdfast.rpc.v1.WatchRequest;
-import io.holdfast.server.api.Bounds;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.http.Lifecycle;
 import io.holdfast.server.worker.WorkerPool;
@@ -69,7 +70,7 @@ final class CoordinatorService extends CoordinatorImplBase {
 
     CoordinatorService(Lifecycle lifecycle, NativeApi api, WorkerPool workers, @Nullable AccessToken token) {
         this.token = token;
-        this.tries = new TryCalls(workers);
+        this.tries = new TryCalls(api.operations(), workers);
         this.lifecycle = lifecycle;
         this.api = api;
         this.operations = new ProtoOperations(api);
@@ -78,7 +79,7 @@ final class CoordinatorService extends CoordinatorImplBase {
     @Override
     public void newGids(NewGidsRequest request, StreamObserver<NewGidsReply> observer) {
         answer(observer, coordinator -> CompletableFuture.completedFuture(NewGidsReply.newBuilder()
-                .addAllGids(api.newGids(coordinator, ProtoRequests.known(request).getCount() == 0
+                .addAllGids(api.operations().newGids(coordinator, ProtoRequests.known(request).getCount() == 0
                         ? 1
                         : request.getCount()))
                 .build()));
@@ -144,7 +145,7 @@ final class CoordinatorService extends CoordinatorImplBase {
     @Override
     public void operate(OperateRequest request, StreamObserver<TransactionStatus> observer) {
         answer(observer, coordinator -> {
-            NativeApi.Order order = new NativeApi.Order(
+            OperatorCommand order = new OperatorCommand(
                     ProtoNames.action(ProtoRequests.known(request).getAction()), request.getActor(),
                     request.getReason());
             return api.operate(coordinator, request.getGid(), order, request.getConfirmGid())

@@ -1,14 +1,17 @@
 package io.holdfast.server.api.grpc;
 
+import com.linecorp.armeria.common.ContentTooLargeException;
 import com.linecorp.armeria.common.HttpHeaders;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.grpc.GrpcSerializationFormats;
+import com.linecorp.armeria.common.grpc.protocol.ArmeriaStatusException;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.grpc.GrpcService;
 import io.grpc.BindableService;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.holdfast.config.AccessToken;
 import io.holdfast.server.api.NativeApi;
@@ -45,9 +48,7 @@ public final class GrpcEndpoints {
                 dtm);
         GrpcService service = GrpcService.builder().addServices(services)
                 .supportedSerializationFormats(GrpcSerializationFormats.PROTO).maxRequestMessageLength(maxMessageBytes)
-                .exceptionHandler((context, status, cause, metadata) -> RequestBodies.isRefusal(cause)
-                        ? GrpcErrors.noRoom(metadata)
-                        : status)
+                .exceptionHandler((context, status, cause, metadata) -> describe(status, cause, metadata))
                 .build();
         Map<String, String> names = services.stream()
                 .flatMap(each -> each.bindService().getServiceDescriptor().getMethods().stream()).collect(
@@ -56,6 +57,16 @@ public final class GrpcEndpoints {
         // The metrics are the outermost layer, so that they count refused calls too.
         server.service(service, inner -> inner.decorate(this::counted).decorate(entrance.traffic())
                 .decorate((delegate, context, request) -> measured(names, delegate, context, request)));
+    }
+
+    /** Adds an error code to transport failures that reject a request. Without one, a client has to assume an unknown outcome. */
+    private Status describe(Status status, Throwable cause, Metadata metadata) {
+        if (RequestBodies.isRefusal(cause)) {
+            return GrpcErrors.noRoom(metadata);
+        }
+        boolean isTooLarge = cause instanceof ContentTooLargeException || cause instanceof ArmeriaStatusException failure
+                && failure.getCode() == Status.Code.RESOURCE_EXHAUSTED.value();
+        return isTooLarge ? GrpcErrors.tooLarge(maxMessageBytes, metadata) : status;
     }
 
     /**

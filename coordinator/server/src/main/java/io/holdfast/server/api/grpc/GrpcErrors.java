@@ -5,14 +5,11 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Transaction;
-import io.holdfast.engine.Coordinator.EngineUnavailable;
-import io.holdfast.engine.Coordinator.Overloaded;
+import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.rpc.v1.Error;
-import io.holdfast.server.api.ApiProblem;
 import io.holdfast.server.http.GrpcCodes;
 import io.holdfast.server.http.GrpcRefusal;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,9 +48,15 @@ final class GrpcErrors {
         return Status.RESOURCE_EXHAUSTED.withDescription("too many large requests are being worked on: send it later");
     }
 
+    /** A message exceeds the size limit. gRPC prescribes this status for that case. */
+    static Status tooLarge(int maxBytes, Metadata metadata) {
+        metadata.put(CODE, ErrorCode.TOO_LARGE.wireName());
+        return Status.RESOURCE_EXHAUSTED.withDescription(ApiProblem.requestTooLarge(maxBytes).said());
+    }
+
     /** The status that ends a call. */
     static StatusException of(Throwable thrown) {
-        ApiProblem problem = problem(thrown);
+        ApiProblem problem = ApiProblem.from(thrown);
         if (problem == null) {
             LOG.atError().setCause(thrown).log("a gRPC call failed");
             return new StatusException(Status.INTERNAL.withDescription("internal error, logged"),
@@ -78,7 +81,7 @@ final class GrpcErrors {
 
     /** The same error as a message, for streams that continue after it. */
     static Error message(Throwable thrown) {
-        ApiProblem problem = problem(thrown);
+        ApiProblem problem = ApiProblem.from(thrown);
         if (problem == null) {
             LOG.atError().setCause(thrown).log("a request of a stream failed");
             return Error.newBuilder().setCode("internal").setMessage("internal error, logged").build();
@@ -92,19 +95,5 @@ final class GrpcErrors {
         return transaction == null
                 ? error.build()
                 : error.setTransaction(ProtoViews.status(transaction, false)).build();
-    }
-
-    /** Null if the exception is a bug. */
-    private static @Nullable ApiProblem problem(Throwable thrown) {
-        Throwable cause = thrown instanceof CompletionException && thrown.getCause() != null
-                ? thrown.getCause()
-                : thrown;
-        return switch (cause) {
-            case ApiProblem problem -> problem;
-            case Overloaded full -> new ApiProblem(ErrorCode.OVERLOADED, String.valueOf(full.getMessage()), null, null);
-            case EngineUnavailable gone -> new ApiProblem(ErrorCode.UNKNOWN_OUTCOME,
-                    "the outcome is unknown, ask again with the same gid: " + gone.getMessage(), null, null);
-            default -> null;
-        };
     }
 }

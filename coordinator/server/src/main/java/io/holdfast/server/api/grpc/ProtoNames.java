@@ -2,13 +2,13 @@ package io.holdfast.server.api.grpc;
 
 import io.holdfast.core.Branch;
 import io.holdfast.core.Command;
+import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.rpc.v1.Decision;
 import io.holdfast.rpc.v1.Mode;
 import io.holdfast.rpc.v1.Operation;
 import io.holdfast.rpc.v1.OperatorAction;
 import io.holdfast.rpc.v1.Progress;
 import io.holdfast.rpc.v1.State;
-import io.holdfast.server.api.ApiProblem;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between the enumerations of the interface and ours. */

@@ -5,6 +5,7 @@ import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.ListQuery;
+import io.holdfast.engine.operations.Bounds;
 import io.holdfast.rpc.v1.BeginRequest;
 import io.holdfast.rpc.v1.BindReply;
 import io.holdfast.rpc.v1.BindRequest;
@@ -18,7 +19,6 @@ import io.holdfast.rpc.v1.Transaction;
 import io.holdfast.rpc.v1.TransactionStatus;
 import io.holdfast.rpc.v1.TransactionSummary;
 import io.holdfast.rpc.v1.WaitRequest;
-import io.holdfast.server.api.Bounds;
 import io.holdfast.server.api.NativeApi;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -36,24 +36,24 @@ final class ProtoOperations {
     }
 
     CompletableFuture<TransactionStatus> begin(Coordinator coordinator, BeginRequest request, String traceparent) {
-        return api.begin(coordinator, ProtoRequests.beginning(request, traceparent)).thenApply(ProtoOperations::status);
+        return api.operations().begin(coordinator, ProtoRequests.beginning(request, traceparent)).thenApply(ProtoOperations::status);
     }
 
     CompletableFuture<TransactionStatus> register(Coordinator coordinator, RegisterRequest request) {
-        return api.register(coordinator, ProtoRequests.known(request).getGid(),
+        return api.operations().register(coordinator, ProtoRequests.known(request).getGid(),
                 ProtoRequests.branches(request.getBranchesList()), request.getJoined(), ProtoRequests.tried(request))
                 .thenApply(ProtoOperations::status);
     }
 
     CompletableFuture<BindReply> bind(Coordinator coordinator, BindRequest request) {
-        return api.bind(coordinator,
+        return api.operations().bind(coordinator,
                 new Command.Bind(ProtoRequests.known(request).getGid(), request.getBranchId(), request.getAddress()))
                 .thenApply(address -> BindReply.newBuilder().setAddress(address.toString()).build());
     }
 
     CompletableFuture<TransactionStatus> decide(Coordinator coordinator, DecideRequest request) {
         Bounds.number("wait_millis", request.getWaitMillis(), 0, Bounds.MAX_WAIT_MILLIS);
-        return api.decide(coordinator, ProtoRequests.decision(request)).thenCompose(done -> {
+        return api.operations().decide(coordinator, ProtoRequests.decision(request)).thenCompose(done -> {
             TransactionStatus decided = status(done);
             return request.getWaitMillis() == 0 || decided.getFinished()
                     ? CompletableFuture.completedFuture(decided)
@@ -65,7 +65,7 @@ final class ProtoOperations {
     }
 
     CompletableFuture<Transaction> get(Coordinator coordinator, GetRequest request, Executor executor) {
-        return api.find(coordinator, ProtoRequests.known(request).getGid()).thenApplyAsync(ProtoViews::view, executor);
+        return api.operations().find(coordinator, ProtoRequests.known(request).getGid()).thenApplyAsync(ProtoViews::view, executor);
     }
 
     CompletableFuture<TransactionStatus> waitForEnd(Coordinator coordinator, WaitRequest request) {
@@ -75,13 +75,13 @@ final class ProtoOperations {
     }
 
     CompletableFuture<HeartbeatReply> heartbeat(Coordinator coordinator, HeartbeatRequest request) {
-        return api.heartbeat(coordinator, ProtoRequests.known(request).getGidsList()).thenApply(alive -> HeartbeatReply
+        return api.operations().heartbeat(coordinator, ProtoRequests.known(request).getGidsList()).thenApply(alive -> HeartbeatReply
                 .newBuilder().setNoted(alive.noted()).addAllIgnored(alive.ignored()).build());
     }
 
     /** A page that every client accepts: one that would be larger ends earlier. */
     CompletableFuture<ListReply> list(Coordinator coordinator, ListQuery query, Executor executor) {
-        return api.list(coordinator, query).thenComposeAsync(page -> {
+        return api.operations().list(coordinator, query).thenComposeAsync(page -> {
             ListReply.Builder reply = ListReply.newBuilder().setNextCursor(page.nextCursor());
             int bytes = 0;
             for (int i = 0; i < page.transactions().size(); i++) {

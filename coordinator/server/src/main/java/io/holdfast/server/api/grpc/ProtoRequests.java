@@ -8,6 +8,12 @@ import io.holdfast.core.Attributes.Label;
 import io.holdfast.core.Command;
 import io.holdfast.core.Payload;
 import io.holdfast.engine.Coordinator.ListQuery;
+import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.engine.operations.Beginning;
+import io.holdfast.engine.operations.Beginning.PolicyRequest;
+import io.holdfast.engine.operations.Bounds;
+import io.holdfast.engine.operations.NewBranch;
+import io.holdfast.engine.operations.OperatorCommand;
 import io.holdfast.rpc.v1.BeginRequest;
 import io.holdfast.rpc.v1.Branch;
 import io.holdfast.rpc.v1.CallPolicy;
@@ -18,13 +24,7 @@ import io.holdfast.rpc.v1.OperatorFilter;
 import io.holdfast.rpc.v1.RegisterRequest;
 import io.holdfast.rpc.v1.TriedBranch;
 import io.holdfast.rpc.v1.TryResult;
-import io.holdfast.server.api.ApiProblem;
 import io.holdfast.server.api.BatchOrder;
-import io.holdfast.server.api.Beginning;
-import io.holdfast.server.api.Beginning.PolicyRequest;
-import io.holdfast.server.api.Bounds;
-import io.holdfast.server.api.NativeApi;
-import io.holdfast.server.api.NewBranch;
 import io.holdfast.server.participant.Traceparent;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,7 +116,6 @@ final class ProtoRequests {
 
     static ListQuery query(ListRequest from) {
         known(from);
-        Bounds.text("cursor", from.getCursor(), 0, 64);
         return new ListQuery(from.getStatesList().stream().map(ProtoNames::state).toList(),
                 ProtoNames.anyMode(from.getMode()), from.getBusinessKey(),
                 Bounds.number("fromUnixMillis", from.getFromUnixMillis(), 0, Long.MAX_VALUE),
@@ -135,7 +134,7 @@ final class ProtoRequests {
         // A dry run of a settle needs no reason.
         boolean asksOnly = from.getDryRun() && action == Command.OperatorAction.SETTLE && from.getReason().isBlank();
         return new BatchOrder(
-                new NativeApi.Order(action, from.getActor(), asksOnly ? "dry run" : from.getReason()),
+                new OperatorCommand(action, from.getActor(), asksOnly ? "dry run" : from.getReason()),
                 new BatchOrder.Filter(filter.getStatesList().stream().map(ProtoNames::state).toList(),
                         ProtoNames.anyMode(filter.getMode()), filter.getFromUnixMillis(), filter.getToUnixMillis(),
                         filter.hasNeedsAttention() ? filter.getNeedsAttention() : null,

@@ -2,10 +2,10 @@ package io.holdfast.server.api.grpc;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.rpc.v1.Ping;
 import io.holdfast.rpc.v1.StreamReply;
 import io.holdfast.rpc.v1.StreamRequest;
-import io.holdfast.server.api.ApiProblem;
 import io.holdfast.server.http.Lifecycle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -7,15 +7,13 @@ import io.holdfast.core.Payload;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
-import io.holdfast.engine.TryAdmission;
+import io.holdfast.engine.operations.NativeOperations;
 import io.holdfast.rpc.v1.TryDone;
 import io.holdfast.rpc.v1.TryOngoing;
 import io.holdfast.rpc.v1.TryRefused;
 import io.holdfast.rpc.v1.TryReply;
 import io.holdfast.rpc.v1.TryRequest;
 import io.holdfast.rpc.v1.WorkerResult;
-import io.holdfast.server.api.ApiProblem;
-import io.holdfast.server.api.Bounds;
 import io.holdfast.server.worker.CallListener;
 import io.holdfast.server.worker.WorkerPool;
 import java.util.List;
@@ -24,22 +22,18 @@ import java.util.concurrent.CompletableFuture;
 /** Passes a Try on to the service that does the branch. */
 final class TryCalls {
 
+    private final NativeOperations operations;
     private final WorkerPool workers;
 
-    TryCalls(WorkerPool workers) {
+    TryCalls(NativeOperations operations, WorkerPool workers) {
+        this.operations = operations;
         this.workers = workers;
     }
 
     CompletableFuture<TryReply> call(Coordinator coordinator, TryRequest request) {
         TryRequest known = ProtoRequests.known(request);
-        Bounds.knownGid("gid", known.getGid());
-        Bounds.number("timeoutMillis", known.getTimeoutMillis(), 1, Bounds.MAX_WAIT_MILLIS);
-        return TryAdmission.check(coordinator, known.getGid(), known.getBranchId(), known.getAddress())
-                .thenCompose(admission -> switch (admission) {
-                    case TryAdmission.Admitted admitted -> relay(known, admitted.address());
-                    case TryAdmission.Rejected no ->
-                        throw new ApiProblem(no.code(), no.message(), null, no.transaction());
-                });
+        return operations.admitTry(coordinator, known.getGid(), known.getBranchId(), known.getAddress(),
+                known.getTimeoutMillis()).thenCompose(address -> relay(known, address));
     }
 
     private CompletableFuture<TryReply> relay(TryRequest request, BranchAddress address) {

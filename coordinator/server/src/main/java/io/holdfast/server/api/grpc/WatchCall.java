@@ -34,7 +34,7 @@ final class WatchCall {
         call.to.setOnReadyHandler(call::tell);
         CompletableFuture<Coordinator.Watch> watching;
         try {
-            watching = api.watch(coordinator, ProtoRequests.known(request).getGid(),
+            watching = api.operations().watch(coordinator, ProtoRequests.known(request).getGid(),
                     changed -> context.eventLoop().execute(() -> call.changed(changed)));
         } catch (RuntimeException e) {
             observer.onError(GrpcErrors.of(e));

@@ -25,14 +25,14 @@ final class EventStreams {
         this.lifecycle = lifecycle;
     }
 
-    /** Fails with {@link io.holdfast.server.api.ApiProblem} if the transaction is unknown. */
+    /** Fails with {@link io.holdfast.engine.operations.ApiProblem} if the transaction is unknown. */
     CompletableFuture<HttpResponse> open(Coordinator coordinator, ServiceRequestContext context) {
         HttpResponseWriter writer = HttpResponse.streaming();
         EventStream stream = new EventStream(writer, context.eventLoop());
         CompletableFuture<Coordinator.Watch> watching;
         try {
             new QueryFields(NamedGid.others(context), Set.of(), Set.of());
-            watching = api.watch(coordinator, NamedGid.of(context),
+            watching = api.operations().watch(coordinator, NamedGid.of(context),
                     (Transaction changed) -> context.eventLoop().execute(() -> stream.changed(changed)));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);

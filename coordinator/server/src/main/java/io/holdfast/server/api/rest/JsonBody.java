@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.holdfast.api.ErrorCode;
-import io.holdfast.server.api.ApiProblem;
+import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.server.http.Answers;
 import io.holdfast.server.http.StrictUtf8;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.holdfast.server.api.rest;
 
 import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import io.holdfast.server.api.ApiProblem;
+import io.holdfast.engine.operations.ApiProblem;
 import java.util.List;
 import java.util.Objects;
 

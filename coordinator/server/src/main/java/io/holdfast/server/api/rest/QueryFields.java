@@ -2,7 +2,7 @@ package io.holdfast.server.api.rest;
 
 import com.linecorp.armeria.common.QueryParams;
 import io.holdfast.api.ErrorCode;
-import io.holdfast.server.api.ApiProblem;
+import io.holdfast.engine.operations.ApiProblem;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

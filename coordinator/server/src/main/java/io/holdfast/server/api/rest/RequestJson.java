@@ -10,13 +10,13 @@ import io.holdfast.core.Attributes.Label;
 import io.holdfast.core.Command;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Payload;
-import io.holdfast.server.api.ApiProblem;
+import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.engine.operations.Beginning;
+import io.holdfast.engine.operations.Beginning.PolicyRequest;
+import io.holdfast.engine.operations.Bounds;
+import io.holdfast.engine.operations.NewBranch;
+import io.holdfast.engine.operations.OperatorCommand;
 import io.holdfast.server.api.BatchOrder;
-import io.holdfast.server.api.Beginning;
-import io.holdfast.server.api.Beginning.PolicyRequest;
-import io.holdfast.server.api.Bounds;
-import io.holdfast.server.api.NativeApi;
-import io.holdfast.server.api.NewBranch;
 import io.holdfast.server.api.rest.JsonBody.Names;
 import io.holdfast.server.participant.Traceparent;
 import io.holdfast.server.participant.Tracestate;
@@ -160,12 +160,12 @@ final class RequestJson {
     }
 
     /** An order for one transaction. */
-    record OperatorRequest(NativeApi.Order order, String confirmGid) {}
+    record OperatorRequest(OperatorCommand order, String confirmGid) {}
 
     static OperatorRequest operator(byte[] bytes, OperatorAction action) {
         // Most orders need no fields.
         JsonBody body = JsonBody.parse(bytes.length == 0 ? new byte[]{'{', '}'} : bytes, OPERATOR);
-        return new OperatorRequest(new NativeApi.Order(action, body.text("actor"), body.text("reason")),
+        return new OperatorRequest(new OperatorCommand(action, body.text("actor"), body.text("reason")),
                 body.text("confirmGid"));
     }
 
@@ -181,7 +181,7 @@ final class RequestJson {
         // A dry run of a settle needs no reason.
         String reason = body.text("reason");
         boolean asksOnly = dryRun && action == OperatorAction.SETTLE && reason.isBlank();
-        return new BatchOrder(new NativeApi.Order(action, body.text("actor"), asksOnly ? "dry run" : reason),
+        return new BatchOrder(new OperatorCommand(action, body.text("actor"), asksOnly ? "dry run" : reason),
                 filter(filter), dryRun, confirmCount, body.text("cursor"));
     }
 

@@ -5,7 +5,7 @@ import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpStatus;
 import io.holdfast.core.Transaction;
-import io.holdfast.server.api.ApiProblem;
+import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.server.http.Answers;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -9,10 +9,9 @@ import io.holdfast.core.Reply;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.Page;
-import io.holdfast.server.api.ApiProblem;
+import io.holdfast.engine.operations.Beginning;
+import io.holdfast.engine.operations.Bounds;
 import io.holdfast.server.api.BatchOrder;
-import io.holdfast.server.api.Beginning;
-import io.holdfast.server.api.Bounds;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.api.rest.JsonBody.Names;
 import io.holdfast.server.http.Answers;
@@ -29,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestHandlers {
 
-    private static final int MAX_CURSOR_CHARS = 64;
     private static final Set<String> LIST = Set.of("state", "mode", "businessKey", "from", "to", "needsAttention",
             "paused", "limit", "cursor");
 
@@ -43,7 +41,7 @@ final class RestHandlers {
         int count = request.query(Set.of("count"), Set.of()).number("count", 1, 1, Bounds.MAX_AT_ONCE);
         ObjectNode body = Answers.object();
         ArrayNode gids = body.putArray("gids");
-        api.newGids(request.coordinator(), count).forEach(gids::add);
+        api.operations().newGids(request.coordinator(), count).forEach(gids::add);
         return CompletableFuture.completedFuture(RestAnswers.ok(body));
     }
 
@@ -58,7 +56,7 @@ final class RestHandlers {
     private CompletableFuture<AggregatedHttpResponse> begin(RestRequest request, @Nullable Mode mode) {
         request.requireNoQuery();
         Beginning beginning = RequestJson.beginning(request.body(), request.headers(), mode);
-        return answer(request, api.begin(request.coordinator(), beginning), done -> done.changed()
+        return answer(request, api.operations().begin(request.coordinator(), beginning), done -> done.changed()
                 ? RestAnswers.created(done.transaction(), status(done))
                 : RestAnswers.ok(status(done)));
     }
@@ -67,7 +65,7 @@ final class RestHandlers {
         request.requireNoQuery();
         RequestJson.Registration registration = RequestJson.register(request.body());
         return answer(request,
-                api.register(request.coordinator(), request.gid(), registration.branches(), registration.joined(),
+                api.operations().register(request.coordinator(), request.gid(), registration.branches(), registration.joined(),
                         registration.tried()),
                 done -> RestAnswers.ok(status(done)));
     }
@@ -75,13 +73,13 @@ final class RestHandlers {
     CompletableFuture<AggregatedHttpResponse> decide(RestRequest request) {
         request.requireNoQuery();
         return answer(request,
-                api.decide(request.coordinator(), RequestJson.decision(request.gid(), request.body())),
+                api.operations().decide(request.coordinator(), RequestJson.decision(request.gid(), request.body())),
                 done -> RestAnswers.state(done.transaction(), status(done)));
     }
 
     CompletableFuture<AggregatedHttpResponse> heartbeat(RestRequest request) {
         request.requireNoQuery();
-        return answer(request, api.heartbeat(request.coordinator(), RequestJson.heartbeat(request.body())), alive -> {
+        return answer(request, api.operations().heartbeat(request.coordinator(), RequestJson.heartbeat(request.body())), alive -> {
             ObjectNode body = Answers.object().put("noted", alive.noted());
             ArrayNode ignored = body.putArray("ignored");
             alive.ignored().forEach(ignored::add);
@@ -120,7 +118,7 @@ final class RestHandlers {
 
     CompletableFuture<AggregatedHttpResponse> get(RestRequest request) {
         request.requireNoQuery();
-        return api.find(request.coordinator(), request.gid()).thenApplyAsync(
+        return api.operations().find(request.coordinator(), request.gid()).thenApplyAsync(
                 view -> RestAnswers.ok(TransactionJson.view(view)), request.readers());
     }
 
@@ -137,9 +135,6 @@ final class RestHandlers {
                 .map(state -> Names.parse("state", state, State.class, false)).toList();
         String mode = query.text("mode");
         String cursor = query.text("cursor");
-        if (cursor.length() > MAX_CURSOR_CHARS) {
-            throw ApiProblem.field("cursor", ApiProblem.shown(cursor), "nextCursor of the page before");
-        }
         return list(request.coordinator(),
                 new ListQuery(states, mode.isEmpty() ? null : Names.parse("mode", mode, Mode.class, true),
                         query.text("businessKey"), Times.parse("from", query.text("from")),
@@ -150,7 +145,7 @@ final class RestHandlers {
 
     private CompletableFuture<AggregatedHttpResponse> list(Coordinator coordinator, ListQuery query,
             Executor executor) {
-        return api.list(coordinator, query).thenApplyAsync(RestHandlers::page, executor);
+        return api.operations().list(coordinator, query).thenApplyAsync(RestHandlers::page, executor);
     }
 
     private static AggregatedHttpResponse page(Page page) {

@@ -1,6 +1,6 @@
 package io.holdfast.server.api.rest;
 
-import io.holdfast.server.api.ApiProblem;
+import io.holdfast.engine.operations.ApiProblem;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;

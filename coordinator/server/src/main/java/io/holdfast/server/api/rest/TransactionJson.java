@@ -14,7 +14,7 @@ import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
-import io.holdfast.server.api.Decisions;
+import io.holdfast.engine.operations.Decisions;
 import io.holdfast.server.api.Diagnosis;
 import io.holdfast.server.api.Secrets;
 import io.holdfast.server.api.rest.JsonBody.Names;

@@ -1,4 +1,4 @@
-package io.holdfast.server.api;
+package io.holdfast.engine.operations;
 
 import io.holdfast.api.Ids;
 import io.holdfast.core.Attributes.Header;
@@ -17,6 +17,8 @@ public final class Bounds {
     public static final int MAX_REASON_CHARS = 1_024;
     public static final int MAX_ACTOR_CHARS = 128;
     public static final int MAX_PAYLOAD_BYTES = 1 << 20;
+    /** The size limit of a whole request, unless a server is configured otherwise. */
+    public static final int DEFAULT_MAX_REQUEST_BYTES = 8 << 20;
     public static final int MAX_TRY_RESULT_BYTES = 64 << 10;
     /** Limit for the gids of a heartbeat, and for the transactions of a page or of an operator's order. */
     public static final int MAX_AT_ONCE = 1_000;
@@ -31,6 +33,7 @@ public final class Bounds {
     static final int MAX_RETRY_MILLIS = 86_400_000;
     static final int MAX_RETRY_LIMIT = 1_000_000;
 
+    private static final int MAX_CURSOR_CHARS = 64;
     private static final int MAX_LABELS = 16;
     private static final int MAX_LABEL_CHARS = 256;
     private static final int MAX_HEADERS = 64;
@@ -68,6 +71,13 @@ public final class Bounds {
     /** Checks the gid of an existing transaction, which may come from another interface with other rules. */
     public static String knownGid(String name, String gid) {
         return text(name, gid, 1, MAX_GID_CHARS);
+    }
+
+    /** Checks the length of a list cursor; the engine checks its value. */
+    public static void cursor(String cursor) {
+        if (cursor.length() > MAX_CURSOR_CHARS) {
+            throw ApiProblem.invalidCursor(cursor);
+        }
     }
 
     static String businessKey(String key) {

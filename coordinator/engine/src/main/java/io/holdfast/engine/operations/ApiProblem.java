@@ -1,11 +1,16 @@
-package io.holdfast.server.api;
+package io.holdfast.engine.operations;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
+import io.holdfast.engine.Coordinator;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** A refused request: an error code, a message and, where possible, the allowed values. Nothing was changed. */
+/**
+ * An error of the native API: a code, a message and, where possible, the allowed values. Unless the code is
+ * {@link ErrorCode#UNKNOWN_OUTCOME}, the request had no effect.
+ */
 public final class ApiProblem extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -35,6 +40,37 @@ public final class ApiProblem extends RuntimeException {
     public static ApiProblem tooLarge(String name, String given, String allowed) {
         return new ApiProblem(ErrorCode.TOO_LARGE, "field " + name + " has " + given + "; allowed: " + allowed, allowed,
                 null);
+    }
+
+    /** The request as a whole exceeds its size limit. */
+    public static ApiProblem requestTooLarge(int maxBytes) {
+        return new ApiProblem(ErrorCode.TOO_LARGE, "the request body is larger than " + maxBytes + " bytes",
+                "at most " + maxBytes + " bytes", null);
+    }
+
+    /** Classifies the failure of an operation. Returns null for an unexpected exception, which indicates a bug. */
+    public static @Nullable ApiProblem from(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException && failure.getCause() != null
+                ? failure.getCause()
+                : failure;
+        return switch (cause) {
+            case ApiProblem problem -> problem;
+            case Coordinator.InvalidCursor invalid -> invalidCursor(invalid.cursor());
+            case Coordinator.Overloaded overloaded ->
+                new ApiProblem(ErrorCode.OVERLOADED, String.valueOf(overloaded.getMessage()), null, null);
+            case Coordinator.EngineUnavailable unavailable -> unknownOutcome(String.valueOf(unavailable.getMessage()));
+            default -> null;
+        };
+    }
+
+    /** The request may or may not have taken effect. */
+    public static ApiProblem unknownOutcome(String cause) {
+        return new ApiProblem(ErrorCode.UNKNOWN_OUTCOME,
+                "the outcome is unknown, ask again with the same gid: " + cause, null, null);
+    }
+
+    static ApiProblem invalidCursor(String cursor) {
+        return field("cursor", shown(cursor), "the cursor returned with the previous page, or none for the first page");
     }
 
     static ApiProblem refused(Reply.Refused refused) {

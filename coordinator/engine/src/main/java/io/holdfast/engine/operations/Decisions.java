@@ -1,4 +1,4 @@
-package io.holdfast.server.api;
+package io.holdfast.engine.operations;
 
 import io.holdfast.api.Decision;
 import io.holdfast.api.State;

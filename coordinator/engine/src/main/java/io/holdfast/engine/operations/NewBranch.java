@@ -1,4 +1,4 @@
-package io.holdfast.server.api;
+package io.holdfast.engine.operations;
 
 import io.holdfast.core.Branch;
 import io.holdfast.core.BranchSpec;

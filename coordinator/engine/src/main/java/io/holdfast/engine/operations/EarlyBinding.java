@@ -1,4 +1,4 @@
-package io.holdfast.server.api;
+package io.holdfast.engine.operations;
 
 import io.holdfast.api.Mode;
 import io.holdfast.api.internal.BranchAddress;
@@ -15,6 +15,9 @@ import java.util.function.UnaryOperator;
  * branches that run at once are bound this way: the database may be gone by the time a later step of a Saga starts.
  */
 public final class EarlyBinding {
+
+    /** Leaves all addresses as they are; participants bind their branches when they are first called. */
+    public static final EarlyBinding NONE = new EarlyBinding(name -> "");
 
     private final UnaryOperator<String> onlyFence;
 

@@ -1,4 +1,4 @@
-package io.holdfast.server.participant;
+package io.holdfast.engine.operations;
 
 import java.util.regex.Pattern;
 
@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
  * Accepts the host names that the system's resolver accepts. The rules of DNS are stricter, but names also come from hosts files and from
  * the name servers of containers: ids that begin with a digit, underscores anywhere, labels of 64 characters.
  */
-final class HostName {
+public final class HostName {
 
     private static final int MAX_CHARS = 253;
     private static final Pattern NAME = Pattern.compile("(?!-)[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)*\\.?");
@@ -19,7 +19,7 @@ final class HostName {
     private HostName() {
     }
 
-    static boolean isValid(String text) {
+    public static boolean isValid(String text) {
         return text.length() <= (text.endsWith(".") ? MAX_CHARS + 1 : MAX_CHARS) && NAME.matcher(text).matches()
                 && (!ONLY_NUMBERS.matcher(text).matches() || LONG_NUMBER.matcher(text).matches());
     }

@@ -1,0 +1,240 @@
+package io.holdfast.engine.operations;
+
+import io.holdfast.api.Decision;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.core.BranchSpec;
+import io.holdfast.core.Command;
+import io.holdfast.core.Command.OperatorAction;
+import io.holdfast.core.Payload;
+import io.holdfast.core.Reply;
+import io.holdfast.core.Transaction;
+import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.Coordinator.ListQuery;
+import io.holdfast.engine.Coordinator.Page;
+import io.holdfast.engine.Coordinator.TransactionView;
+import io.holdfast.engine.TryAdmission;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates and executes the transaction operations of the native API. REST, gRPC and the embedded coordinator only convert requests and
+ * results, so they accept the same input and report the same errors.
+ * <p>
+ * A rejected request is reported as an {@link ApiProblem}, either thrown or in the returned future; {@link ApiProblem#from} classifies all
+ * other failures. Futures may complete on an engine thread. Thread-safe.
+ */
+public final class NativeOperations {
+
+    /** Identifies a request between two services by the sequence numbers of the requests that led to it. */
+    private static final Pattern CALL_PATH = Pattern.compile("\\d{1,6}(\\.\\d{1,6}){0,15}");
+
+    private final AddressCheck addresses;
+    private final int maxBranches;
+    private final EarlyBinding earlyBinding;
+
+    public NativeOperations(AddressCheck addresses, int maxBranches, EarlyBinding earlyBinding) {
+        this.addresses = addresses;
+        this.earlyBinding = earlyBinding;
+        this.maxBranches = maxBranches;
+    }
+
+    public List<String> newGids(Coordinator coordinator, int count) {
+        Bounds.number("count", count, 1, Bounds.MAX_AT_ONCE);
+        List<String> gids = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            gids.add(coordinator.newGid());
+        }
+        return gids;
+    }
+
+    /** Begins a transaction, or returns the existing one with this gid or business key. */
+    public CompletableFuture<Reply.Done> begin(Coordinator coordinator, Beginning beginning) {
+        Command.Begin begin = beginning.command(beginning.gid().isEmpty() ? coordinator.newGid() : "", maxBranches);
+        return addresses.check(begin.gid(), begin.branches())
+                .thenCompose(nothing -> submit(coordinator, canBind(coordinator) ? earlyBinding.apply(begin) : begin))
+                .thenApply(done -> {
+                    BranchSpec other = done.changed()
+                            ? null
+                            : NewBranch.otherThanIn(done.transaction(), begin.branches());
+                    if (other != null) {
+                        throw new ApiProblem(ErrorCode.BRANCH_CONFLICT, "transaction " + done.transaction().gid()
+                                + " exists already, and branch " + other.branchId()
+                                + " is not registered with these contents", null, done.transaction());
+                    }
+                    return done;
+                });
+    }
+
+    /**
+     * @param joined whether another process than the one that decides calls the Trys of these branches
+     * @param tried  Trys that have succeeded
+     */
+    public CompletableFuture<Reply.Done> register(Coordinator coordinator, String gid, List<NewBranch> branches,
+            boolean joined, List<Command.Tried> tried) {
+        Bounds.knownGid("gid", gid);
+        Bounds.count("branches", branches.size(), maxBranches);
+        Bounds.count("tried", tried.size(), maxBranches);
+        if (branches.isEmpty() && tried.isEmpty()) {
+            throw ApiProblem.field("branches", "empty", "at least one branch");
+        }
+        tried.forEach(one -> checkResult("tried", one.branchId(), one.result()));
+        for (NewBranch branch : branches) {
+            if (!branch.after().isEmpty()) {
+                throw ApiProblem.field("after of branch " + branch.branchId(), "given",
+                        "only in the begin of a Saga of the order graph");
+            }
+        }
+        List<BranchSpec> specs = NewBranch.specs(branches);
+        return addresses.check(gid, specs)
+                .thenCompose(nothing -> register(coordinator, new Command.Register(gid, specs, joined, tried)));
+    }
+
+    private CompletableFuture<Reply.Done> register(Coordinator coordinator, Command.Register register) {
+        Command.Register bound = canBind(coordinator) ? earlyBinding.apply(register) : register;
+        return coordinator.submit(bound).thenCompose(reply -> {
+            // The first copy of a repeated request may have been bound differently.
+            boolean mayBeRepeated = reply instanceof Reply.Refused refused
+                    && refused.code() == ErrorCode.BRANCH_CONFLICT && !bound.equals(register);
+            return mayBeRepeated ? submit(coordinator, register) : CompletableFuture.completedFuture(done(reply));
+        });
+    }
+
+    /** Older rules reject the repetition of a registration whose address was completed. */
+    private static boolean canBind(Coordinator coordinator) {
+        return coordinator.activeVersion() >= Command.Bind.SINCE_VERSION;
+    }
+
+    /** Completes with the address that is now recorded for the branch. */
+    public CompletableFuture<BranchAddress> bind(Coordinator coordinator, Command.Bind bind) {
+        Bounds.knownGid("gid", bind.gid());
+        Bounds.knownGid("branchId", bind.branchId());
+        if (BranchAddress.tryParse(bind.address()) == null) {
+            throw ApiProblem.field("address", ApiProblem.shown(bind.address()), BranchAddress.SYNTAX);
+        }
+        return submit(coordinator, bind).thenApply(done -> bind.recordedIn(done.transaction()));
+    }
+
+    /** Checks that a Try may be relayed to its participant, and completes with the recorded address of the branch. */
+    public CompletableFuture<BranchAddress> admitTry(Coordinator coordinator, String gid, String branchId,
+            String address, long timeoutMillis) {
+        Bounds.knownGid("gid", gid);
+        Bounds.number("timeoutMillis", timeoutMillis, 1, Bounds.MAX_WAIT_MILLIS);
+        return TryAdmission.check(coordinator, gid, branchId, address).thenApply(admission -> switch (admission) {
+            case TryAdmission.Admitted admitted -> admitted.address();
+            case TryAdmission.Rejected rejected ->
+                throw new ApiProblem(rejected.code(), rejected.message(), null, rejected.transaction());
+        });
+    }
+
+    public CompletableFuture<Reply.Done> decide(Coordinator coordinator, Command.Decide decide) {
+        Bounds.knownGid("gid", decide.gid());
+        Bounds.prose("reason", decide.reason(), Bounds.MAX_REASON_CHARS);
+        Bounds.count("tryResults", decide.tryResults().size(), maxBranches);
+        Bounds.count("givenUp", decide.givenUp().size(), maxBranches);
+        if (decide.decision() == Decision.CONFIRM) {
+            require(decide.reason().isEmpty(), "reason", Decision.CANCEL);
+        } else {
+            require(decide.tryResults().isEmpty(), "tryResults", Decision.CONFIRM);
+            require(decide.givenUp().isEmpty(), "givenUp", Decision.CONFIRM);
+        }
+        decide.tryResults().forEach(result -> checkResult("tryResults", result.branchId(), result.payload()));
+        for (String path : decide.givenUp()) {
+            if (!CALL_PATH.matcher(path).matches()) {
+                throw ApiProblem.field("givenUp", ApiProblem.shown(path),
+                        "numbers with points between them, for example 2.1");
+            }
+        }
+        return submit(coordinator, decide);
+    }
+
+    private static void require(boolean isAbsent, String field, Decision only) {
+        if (!isAbsent) {
+            throw ApiProblem.field(field, "given",
+                    "only with the decision " + only.name().toLowerCase(Locale.ROOT));
+        }
+    }
+
+    private static void checkResult(String field, String branchId, @Nullable Payload result) {
+        if (result != null && result.sizeBytes() > Bounds.MAX_TRY_RESULT_BYTES) {
+            throw ApiProblem.tooLarge(field + "." + ApiProblem.shown(branchId), result.sizeBytes() + " bytes",
+                    "at most " + Bounds.MAX_TRY_RESULT_BYTES + " bytes");
+        }
+    }
+
+    private static CompletableFuture<Reply.Done> submit(Coordinator coordinator, Command command) {
+        return coordinator.submit(command).thenApply(NativeOperations::done);
+    }
+
+    private static Reply.Done done(Reply reply) {
+        return switch (reply.ofTransaction()) {
+            case Reply.Done done -> done;
+            case Reply.Refused refused -> throw ApiProblem.refused(refused);
+        };
+    }
+
+    public CompletableFuture<TransactionView> find(Coordinator coordinator, String gid) {
+        Bounds.knownGid("gid", gid);
+        return coordinator.find(gid).thenApply(view -> known(gid, view));
+    }
+
+    /** Returns {@code found}, or throws {@code not_found} if it is null. */
+    public static <T> T known(String gid, @Nullable T found) {
+        if (found == null) {
+            throw ApiProblem.notFound(gid);
+        }
+        return found;
+    }
+
+    public CompletableFuture<Page> list(Coordinator coordinator, ListQuery query) {
+        Bounds.number("limit", query.limit(), 1, Bounds.MAX_AT_ONCE);
+        Bounds.businessKey(query.businessKey());
+        Bounds.cursor(query.cursor());
+        return coordinator.list(query);
+    }
+
+    /** As {@link Coordinator#watch}; refuses an unknown transaction. */
+    public CompletableFuture<Coordinator.Watch> watch(Coordinator coordinator, String gid,
+            Consumer<Transaction> watcher) {
+        Bounds.knownGid("gid", gid);
+        return coordinator.watch(gid, watcher).thenApply(watch -> known(gid, watch));
+    }
+
+    public CompletableFuture<Reply.Alive> heartbeat(Coordinator coordinator, List<String> gids) {
+        Bounds.count("gids", gids.size(), Bounds.MAX_AT_ONCE);
+        if (gids.isEmpty()) {
+            throw ApiProblem.field("gids", "empty", "1 to " + Bounds.MAX_AT_ONCE + " gids");
+        }
+        for (int i = 0; i < gids.size(); i++) {
+            Bounds.knownGid("gids[" + i + "]", gids.get(i));
+        }
+        return coordinator.submit(new Command.Heartbeat(gids)).thenApply(reply -> switch (reply) {
+            case Reply.Alive alive -> alive;
+            case Reply.Refused refused -> throw ApiProblem.refused(refused);
+            default -> throw new IllegalStateException("no reply to heartbeats: " + reply);
+        });
+    }
+
+    /**
+     * Executes an operator command for one transaction.
+     *
+     * @param confirmGid must repeat the gid for settle, and be empty for all other actions
+     */
+    public CompletableFuture<Reply.Done> operate(Coordinator coordinator, String gid, OperatorCommand command,
+            String confirmGid) {
+        Bounds.knownGid("gid", gid);
+        if (command.action() == OperatorAction.SETTLE && !confirmGid.equals(gid)) {
+            throw ApiProblem.field("confirmGid", ApiProblem.shown(confirmGid),
+                    "the gid once more, to settle: no participant is called after it");
+        }
+        if (command.action() != OperatorAction.SETTLE && !confirmGid.isEmpty()) {
+            throw ApiProblem.field("confirmGid", "given", "only to settle");
+        }
+        return submit(coordinator, command.forGid(gid));
+    }
+}

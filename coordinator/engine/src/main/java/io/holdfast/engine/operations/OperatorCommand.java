@@ -1,0 +1,23 @@
+package io.holdfast.engine.operations;
+
+import io.holdfast.core.Command;
+import io.holdfast.core.Command.OperatorAction;
+
+/** A validated operator action, with the actor and reason for the audit trail. */
+public record OperatorCommand(OperatorAction action, String actor, String reason) {
+
+    private static final String DEFAULT_ACTOR = "api";
+
+    public OperatorCommand {
+        Bounds.text("actor", actor, 0, Bounds.MAX_ACTOR_CHARS);
+        Bounds.prose("reason", reason, Bounds.MAX_REASON_CHARS);
+        if (action == OperatorAction.SETTLE && reason.isBlank()) {
+            throw ApiProblem.field("reason", "missing", "a reason, to settle: it is kept in the audit trail");
+        }
+        actor = actor.isBlank() ? DEFAULT_ACTOR : actor;
+    }
+
+    public Command.Operate forGid(String gid) {
+        return new Command.Operate(gid, action, actor, reason);
+    }
+}
