@@ -22,18 +22,19 @@ import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.dtm.DtmEndpoints;
 import io.holdfast.server.dtm.DtmWorkflowRefusals;
 import io.holdfast.server.dtm.PreparedTransactions;
-import io.holdfast.server.http.BodyCodings;
+import io.holdfast.server.http.AccessFilter;
 import io.holdfast.server.http.Connections;
+import io.holdfast.server.http.ContentEncodingFilter;
 import io.holdfast.server.http.DirectEndpoints;
 import io.holdfast.server.http.DirectRequests;
 import io.holdfast.server.http.Entrance;
 import io.holdfast.server.http.ErrorAnswers;
-import io.holdfast.server.http.Gate;
-import io.holdfast.server.http.Http1Manners;
 import io.holdfast.server.http.InFlightRequests;
 import io.holdfast.server.http.Lifecycle;
 import io.holdfast.server.http.PortOwner;
 import io.holdfast.server.http.RequestBodies;
+import io.holdfast.server.http.RequestFilter;
+import io.holdfast.server.http.RequestPipeline;
 import io.holdfast.server.http.ServerMetrics;
 import io.holdfast.server.ops.OpsEndpoints;
 import io.holdfast.server.participant.AddressGuard;
@@ -152,16 +153,14 @@ public final class HttpServer implements AutoCloseable {
         members = new MemberEndpoints(config.token(), trust);
         members.bind(builder, traffic, bodies, metrics);
         forward = new ForwardToLeader(traffic, bodies, LEADER_WAIT_MILLIS, trust);
-        builder.decorator(forward);
-        Gate gate = new Gate(config);
-        DirectRequests direct = new DirectRequests(entrance, readers, List.of(gate::admits, forward::isForThisNode,
-                request -> !request.path().equals(DtmWorkflowRefusals.PATH)), IDLE_TIMEOUT);
-        builder.decorator(new BodyCodings())
-                .childChannelPipelineCustomizer(connection -> Http1Manners.install(connection, direct));
+        DirectRequests direct = new RequestPipeline(List.of(
+                // First, so that it also formats the rejections of the other filters.
+                RequestFilter.forPath(DtmWorkflowRefusals.PATH, refusals),
+                new AccessFilter(config),
+                connections,
+                new ContentEncodingFilter(),
+                forward)).install(builder, entrance, readers, IDLE_TIMEOUT);
         connections.bind(builder);
-        // The decorator that is added last runs first.
-        builder.decorator(gate);
-        builder.decorator(DtmWorkflowRefusals.PATH, refusals);
         metrics.gauge("holdfast.ready", () -> lifecycle.phase() == Lifecycle.Phase.READY ? 1 : 0);
         metrics.gauge("holdfast.leads", () -> lifecycle.leads() ? 1 : 0);
         metrics.gauge("holdfast.http.inflight", traffic::inFlight);

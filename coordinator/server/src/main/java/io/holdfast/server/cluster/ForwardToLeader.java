@@ -15,7 +15,6 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.RequestHeadersBuilder;
 import com.linecorp.armeria.common.stream.StreamMessage;
-import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.holdfast.api.ErrorCode;
@@ -27,8 +26,10 @@ import io.holdfast.server.http.GrpcRefusal;
 import io.holdfast.server.http.InFlightRequests;
 import io.holdfast.server.http.Leadership;
 import io.holdfast.server.http.RequestBodies;
+import io.holdfast.server.http.RequestFilter;
 import io.holdfast.server.worker.WorkerEndpoints;
 import io.holdfast.server.worker.WorkerService;
+import io.netty.channel.Channel;
 import io.netty.util.AsciiString;
 import java.net.URI;
 import java.time.Duration;
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * while. The answer may be lost because the connection is half-open, or because the node leads no more. Then the request is sent once more
  * if it is safe to repeat. Otherwise, or if the second answer is lost too, the outcome is unknown. Thread-safe.
  */
-public final class ForwardToLeader implements DecoratingHttpServiceFunction {
+public final class ForwardToLeader implements RequestFilter {
 
     /** Names the node that forwarded a request: the receiver answers it itself and never forwards it again. */
     static final AsciiString FORWARDED_BY = AsciiString.cached("holdfast-forwarded-by");
@@ -158,7 +159,8 @@ public final class ForwardToLeader implements DecoratingHttpServiceFunction {
     }
 
     /** Whether this node answers such a request itself, and nothing about it has to be compared first. */
-    public boolean isForThisNode(RequestHeaders request) {
+    @Override
+    public boolean tryEnter(Channel connection, RequestHeaders request) {
         Leadership watched = leadership;
         return watched == null
                 || !request.contains(GroupHeaders.NODE) && watched.place() instanceof Leadership.Place.Here;

@@ -2,7 +2,7 @@ package io.holdfast.server.http;
 
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
-import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
+import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * A new connection replaces an idle one. If none is idle, requests on the new one are refused with an error, except health and metrics.
  * Pings find connections whose clients have vanished. Thread-safe.
  */
-public final class Connections implements DecoratingHttpServiceFunction {
+public final class Connections implements RequestFilter {
 
     /** Connections above the limit, for health checks and refusals; further ones wait. */
     private static final int SPARE = 64;
@@ -65,11 +65,11 @@ public final class Connections implements DecoratingHttpServiceFunction {
         this.acceptor = new Acceptor(most + SPARE, this::closeIdle);
     }
 
-    /** Counts every connection of the server from now on. */
+    /** Counts every connection of the server from now on. Requests are counted by this object as a filter. */
     public void bind(ServerBuilder server) {
         // Never reached: the framework would reset such connections without an answer.
         server.maxNumConnections(most + SPARE + Acceptor.MOST_AT_ONCE).pingInterval(pingInterval)
-                .childChannelOption(ChannelOption.SO_KEEPALIVE, true).decorator(this)
+                .childChannelOption(ChannelOption.SO_KEEPALIVE, true)
                 .childChannelPipelineCustomizer(this::opened);
     }
 
@@ -151,8 +151,8 @@ public final class Connections implements DecoratingHttpServiceFunction {
         return delegate.serve(context, request);
     }
 
-    /** Notes a request that does not come by {@link #serve}; false if that has to refuse it. */
-    static boolean begins(Channel channel) {
+    @Override
+    public boolean tryEnter(Channel channel, RequestHeaders request) {
         Connection connection = channel.attr(KEY).get();
         if (connection == null || connection.isOver) {
             return false;
@@ -161,8 +161,8 @@ public final class Connections implements DecoratingHttpServiceFunction {
         return true;
     }
 
-    /** The request is answered. */
-    static void ends(Channel channel) {
+    @Override
+    public void exit(Channel channel) {
         channel.attr(KEY).get().answered();
     }
 

@@ -37,7 +37,7 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(45);
 
     private final DirectRequests requests;
-    private final Http1Manners manners;
+    private final Http1CompatibilityHandler compatibility;
     /** Received while a request is under way: answers have the order of their requests. */
     private final Queue<Object> later = new ArrayDeque<>(0);
     private boolean isReadingLater;
@@ -52,9 +52,9 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
 
     private record Begun(HttpRequest request, DirectEndpoints.Found found) {}
 
-    DirectConnection(DirectRequests requests, Http1Manners manners) {
+    DirectConnection(DirectRequests requests, Http1CompatibilityHandler compatibility) {
         this.requests = requests;
-        this.manners = manners;
+        this.compatibility = compatibility;
         this.seenAtNanos = System.nanoTime() - requests.seenNanos();
     }
 
@@ -78,7 +78,7 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
                 context.fireChannelRead(message);
             }
         } else if (message instanceof HttpRequest request) {
-            DirectEndpoints.Found found = manners.isAlone() && System.nanoTime() - seenAtNanos < requests.seenNanos()
+            DirectEndpoints.Found found = compatibility.isAlone() && System.nanoTime() - seenAtNanos < requests.seenNanos()
                     ? requests.endpoint(request)
                     : null;
             if (found == null) {
@@ -111,15 +111,15 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
         if (!body.decoderResult().isSuccess() || !body.trailingHeaders().isEmpty()) {
             return false;
         }
-        Endpoints.Request received = requests.admitted(first.request, first.found.parameter(), body.content(),
+        Endpoints.Request received = requests.admitted(context.channel(), first.request, first.found.parameter(), body.content(),
                 context.executor());
-        if (received == null || !Connections.begins(context.channel())) {
+        if (received == null) {
             return false;
         }
         DirectEndpoints.Endpoint endpoint = first.found.endpoint();
         Exchange exchange = new Exchange(context, endpoint, received.headers().path());
         if (!requests.entrance().traffic().enters(exchange)) {
-            Connections.ends(context.channel());
+            requests.pipeline().exit(context.channel());
             return false;
         }
         body.release();
@@ -228,7 +228,7 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
 
         /** Called once: when the answer is written, or when the connection ends before. */
         private void left() {
-            Connections.ends(context.channel());
+            requests.pipeline().exit(context.channel());
             requests.entrance().traffic().left(this);
         }
     }

@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.RequestHeadersBuilder;
 import io.holdfast.engine.Coordinator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -22,30 +23,22 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers frequent requests right behind the HTTP codec. The framework builds a stream, a context and a log for each request, and that takes
- * longer than a transaction. Only usual requests come this way: POST with HTTP/1.1, small, whole at once, without a query,
- * and such that no layer around the endpoints would refuse, forward or change them. The framework answers all others.
- * Thread-safe.
+ * The fast path: serves frequent requests directly behind the HTTP codec, without the stream, context and log that Armeria creates for each
+ * request (ADR 0021). It takes small HTTP/1.1 POSTs without a query that arrive in one read and that every filter of the
+ * {@link RequestPipeline} admits. Armeria serves all other requests. Thread-safe.
  */
 public final class DirectRequests {
 
-    /** A layer around all endpoints, as this way sees it. */
-    public interface Layer {
-        /** Whether the layer hands such a request on unchanged. */
-        boolean handsOn(RequestHeaders request);
-    }
-
-    /** They change how a request is read or answered, or say that it comes from a web page. */
-    private static final List<AsciiString> UNUSUAL = List.of(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderNames.EXPECT,
-            HttpHeaderNames.UPGRADE, HttpHeaderNames.CONTENT_ENCODING, HttpHeaderNames.TE, HttpHeaderNames.TRAILER,
-            HttpHeaderNames.ORIGIN);
+    /** Headers that change the framing of a request or response, which only Armeria implements. */
+    private static final List<AsciiString> FRAMING = List.of(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderNames.EXPECT,
+            HttpHeaderNames.UPGRADE, HttpHeaderNames.TE, HttpHeaderNames.TRAILER);
 
     /** The framework closes idle connections, and does not see the requests of this way. So it gets one of them in each such part of that time. */
     private static final int SEEN_PART = 16;
 
     private final Entrance entrance;
     private final Executor readers;
-    private final List<Layer> layers;
+    private final RequestPipeline pipeline;
     private final long seenNanos;
     private final LongAdder answered = new LongAdder();
 
@@ -53,16 +46,20 @@ public final class DirectRequests {
      * @param readers as in {@link Endpoints.Request}
      * @param idle    after this time the framework closes a connection
      */
-    public DirectRequests(Entrance entrance, Executor readers, List<Layer> layers, Duration idle) {
+    DirectRequests(Entrance entrance, Executor readers, RequestPipeline pipeline, Duration idle) {
         this.entrance = entrance;
         this.readers = readers;
-        this.layers = List.copyOf(layers);
+        this.pipeline = pipeline;
         this.seenNanos = idle.toNanos() / SEEN_PART;
     }
 
-    /** The handler for one connection, which belongs behind {@code manners}. */
-    ChannelHandler of(Http1Manners manners) {
-        return new DirectConnection(this, manners);
+    /** The handler for one connection, which belongs behind {@code compatibility}. */
+    ChannelHandler of(Http1CompatibilityHandler compatibility) {
+        return new DirectConnection(this, compatibility);
+    }
+
+    RequestPipeline pipeline() {
+        return pipeline;
     }
 
     Entrance entrance() {
@@ -95,7 +92,7 @@ public final class DirectRequests {
         if (headers.getAll(HttpHeaderNames.HOST).size() != 1) {
             return null;
         }
-        for (AsciiString name : UNUSUAL) {
+        for (AsciiString name : FRAMING) {
             if (headers.contains(name)) {
                 return null;
             }
@@ -103,18 +100,16 @@ public final class DirectRequests {
         return endpoint;
     }
 
-    /** The request for its endpoint; null if the framework has to answer it. */
-    Endpoints.@Nullable Request admitted(HttpRequest request, @Nullable String parameter, ByteBuf body,
+    /** Enters the pipeline and returns the request for its endpoint; null if Armeria has to serve it. */
+    Endpoints.@Nullable Request admitted(Channel connection, HttpRequest request, @Nullable String parameter, ByteBuf body,
             Executor loop) {
         Coordinator coordinator = entrance.lifecycle().coordinator();
         if (coordinator == null) {
             return null;
         }
         RequestHeaders headers = headers(request);
-        for (Layer layer : layers) {
-            if (!layer.handsOn(headers)) {
-                return null;
-            }
+        if (!pipeline.tryEnter(connection, headers)) {
+            return null;
         }
         return new Endpoints.Request(coordinator, null, parameter, headers, ByteBufUtil.getBytes(body), loop, readers);
     }

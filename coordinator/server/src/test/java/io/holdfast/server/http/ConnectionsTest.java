@@ -43,7 +43,7 @@ class ConnectionsTest {
                 .service("/quick", (context, request) -> HttpResponse.of(HttpStatus.OK))
                 .service("/health/live", (context, request) -> HttpResponse.of(HttpStatus.OK))
                 .service("/slow", (context, request) -> HttpResponse.of(slow));
-        connections.bind(builder);
+        connections.bind(builder.decorator(connections));
         server = builder.build();
         server.start().join();
     }

@@ -1,5 +1,9 @@
 package io.holdfast.server.http;
 
+import static io.holdfast.server.http.RawHttp.answer;
+import static io.holdfast.server.http.RawHttp.post;
+import static io.holdfast.server.http.RawHttp.socket;
+import static io.holdfast.server.http.RawHttp.write;
 import static io.holdfast.server.testing.Transactions.changed;
 import static io.holdfast.server.testing.Transactions.tcc;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,12 +15,8 @@ import com.linecorp.armeria.server.ServerBuilder;
 import io.holdfast.api.State;
 import io.holdfast.server.testing.RecordingCoordinator;
 import io.holdfast.server.testing.TestServer;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -171,10 +171,8 @@ class DirectRequestsTest {
         try (ServerMetrics metrics = new ServerMetrics()) {
             Entrance entrance = new Entrance(lifecycle, new InFlightRequests(10), new RequestBodies(1 << 20, 1_000),
                     metrics, new ErrorAnswers(1 << 20), new DirectEndpoints());
-            DirectRequests direct = new DirectRequests(entrance, Runnable::run, List.of(), idle);
-            ServerBuilder builder = Server.builder().http(0).idleTimeout(idle)
-                    .childChannelPipelineCustomizer(connection -> Http1Manners.install(connection, direct));
-            new Connections(10).bind(builder);
+            ServerBuilder builder = Server.builder().http(0).idleTimeout(idle);
+            DirectRequests direct = new RequestPipeline(List.of()).install(builder, entrance, Runnable::run, idle);
             new Endpoints(builder, entrance, "", failure -> null).post("/way", "way",
                     request -> CompletableFuture.completedFuture(AggregatedHttpResponse.of(HttpStatus.OK)));
             Server server = builder.build();
@@ -191,44 +189,5 @@ class DirectRequestsTest {
                 server.stop().join();
             }
         }
-    }
-
-    private static String post(String path, String body) {
-        return "POST " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
-    }
-
-    private static Socket socket(int port) throws IOException {
-        Socket socket = new Socket("127.0.0.1", port);
-        socket.setSoTimeout(20_000);
-        return socket;
-    }
-
-    private static void write(Socket socket, String text) throws IOException {
-        socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
-    }
-
-    /** One answer with its headers in alphabetical order, without its date and the number of an internal error. */
-    private static String answer(Socket socket) throws IOException {
-        InputStream in = socket.getInputStream();
-        List<String> headers = new ArrayList<>();
-        String status = line(in);
-        int length = 0;
-        for (String line = line(in); !line.isEmpty(); line = line(in)) {
-            if (line.startsWith("content-length: ")) {
-                length = Integer.parseInt(line.substring("content-length: ".length()));
-            }
-            headers.add(line.startsWith("date: ") ? "date" : line);
-        }
-        headers.sort(null);
-        return status + "\n" + String.join("\n", headers) + "\n\n"
-                + new String(in.readNBytes(length), StandardCharsets.UTF_8).replaceFirst("request=\\w+", "request=");
-    }
-
-    private static String line(InputStream in) throws IOException {
-        StringBuilder line = new StringBuilder();
-        for (int c = in.read(); c != '\n' && c >= 0; c = in.read()) {
-            line.append((char) c);
-        }
-        return line.toString().stripTrailing();
     }
 }

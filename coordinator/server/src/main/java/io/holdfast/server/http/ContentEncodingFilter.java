@@ -2,32 +2,23 @@ package io.holdfast.server.http;
 
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpHeaderNames;
-import com.linecorp.armeria.common.HttpRequest;
-import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.ResponseHeaders;
-import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
-import com.linecorp.armeria.server.HttpService;
-import com.linecorp.armeria.server.ServiceRequestContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses compressed requests with a clear error, instead of calling the bytes malformed JSON. A few kilobytes of a compressed body can
  * expand to gigabytes. gRPC compresses single messages, and limits their size itself. Thread-safe: no state.
  */
-public final class BodyCodings implements DecoratingHttpServiceFunction {
+public final class ContentEncodingFilter implements HeaderFilter {
 
     private static final String NONE = "identity";
 
     @Override
-    public HttpResponse serve(HttpService delegate, ServiceRequestContext context, HttpRequest request)
-            throws Exception {
-        RequestHeaders headers = request.headers();
+    public @Nullable AggregatedHttpResponse rejection(String path, RequestHeaders headers) {
         String coding = headers.get(HttpHeaderNames.CONTENT_ENCODING, "").strip();
-        if (coding.isEmpty() || coding.equalsIgnoreCase(NONE)) {
-            return delegate.serve(context, request);
-        }
-        return GrpcRefusal.of(headers, refusal(coding));
+        return coding.isEmpty() || coding.equalsIgnoreCase(NONE) ? null : refusal(coding);
     }
 
     private static AggregatedHttpResponse refusal(String coding) {

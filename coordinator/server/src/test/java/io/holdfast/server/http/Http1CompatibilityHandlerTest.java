@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients of HTTP/1 whose requests the framework does not answer as they expect. */
-class Http1MannersTest {
+class Http1CompatibilityHandlerTest {
 
     private static final String BEGIN = "{\"gid\":\"g1\"}";
     private static final TestServer SERVER = TestServer.ready();

@@ -28,7 +28,7 @@ import java.net.InetSocketAddress;
  * 9112, 3.2 and 6.1). A client that waits for status 100 before it sends the body must not be switched to another protocol first (RFC 9110,
  * 7.8). Owned by the event loop of its connection.
  */
-public final class Http1Manners extends ChannelDuplexHandler {
+final class Http1CompatibilityHandler extends ChannelDuplexHandler {
 
     private boolean isOld;
     private boolean keepsOpen;
@@ -38,11 +38,11 @@ public final class Http1Manners extends ChannelDuplexHandler {
     private boolean isRead;
     private int unanswered;
 
-    private Http1Manners() {
+    private Http1CompatibilityHandler() {
     }
 
     /** Adds this handler to the connection, and that for direct requests, if the connection turns out to use HTTP/1. */
-    public static void install(ChannelPipeline connection, DirectRequests direct) {
+    static void install(ChannelPipeline connection, DirectRequests direct) {
         if (connection.get(SniHandler.class) == null) {
             connection.addFirst(new AfterFirstBytes(direct));
         } else {
@@ -54,9 +54,9 @@ public final class Http1Manners extends ChannelDuplexHandler {
         for (String name : connection.names()) {
             // The framework has its own codec, which can only be recognised by this interface.
             if (connection.get(name) instanceof HttpServerUpgradeHandler.SourceCodec) {
-                Http1Manners manners = new Http1Manners();
-                connection.addAfter(name, null, direct.of(manners));
-                connection.addAfter(name, null, manners);
+                Http1CompatibilityHandler handler = new Http1CompatibilityHandler();
+                connection.addAfter(name, null, direct.of(handler));
+                connection.addAfter(name, null, handler);
                 return;
             }
         }

@@ -9,7 +9,7 @@ import io.holdfast.server.testing.TestServer;
 import io.holdfast.server.testing.TestServer.Answer;
 import org.junit.jupiter.api.Test;
 
-class BodyCodingsTest {
+class ContentEncodingFilterTest {
 
     @Test
     void aCompressedBodyIsRefusedAsSuch() {
