@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.GrpcSslContexts;
@@ -11,6 +12,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.components.FreePort;
+import io.holdfast.rpc.dtm.DtmGrpc;
 import io.holdfast.rpc.v1.BeginRequest;
 import io.holdfast.rpc.v1.Branch;
 import io.holdfast.rpc.v1.ClientFrame;
@@ -30,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -127,7 +130,7 @@ class ProxyPageIT {
             assertThat(curl("/api/v1/transactions", "-H", "Authorization: Bearer " + TOKEN, "-H",
                     "Content-Type: application/json", "-d", "{\"gid\":\"order-1\"}")).endsWith(" 201");
             assertThat(curl("/api/v1/transactions/order-1")).endsWith(" 401");
-            stream();
+            grpc();
         } finally {
             running.destroy();
             running.waitFor();
@@ -143,13 +146,17 @@ class ProxyPageIT {
         return new String(curl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
-    private void stream() throws Exception {
+    private void grpc() throws Exception {
         Metadata token = new Metadata();
         token.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + TOKEN);
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port).overrideAuthority(HOST)
                 .sslContext(GrpcSslContexts.forClient().trustManager(authority.certificate().toFile()).build())
                 .build();
         try {
+            assertThat(DtmGrpc.newBlockingStub(channel)
+                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token))
+                    .withDeadlineAfter(LIMIT.toSeconds(), TimeUnit.SECONDS).newGid(Empty.getDefaultInstance()).getGid())
+                    .as("a gid from dtm's gRPC service").isNotEmpty();
             AtomicInteger done = new AtomicInteger();
             CompletableFuture<Void> end = new CompletableFuture<>();
             StreamObserver<ClientFrame> stream = CoordinatorGrpc.newStub(channel)
