@@ -78,9 +78,10 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
                 context.fireChannelRead(message);
             }
         } else if (message instanceof HttpRequest request) {
-            DirectEndpoints.Found found = compatibility.isAlone() && System.nanoTime() - seenAtNanos < requests.seenNanos()
-                    ? requests.endpoint(request)
-                    : null;
+            DirectEndpoints.Found found = compatibility.isAlone()
+                    && System.nanoTime() - seenAtNanos < requests.seenNanos()
+                            ? requests.endpoint(request)
+                            : null;
             if (found == null) {
                 handOn(context, request);
             } else {
@@ -111,7 +112,8 @@ final class DirectConnection extends ChannelInboundHandlerAdapter {
         if (!body.decoderResult().isSuccess() || !body.trailingHeaders().isEmpty()) {
             return false;
         }
-        Endpoints.Request received = requests.admitted(context.channel(), first.request, first.found.parameter(), body.content(),
+        Endpoints.Request received = requests.admitted(context.channel(), first.request, first.found.parameter(),
+                body.content(),
                 context.executor());
         if (received == null) {
             return false;

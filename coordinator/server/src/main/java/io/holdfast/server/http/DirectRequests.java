@@ -101,7 +101,8 @@ public final class DirectRequests {
     }
 
     /** Enters the pipeline and returns the request for its endpoint; null if Armeria has to serve it. */
-    Endpoints.@Nullable Request admitted(Channel connection, HttpRequest request, @Nullable String parameter, ByteBuf body,
+    Endpoints.@Nullable Request admitted(Channel connection, HttpRequest request, @Nullable String parameter,
+            ByteBuf body,
             Executor loop) {
         Coordinator coordinator = entrance.lifecycle().coordinator();
         if (coordinator == null) {

@@ -10,6 +10,8 @@ import io.holdfast.rpc.v1.CoordinatorGrpc;
 import io.holdfast.rpc.v1.ListRequest;
 import io.holdfast.tests.process.ApiWire;
 import io.holdfast.tests.process.ServerProcess;
+import java.net.URI;
+import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** List cursors on all protocols of a real server. */
 class ListCursorIT {
 
-    private static final String LIST = "/api/v1/transactions?limit=1";
+    private static final String LIST = "transactions?limit=1";
 
     @Test
     void issuedCursorSurvivesACrashAndOthersAreRejected(@TempDir Path directory) throws Exception {
@@ -27,8 +29,8 @@ class ListCursorIT {
             server.awaitListening();
             String cursor;
             try (ApiWire api = new ApiWire(server.url())) {
-                api.post("/api/v1/transactions", "{\"gid\":\"first\"}");
-                api.post("/api/v1/transactions", "{\"gid\":\"second\"}");
+                api.post("transactions", "{\"gid\":\"first\"}");
+                api.post("transactions", "{\"gid\":\"second\"}");
                 cursor = api.get(LIST).json().path("nextCursor").asText();
             }
             server.sigkill();
@@ -39,7 +41,7 @@ class ListCursorIT {
                 assertThat(api.get(LIST + "&cursor=" + cursor).json().at("/transactions/0/gid").asText())
                         .isEqualTo("second");
                 for (String unknown : List.of("nonsense", "99", "f99")) {
-                    assertRejected(api, channel, unknown);
+                    assertRejected(server.url(), api, channel, unknown);
                 }
             } finally {
                 channel.shutdownNow();
@@ -47,9 +49,11 @@ class ListCursorIT {
         }
     }
 
-    private static void assertRejected(ApiWire api, ManagedChannel channel, String cursor) throws Exception {
-        assertThat(List.of(api.get(LIST + "&cursor=" + cursor), api.get("/api/dtmsvr/all?position=" + cursor),
-                api.post("/api/v1/operator/retry",
+    private static void assertRejected(String url, ApiWire api, ManagedChannel channel, String cursor)
+            throws Exception {
+        assertThat(List.of(api.get(LIST + "&cursor=" + cursor),
+                api.send(HttpRequest.newBuilder(URI.create(url + "/api/dtmsvr/all?position=" + cursor))),
+                api.post("operator/retry",
                         "{\"dryRun\":true,\"filter\":{\"mode\":\"tcc\"},\"cursor\":\"" + cursor + "\"}")))
                 .allSatisfy(response -> {
                     assertThat(response.status()).isEqualTo(400);

@@ -134,7 +134,8 @@ class LinkContractIT {
     }
 
     static Stream<Case> branches() {
-        return Stream.of(begin("1,000 branches", OK, many(1_000, 0)), begin("1,001 branches", TOO_LARGE, many(1_001, 0)),
+        return Stream.of(begin("1,000 branches", OK, many(1_000, 0)),
+                begin("1,001 branches", TOO_LARGE, many(1_001, 0)),
                 begin("largest payloads", OK, many(7, MIB)), begin("payload too large", TOO_LARGE, many(1, MIB + 1)),
                 begin("request too large", TOO_LARGE, many(8, MIB)),
                 begin("branch id with a slash", INVALID, branch("a/b", 0)),
@@ -175,7 +176,8 @@ class LinkContractIT {
     static Stream<Case> queries() {
         return Stream.of(new Case("find an unknown gid", NOT_FOUND, Link::find),
                 new Case("find an empty gid", INVALID, (link, gid) -> link.find("")),
-                new Case("wait for an unknown gid", NOT_FOUND, (link, gid) -> link.await(gid, Link.Until.FINISHED, LIMIT)),
+                new Case("wait for an unknown gid", NOT_FOUND,
+                        (link, gid) -> link.await(gid, Link.Until.FINISHED, LIMIT)),
                 new Case("watch a malformed gid", INVALID, (link, gid) -> link.await("\n", Link.Until.DECIDED, LIMIT)),
                 inTcc("wait that times out", OK, (link, gid) -> link.await(gid, Link.Until.FINISHED, Duration.ZERO)));
     }

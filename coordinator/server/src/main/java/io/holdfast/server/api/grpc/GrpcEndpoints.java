@@ -5,7 +5,6 @@ import com.linecorp.armeria.common.HttpHeaders;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.grpc.GrpcSerializationFormats;
-import com.linecorp.armeria.common.grpc.protocol.ArmeriaStatusException;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
@@ -64,8 +63,8 @@ public final class GrpcEndpoints {
         if (RequestBodies.isRefusal(cause)) {
             return GrpcErrors.noRoom(metadata);
         }
-        boolean isTooLarge = cause instanceof ContentTooLargeException || cause instanceof ArmeriaStatusException failure
-                && failure.getCode() == Status.Code.RESOURCE_EXHAUSTED.value();
+        boolean isTooLarge = cause instanceof ContentTooLargeException
+                || cause.getCause() instanceof ContentTooLargeException;
         return isTooLarge ? GrpcErrors.tooLarge(maxMessageBytes, metadata) : status;
     }
 

@@ -48,10 +48,11 @@ final class GrpcErrors {
         return Status.RESOURCE_EXHAUSTED.withDescription("too many large requests are being worked on: send it later");
     }
 
-    /** A message exceeds the size limit. gRPC prescribes this status for that case. */
+    /** The request exceeds the size limit. */
     static Status tooLarge(int maxBytes, Metadata metadata) {
         metadata.put(CODE, ErrorCode.TOO_LARGE.wireName());
-        return Status.RESOURCE_EXHAUSTED.withDescription(ApiProblem.requestTooLarge(maxBytes).said());
+        return GrpcCodes.of(ErrorCode.TOO_LARGE).toStatus()
+                .withDescription(ApiProblem.requestTooLarge(maxBytes).said());
     }
 
     /** The status that ends a call. */

@@ -36,7 +36,8 @@ final class ProtoOperations {
     }
 
     CompletableFuture<TransactionStatus> begin(Coordinator coordinator, BeginRequest request, String traceparent) {
-        return api.operations().begin(coordinator, ProtoRequests.beginning(request, traceparent)).thenApply(ProtoOperations::status);
+        return api.operations().begin(coordinator, ProtoRequests.beginning(request, traceparent))
+                .thenApply(ProtoOperations::status);
     }
 
     CompletableFuture<TransactionStatus> register(Coordinator coordinator, RegisterRequest request) {
@@ -65,7 +66,8 @@ final class ProtoOperations {
     }
 
     CompletableFuture<Transaction> get(Coordinator coordinator, GetRequest request, Executor executor) {
-        return api.operations().find(coordinator, ProtoRequests.known(request).getGid()).thenApplyAsync(ProtoViews::view, executor);
+        return api.operations().find(coordinator, ProtoRequests.known(request).getGid())
+                .thenApplyAsync(ProtoViews::view, executor);
     }
 
     CompletableFuture<TransactionStatus> waitForEnd(Coordinator coordinator, WaitRequest request) {
@@ -75,8 +77,9 @@ final class ProtoOperations {
     }
 
     CompletableFuture<HeartbeatReply> heartbeat(Coordinator coordinator, HeartbeatRequest request) {
-        return api.operations().heartbeat(coordinator, ProtoRequests.known(request).getGidsList()).thenApply(alive -> HeartbeatReply
-                .newBuilder().setNoted(alive.noted()).addAllIgnored(alive.ignored()).build());
+        return api.operations().heartbeat(coordinator, ProtoRequests.known(request).getGidsList())
+                .thenApply(alive -> HeartbeatReply
+                        .newBuilder().setNoted(alive.noted()).addAllIgnored(alive.ignored()).build());
     }
 
     /** A page that every client accepts: one that would be larger ends earlier. */

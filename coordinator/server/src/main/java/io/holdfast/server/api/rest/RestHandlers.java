@@ -65,7 +65,8 @@ final class RestHandlers {
         request.requireNoQuery();
         RequestJson.Registration registration = RequestJson.register(request.body());
         return answer(request,
-                api.operations().register(request.coordinator(), request.gid(), registration.branches(), registration.joined(),
+                api.operations().register(request.coordinator(), request.gid(), registration.branches(),
+                        registration.joined(),
                         registration.tried()),
                 done -> RestAnswers.ok(status(done)));
     }
@@ -79,12 +80,13 @@ final class RestHandlers {
 
     CompletableFuture<AggregatedHttpResponse> heartbeat(RestRequest request) {
         request.requireNoQuery();
-        return answer(request, api.operations().heartbeat(request.coordinator(), RequestJson.heartbeat(request.body())), alive -> {
-            ObjectNode body = Answers.object().put("noted", alive.noted());
-            ArrayNode ignored = body.putArray("ignored");
-            alive.ignored().forEach(ignored::add);
-            return RestAnswers.ok(body);
-        });
+        return answer(request, api.operations().heartbeat(request.coordinator(), RequestJson.heartbeat(request.body())),
+                alive -> {
+                    ObjectNode body = Answers.object().put("noted", alive.noted());
+                    ArrayNode ignored = body.putArray("ignored");
+                    alive.ignored().forEach(ignored::add);
+                    return RestAnswers.ok(body);
+                });
     }
 
     CompletableFuture<AggregatedHttpResponse> operate(RestRequest request) {
