@@ -13,7 +13,7 @@
     </license>
   </licenses>
 
-  <!-- In the order of the architecture: every arrow points upwards in this list. docs/internals/architecture.md has the picture. -->
+  <!-- In build order, which includes test dependencies. docs/internals/architecture.md shows the folders. -->
   <modules>
     <module>api/java</module>
     <module>sdk/participant-check</module>
@@ -249,7 +249,7 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <!-- Only what fails the build: the other checks would take half of the compiler's time. -->
-                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -Xep:RemoveUnusedImports:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:DefaultCharset:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:MissingOverride:ERROR -Xep:ReferenceEquality:ERROR -Xep:NarrowingCompoundAssignment:ERROR -XepDisableWarningsInGeneratedCode -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/target/generated-.*</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -Xep:RemoveUnusedImports:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:DefaultCharset:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:MissingOverride:ERROR -Xep:ReferenceEquality:ERROR -Xep:NarrowingCompoundAssignment:ERROR -XepDisableWarningsInGeneratedCode -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/target/([^/]+/)?generated-.*</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -348,12 +348,27 @@
       </build>
     </profile>
     <profile>
+      <id>quick</id>
+      <activation><property><name>quick</name></property></activation>
+      <properties>
+        <holdfast.target>target/quick</holdfast.target>
+        <spotless.check.skip>true</spotless.check.skip>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+    <profile>
       <!-- mvn -Dlibraries install -pl .,:holdfast-bom,:holdfast-api,:holdfast-fence: what services depend on, with sources and Javadoc. docs/operations/install.md. -->
       <id>libraries</id>
       <activation><property><name>libraries</name></property></activation>
       <!-- Only here: it has no parent, so that it does not know the plugins that the others do. -->
       <modules><module>sdk/bom</module></modules>
-      <properties><maven.test.skip>true</maven.test.skip></properties>
+      <properties>
+        <!-- Shading replaces jars in place, so no other build may share this directory. Declared after "quick" to override it. -->
+        <holdfast.target>target/libraries</holdfast.target>
+        <!-- A second run must not shade the shaded jar again. -->
+        <maven.jar.forceCreation>true</maven.jar.forceCreation>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -367,15 +382,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <id>quick</id>
-      <activation><property><name>quick</name></property></activation>
-      <properties>
-        <holdfast.target>target/quick</holdfast.target>
-        <spotless.check.skip>true</spotless.check.skip>
-        <maven.test.skip>true</maven.test.skip>
-      </properties>
     </profile>
   </profiles>
 </project>

@@ -40,7 +40,7 @@ export JAVA_HOME
 unset MAVEN_CMD_LINE_ARGS MAVEN_PROJECTBASEDIR
 "$root/holdfast" --version >/dev/null
 mkdir -p "$work"
-program=$(cd "$lib" && sha256sum holdfast-{api,core,engine,log,simulator}-*.jar | sha256sum | cut -c1-16)
+program=$(cd "$lib" && sha256sum holdfast-{api,core,engine,log}-*.jar tools/holdfast-simulator-*.jar | sha256sum | cut -c1-16)
 
 is_wanted() { # name
   local prefix
@@ -64,12 +64,12 @@ plant() { # name
   done
   # The copy lies inside a git work tree and is none of its own.
   (cd "$copy" && GIT_CEILING_DIRECTORIES=$work git apply "$patches/$1.patch" &&
-    "$JAVA_HOME/bin/javac" -nowarn -proc:none -cp "$lib/*" -d classes "${changed[@]}") >"$work/$1.log" 2>&1
+    "$JAVA_HOME/bin/javac" -nowarn -proc:none -cp "$lib/*:$lib/tools/*" -d classes "${changed[@]}") >"$work/$1.log" 2>&1
 }
 
 search() { # name, seeds, first
   "$JAVA_HOME/bin/java" -Xmx2g -XX:+UseSerialGC --sun-misc-unsafe-memory-access=allow \
-    -cp "$work/$1/classes:$lib/*" io.holdfast.cli.Holdfast sim --seeds "$2" --first "$3" "${@:4}" 2>/dev/null || true
+    -cp "$work/$1/classes:$lib/*:$lib/tools/*" io.holdfast.cli.Holdfast sim --seeds "$2" --first "$3" "${@:4}" 2>/dev/null || true
 }
 
 # Writes NAME.result: the key, the verdict, what broke, the seconds.

@@ -47,7 +47,7 @@ tree=$out/holdfast
 mv "$built" "$tree"
 
 # A PostgreSQL for the demo: an installed demo takes that of the machine.
-rm -f "$tree"/lib/embedded-postgres-binaries-*.jar
+rm -f "$tree"/lib/tools/embedded-postgres-binaries-*.jar
 # Libraries for other systems than Linux on x86-64 and 64-bit Arm.
 rm -f "$tree"/lib/*-osx-*.jar "$tree"/lib/*-windows-*.jar
 rocks=$(ls "$tree"/lib/rocksdbjni-*.jar)

@@ -17,7 +17,6 @@ JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java") || exit
 export JAVA_HOME
 
 earlier=$root/target/earlier/$full
-lib=$earlier/cli/target/quick/holdfast/lib
 if [ ! -f "$earlier/built" ]; then
     rm -rf "$earlier"
     mkdir -p "$earlier" && git -C "$root" archive "$full" | tar x -C "$earlier" || exit 3
@@ -25,6 +24,9 @@ if [ ! -f "$earlier/built" ]; then
     (cd "$earlier" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -Dquick -pl :holdfast-cli -am package) || exit 3
     : >"$earlier/built"
 fi
+lib=$earlier/tools/cli/target/quick/holdfast/lib
+# Older commits have their modules at the root.
+[ -d "$lib" ] || lib=$earlier/cli/target/quick/holdfast/lib
 # shellcheck disable=SC2086 # several arguments in one variable
 (cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -pl :holdfast-tests -am verify -Dtest=UpgradeIT \
     -Dsurefire.failIfNoSpecifiedTests=false "-Dholdfast.earlier=$lib/*") || exit 1

@@ -1,17 +1,14 @@
 package io.holdfast.cli;
 
-import io.holdfast.bench.BenchCommand;
 import io.holdfast.cli.check.CheckParticipantCommand;
 import io.holdfast.cli.cluster.ClusterCommand;
 import io.holdfast.cli.operator.MembersCommands;
 import io.holdfast.cli.operator.TxCommands;
 import io.holdfast.cli.worker.WorkerCommand;
-import io.holdfast.examples.demo.DemoCommand;
 import io.holdfast.move.MoveCommand;
 import io.holdfast.move.RouteCommand;
 import io.holdfast.server.ServerCommand;
 import io.holdfast.server.node.Nodes;
-import io.holdfast.simulator.SimCommand;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -82,9 +79,9 @@ public final class Holdfast implements Runnable {
         commands.put("route", () -> new RouteCommand());
         commands.put("worker", () -> new WorkerCommand());
         commands.put("check-participant", () -> new CheckParticipantCommand());
-        commands.put("demo", () -> new DemoCommand());
-        commands.put("bench", () -> new BenchCommand());
-        commands.put("sim", () -> new SimCommand());
+        commands.put("demo", () -> ToolCommands.load("demo", "io.holdfast.examples.demo.DemoCommand"));
+        commands.put("bench", () -> ToolCommands.load("bench", "io.holdfast.bench.BenchCommand"));
+        commands.put("sim", () -> ToolCommands.load("sim", "io.holdfast.simulator.SimCommand"));
         commands.put("test", () -> new TestCommand());
         commands.put("release", () -> new ReleaseCommand());
         commands.put("completion", () -> new CompletionCommand());
@@ -104,10 +101,16 @@ public final class Holdfast implements Runnable {
             commands.keySet().retainAll(Set.of(arguments[0]));
         }
         commands.values().forEach(command -> commandLine.addSubcommand(command.get()));
-        return commandLine.setCaseInsensitiveEnumValuesAllowed(true)
+        return withLiteralValues(commandLine).setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionStrategy(Holdfast::runIfUnderstood)
                 .setParameterExceptionHandler(new UsageErrors())
                 .setExecutionExceptionHandler(new OperationErrors(holdfast::showsStackTraces));
+    }
+
+    /** Keys, labels and payloads are user data: {@code @name} is not an argument file, and quotes are ordinary characters. */
+    @SuppressWarnings("deprecation") // picocli has no other way to ignore quotes when it splits NAME=VALUE
+    private static CommandLine withLiteralValues(CommandLine commandLine) {
+        return commandLine.setExpandAtFiles(false).setTrimQuotes(false).setSplitQuotedStrings(true);
     }
 
     /** Checks the command first: picocli would show help even for an unknown command. */

@@ -13,8 +13,8 @@ final class Production implements ImportOption {
     static final String ROOT = "io.holdfast";
 
     /**
-     * Every module with those that it may use, directly: arrows point one way, towards the api. What nobody may use (examples,
-     * bench, cli) stands in no set but that of the command line, which gathers the commands.
+     * Every module with those that it may use, directly: arrows point one way, towards the api. No module may use examples, bench or
+     * cli. The command line loads the commands in lib/tools by name.
      */
     static final Map<String, Set<String>> MODULES = Map.ofEntries(
             Map.entry("api", Set.of()),

@@ -1,9 +1,7 @@
 package io.holdfast.tests.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +14,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The text of the repository holds on every machine: it names no registry, which each machine configures, and no one's folders. */
 class RepositoryTextTest {
-
-    private static final Path ROOT = Path.of(System.getProperty("holdfast.root", "../.."));
 
     private static final Pattern REGISTRY = Pattern.compile(
             "https?://[a-z0-9.-]*(?:maven|npm|pypi|golang|debian)"
@@ -36,9 +32,9 @@ class RepositoryTextTest {
     @Test
     void noRegistryAndNoFolderOfOneMachineIsNamed() throws Exception {
         List<String> found = new ArrayList<>();
-        for (String name : filesOfTheRepository()) {
-            Path file = ROOT.resolve(name);
-            if (Files.isRegularFile(file) && Files.size(file) <= MAX_TEXT_BYTES) {
+        for (String name : Repository.files()) {
+            Path file = Repository.ROOT.resolve(name);
+            if (Files.size(file) <= MAX_TEXT_BYTES) {
                 List<String> lines = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).lines().toList();
                 for (int i = 0; i < lines.size(); i++) {
                     if (isBoundToOneMachine(lines.get(i))) {
@@ -71,17 +67,5 @@ class RepositoryTextTest {
     private static boolean isBoundToOneMachine(String line) {
         String rest = POM_NAMESPACE.matcher(line).replaceAll("");
         return REGISTRY.matcher(rest).find() || FOLDER_OF_ONE_MACHINE.matcher(rest).find();
-    }
-
-    /** What git tracks, or would track: build output and data are none of it. */
-    private static List<String> filesOfTheRepository() throws IOException, InterruptedException {
-        assumeTrue(Files.exists(ROOT.resolve(".git")), "not a git checkout: its list of files is what is searched");
-        Process git = new ProcessBuilder("git", "-c", "safe.directory=*", "ls-files", "-z", "--cached", "--others",
-                "--exclude-standard").directory(ROOT.toFile()).redirectErrorStream(true).start();
-        String out = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(git.waitFor()).as("git ls-files: %s", out).isZero();
-        List<String> names = List.of(out.split("\0"));
-        assertThat(names).contains("pom.xml");
-        return names;
     }
 }

@@ -31,7 +31,7 @@ final class DemoProcess {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JVM_FLAGS);
         command.addAll(StartupCache.options(ServerProcess.classPath(), JVM_FLAGS));
-        command.addAll(List.of("-Djava.io.tmpdir=" + temporary, "-cp", ServerProcess.classPath(),
+        command.addAll(List.of("-Djava.io.tmpdir=" + temporary, "-cp", ServerProcess.classPathWithTools(),
                 Holdfast.class.getName(), "demo", "--report=" + directory.resolve("report.json")));
         command.addAll(List.of(options));
         return new DemoProcess(directory, new ProcessBuilder(command).redirectErrorStream(true)

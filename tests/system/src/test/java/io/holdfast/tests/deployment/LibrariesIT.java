@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,7 +35,9 @@ class LibrariesIT {
     void applicationsElsewhereWorkWithThem() throws Exception {
         String page = Files.readString(DeploymentFiles.ROOT.resolve("docs/operations/install.md"));
         assertThat(first(DEPENDENCY, page)).contains("holdfast-bom", "holdfast-spring-boot-starter");
+        Map<Path, FileTime> before = jarsOfTheTestBuild();
         maven(DeploymentFiles.ROOT, first(COMMAND, page).split(" "));
+        assertThat(jarsOfTheTestBuild()).as("shaded jars must not replace those of ./holdfast test").isEqualTo(before);
 
         for (String boot : BOOT_VERSIONS) {
             Path shop = copied("shop", boot);
@@ -41,6 +46,16 @@ class LibrariesIT {
             maven(shop, "test");
             maven(copied("two-services", boot), "package", "-Dspring-boot.version=" + boot);
         }
+    }
+
+    private static Map<Path, FileTime> jarsOfTheTestBuild() throws IOException {
+        Map<Path, FileTime> jars = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(DeploymentFiles.ROOT.resolve("sdk"), 3)) {
+            for (Path jar : files.filter(file -> file.toString().endsWith(".jar")).toList()) {
+                jars.put(jar, Files.getLastModifiedTime(jar));
+            }
+        }
+        return jars;
     }
 
     /** A copy of an example without what a build has left there. */

@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launcher in a source tree whose path has spaces. Maven and java are scripts that write down how they were called. */
 class LauncherIT {
@@ -139,6 +141,18 @@ class LauncherIT {
                 tree.resolve("holdfast"), "demo", "--report", "a file.json", "", "*"));
         assertThat(result.exitCode()).isEqualTo(3);
         assertThat(result.text()).contains("[-Xmx1g]\n[-Dx=y]\n", "[demo]\n[--report]\n[a file.json]\n[]\n[*]\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"demo", "bench soak", "--verbose sim", "--help", "help demo", "completion"})
+    void toolsAreAppendedForCommandsThatRunOrDescribeThem(String command) throws Exception {
+        assertThat(run(command.split(" ")).text()).containsPattern("/lib/b.jar:[^:]*/lib/tools/\\*]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"server", "--verbose server", "worker", "cluster", "migrate", "tx show demo"})
+    void otherCommandsRunWithoutTools(String command) throws Exception {
+        assertThat(run(command.split(" ")).text()).contains("/lib/b.jar]").doesNotContain("lib/tools");
     }
 
     @Test

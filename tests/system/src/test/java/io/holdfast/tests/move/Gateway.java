@@ -30,7 +30,7 @@ final class Gateway implements AutoCloseable {
         this.environment = environment;
         errors = directory.resolve("gateways.txt");
         command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", ServerProcess.classPath(),
+                "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", ServerProcess.classPathWithTools(),
                 Path.of(System.getProperty("holdfast.root"), "examples/move/Orders.java").toString()));
         command.addAll(arguments);
         process = start();

@@ -33,7 +33,7 @@ public final class DocumentShell implements AutoCloseable {
                 + "set -- \"$@\" --server http://127.0.0.1:" + port + " ;;\nesac\nexec "
                 + Path.of(System.getProperty("java.home"), "bin", "java")
                 + " " + String.join(" ", ServerProcess.startupFlags()) + " -XX:TieredStopAtLevel=1 -cp '"
-                + ServerProcess.classPath() + "' " + Holdfast.class.getName() + " \"$@\"");
+                + ServerProcess.classPathWithTools() + "' " + Holdfast.class.getName() + " \"$@\"");
     }
 
     /**

@@ -140,6 +140,12 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
+    /** The class path of the demo, the benchmarks and the simulator. */
+    public static String classPathWithTools() {
+        String server = classPath();
+        return server.endsWith("*") ? server + ":" + Path.of(server).resolveSibling("tools/*") : server;
+    }
+
     /** Starts the next life in the same place; the one before must have ended. */
     public void startAgain() throws IOException {
         if (process.isAlive()) {

@@ -18,7 +18,7 @@ public final class CouponService implements Callable<Integer> {
     private ServiceOptions options = new ServiceOptions();
 
     public static void main(String[] args) {
-        System.exit(new CommandLine(new CouponService()).execute(args));
+        System.exit(new CommandLine(new CouponService()).setExpandAtFiles(false).execute(args));
     }
 
     /** The addresses of the service with their effects. */

@@ -151,7 +151,7 @@ public final class Judge implements Callable<Integer> {
     private Path journal = Path.of("");
 
     public static void main(String[] args) {
-        System.exit(new CommandLine(new Judge()).execute(args));
+        System.exit(new CommandLine(new Judge()).setExpandAtFiles(false).execute(args));
     }
 
     @Override

@@ -17,7 +17,7 @@ public final class OrderService implements Callable<Integer> {
     private ServiceOptions options = new ServiceOptions();
 
     public static void main(String[] args) {
-        System.exit(new CommandLine(new OrderService()).execute(args));
+        System.exit(new CommandLine(new OrderService()).setExpandAtFiles(false).execute(args));
     }
 
     /** The addresses of the service with their effects. */

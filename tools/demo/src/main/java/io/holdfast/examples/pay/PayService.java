@@ -18,7 +18,7 @@ public final class PayService implements Callable<Integer> {
     private ServiceOptions options = new ServiceOptions();
 
     public static void main(String[] args) {
-        System.exit(new CommandLine(new PayService()).execute(args));
+        System.exit(new CommandLine(new PayService()).setExpandAtFiles(false).execute(args));
     }
 
     /** The addresses of the service with their effects. */

@@ -29,7 +29,7 @@ public final class StockService implements Callable<Integer> {
     private @Nullable Integer redisPort;
 
     public static void main(String[] args) {
-        System.exit(new CommandLine(new StockService()).execute(args));
+        System.exit(new CommandLine(new StockService()).setExpandAtFiles(false).execute(args));
     }
 
     /** The addresses of the service with their effects. */
