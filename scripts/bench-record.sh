@@ -1,11 +1,10 @@
 #!/usr/bin/env bash
-# Takes all figures of this machine and puts them into docs/internals/performance.md.
+# Runs the benchmarks and replaces the results table in docs/internals/performance.md. Also writes target/bench.json.
 #
 #   scripts/bench-record.sh [OPTION]...     options of "holdfast bench", for example --seconds 30 or --only calls
 #
-# The table between the two marks in that page is replaced; the same figures go to target/bench.json. Half an hour, on a machine that
-# does nothing else; as root also with an empty page cache. BENCH_DIR says on which disk (the source tree's target/).
-# Exit codes: 0 done, 1 a benchmark failed, 2 usage, 3 something the machine lacks.
+# Takes half an hour and needs an idle machine. As root it also measures with a cold page cache. BENCH_DIR selects the disk (default: target).
+# Exit codes: 0 success, 1 failure, 2 invalid usage, 3 missing prerequisite.
 set -eu
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
@@ -24,4 +23,4 @@ awk -v table="$table" '
     /^<!-- figures: begin -->$/ { inside = 1; while ((getline line < table) > 0) print line }
 ' "$page" >"$table.page"
 cat "$table.page" >"$page"
-echo "bench-record: docs/internals/performance.md has the new figures; target/bench.json has all of them"
+echo "bench-record: updated docs/internals/performance.md; the full results are in target/bench.json"

@@ -1,25 +1,23 @@
 #!/usr/bin/env bash
-# Shows that the tests notice when a guarantee is broken: applies each patch in tests/system/src/test/guarantees to a copy of the tree
-# and runs the tests that its header names. Each of them must fail. Before that, all of them must pass on an unchanged copy.
+# Checks that the tests detect broken guarantees. For each patch in tests/system/src/test/guarantees, every test class in its header must
+# pass without the patch and fail with it. Maven builds one copy of the tree; after that only the patched files are compiled, and each
+# test class stops at its first failure.
 #
 #   scripts/break-guarantees.sh [--again] [NAME...]
 #
-# NAME is the beginning of a patch's name (G3, G3-gives-up); without one all patches run. Results are kept in target/broken and
-# taken from there while patch and sources stay the same; --again runs everything anew. The table goes to
-# target/broken/results.md as well. mvn -Pbroken-guarantees runs this script.
+# NAME is a prefix of patch names (G3, G3-gives-up); the default is all patches. Results are cached in target/broken until the patch or
+# the sources change; --again ignores the cache. The table is also written to target/broken/results.md. mvn -Pbroken-guarantees runs
+# this script.
 #
-# Exit codes: 0 every named test failed on its patch, 1 one did not, or a patch does not apply or compile, 2 usage, 3 something
-# the machine lacks.
+# Exit codes: 0 every patch was caught, 1 one was missed or does not apply or compile, 2 invalid usage, 3 missing prerequisite.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 work=$root/target/broken
 patches=$root/tests/system/src/test/guarantees
-# One patch takes a fraction of it; a broken guarantee may well be a test that never ends.
+control=$work/unbroken
+# Per test class: a broken guarantee can make a test hang.
 max_seconds=600
-# A broken guarantee shows within the first seeds; the whole list is for the tree as it should be.
-flags=(-B -ntp -q -Dquick -Dmaven.test.skip=false -Dmaven.test.failure.ignore=true -Dsurefire.failIfNoSpecifiedTests=false
-  -Dholdfast.seeds=300)
 
 again=false
 wanted=()
@@ -33,8 +31,6 @@ done
 
 JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java")
 export JAVA_HOME
-# Copies lie inside a git work tree and are none of their own.
-export GIT_CEILING_DIRECTORIES=$work
 # How this script was started, when that was by Maven, is of no concern to the builds it starts.
 unset MAVEN_CMD_LINE_ARGS MAVEN_PROJECTBASEDIR
 
@@ -42,18 +38,14 @@ header() { # patch, key
   sed -n -e '/^diff /q' -e "s/^$2: //p" "$1"
 }
 
-modules_of() { # tests...
-  printf '%s\n' "$@" | sed 's/:.*//' | sort -u | paste -sd,
-}
-
-classes_of() { # tests...
-  printf '%s\n' "$@" | sed 's/.*://' | sort -u | paste -sd,
+pom_property() { # name
+  sed -n "s|.*<$1>\(.*\)</$1>.*|\1|p" "$root/pom.xml"
 }
 
 # What the results depend on, apart from the patch itself.
 sources_key() {
   cd "$root"
-  list_files | grep -zE '\.(java|proto|xml|sql|properties)$|^scripts/break-guarantees\.sh$' | sort -z | xargs -0 sha256sum \
+  list_files | grep -zE '\.(java|proto|xml|sql|properties)$|^scripts/(break-guarantees|compile-patch)\.sh$' | sort -z | xargs -0 sha256sum \
     | sha256sum | cut -c1-16
 }
 
@@ -63,83 +55,97 @@ list_files() {
   done
 }
 
-run_maven() { # directory, log, options...
-  local directory=$1 log=$2
-  shift 2
-  (cd "$directory" && timeout "$max_seconds" mvn "${flags[@]}" "$@" test) >"$log" 2>&1
-}
-
-# Prints Class.method of each test that failed in a copy, sorted.
-failures_in() { # directory
-  find "$1" -path '*/surefire-reports/TEST-*.xml' -print0 | while IFS= read -r -d '' report; do
-    awk '
-      /<testcase / { name = $0; sub(/.*[ ]name="/, "", name); sub(/".*/, "", name)
-                     class = $0; sub(/.*classname="/, "", class); sub(/".*/, "", class); sub(/.*\./, "", class) }
-      /<(failure|error)[ >]/ { sub(/[({].*/, "", name); print class "." name }' "$report"
-  done | sort -u
-}
-
-ran_in() { # directory
-  find "$1" -path '*/surefire-reports/TEST-*.xml' | sed 's/.*[.-]\([A-Za-z0-9]*\)\.xml/\1/' | sort -u
-}
-
 tests_of_all() {
   local name
   for name in "${names[@]}"; do header "$patches/$name.patch" Tests; done | tr ' ' '\n' | sort -u
 }
 
-# An unchanged copy, built, on which every test that is to fail later passes.
-prepare() { # key
-  local control=$work/unbroken
-  if [ "$again" = false ] && [ "$(cat "$work/unbroken.key" 2>/dev/null)" = "$1" ]; then return; fi
-  rm -rf "$control" "$work/unbroken.key"
-  mkdir -p "$control"
-  (cd "$root" && list_files | tar --null -cf - -T -) | tar -xf - -C "$control"
-  local -a all
-  mapfile -t all < <(tests_of_all)
-  echo "break-guarantees: building an unchanged copy and running the ${#all[@]} test classes on it"
-  # It compiles everything, which takes long on a slow machine.
-  if ! max_seconds=3600 run_maven "$control" "$work/unbroken.log" -pl "$(modules_of "${all[@]}")" -am -Dtest="$(classes_of "${all[@]}")"; then
-    tail -40 "$work/unbroken.log" >&2
-    echo "break-guarantees: the unchanged tree does not build: see $work/unbroken.log" >&2
-    exit 1
-  fi
-  local failed missing
-  failed=$(failures_in "$control")
-  if [ -n "$failed" ]; then
-    echo "break-guarantees: these fail on the unchanged tree already, so they would prove nothing:" >&2
-    echo "$failed" >&2
-    exit 1
-  fi
-  missing=$(comm -23 <(printf '%s\n' "${all[@]}" | sed 's/.*://' | sort -u) <(ran_in "$control"))
-  if [ -n "$missing" ]; then
-    echo "break-guarantees: headers name tests that there are not: $missing" >&2
-    exit 1
-  fi
-  find "$control" -name surefire-reports -type d -prune -exec rm -rf {} +
-  echo "$1" >"$work/unbroken.key"
+class_path_of() { # module
+  local built=$control/$1/target/quick
+  printf '%s' "$built/test-classes:$built/classes:$(cat "$built/class-path")"
 }
 
-# Writes NAME.result: the key, the verdict, the seconds, then the tests that failed.
-break_one() { # name, key
-  local name=$1 copy=$work/$1 verdict=caught started=$SECONDS failed='' class
-  local -a tests
-  read -ra tests <<<"$(header "$patches/$name.patch" Tests)"
-  rm -rf "$copy"
-  # With times and classes, so that only what the patch changes is compiled again.
-  cp -a "$work/unbroken" "$copy"
-  if ! (cd "$copy" && git apply "$patches/$name.patch") 2>"$work/$name.log"; then
-    verdict="does not apply"
-  elif ! run_maven "$copy" "$work/$name.log" -o -Dmaven.compiler.useIncrementalCompilation=false \
-    -pl "$(modules_of "${tests[@]}")" -am -Dtest="$(classes_of "${tests[@]}")"; then
-    verdict="does not build or end"
-  else
-    failed=$(failures_in "$copy")
-    for class in $(printf '%s\n' "${tests[@]}" | sed 's/.*://'); do
-      if ! grep -q "^$class\." <<<"$failed"; then verdict="not caught by $class"; fi
-    done
+# Builds an unchanged copy of the tree, and records the test class path of each module.
+build() {
+  local modules
+  local -a maven
+  modules=$(tests_of_all | cut -d: -f1 | sort -u | paste -sd,)
+  if [ "$again" = false ] && [ "$(cat "$control/key" 2>/dev/null)" = "$sources $modules" ]; then return; fi
+  rm -rf "$control"
+  mkdir -p "$control"
+  (cd "$root" && list_files | tar --null -cf - -T -) | tar -xf - -C "$control"
+  echo "break-guarantees: building an unchanged copy"
+  read -ra maven <<<"mvn -B -ntp -q -Dquick ${HOLDFAST_MAVEN_ARGS:-}"
+  if ! (cd "$control" &&
+    "${maven[@]}" -T2 -Dmaven.test.skip=false -pl "$modules" -am test-compile dependency:build-classpath \
+      -Dmdep.outputFile=target/quick/class-path &&
+    "${maven[@]}" -N dependency:copy -DoutputDirectory=junit \
+      "-Dartifact=org.junit.platform:junit-platform-console-standalone:$(pom_property junit.version)") >"$work/unbroken.log" 2>&1; then
+    tail -40 "$work/unbroken.log" >&2
+    echo "break-guarantees: the unchanged tree does not build; see $work/unbroken.log" >&2
+    exit 1
   fi
-  printf '%s\n%s\n%s\n%s\n' "$2" "$verdict" "$((SECONDS - started))" "$failed" >"$work/$name.result"
+  echo "$sources $modules" >"$control/key"
+}
+
+# Runs a test class up to its first failure, with DIRECTORY/classes first on the class path. The report goes to DIRECTORY/CLASS.
+run_test() ( # module:class, directory
+  module=${1%:*} class=${1#*:}
+  cd "$control/$module" || exit
+  qualified=$(find target/quick/test-classes -name "$class.class" -printf '%P' -quit | tr / .)
+  [ -n "$qualified" ] || { echo "$module has no test class $class"; exit 2; }
+  read -ra flags <<<"$(pom_property test.jvm.flags)"
+  # 300 seeds are enough to expose each patch.
+  timeout --kill-after=10 "$max_seconds" "$JAVA_HOME/bin/java" -ea "${flags[@]}" "-Dholdfast.root=$control" -Dholdfast.seeds=300 \
+    -cp "$2/classes:$(class_path_of "$module"):$control/junit/*" org.junit.platform.console.ConsoleLauncher execute \
+    --select-class "${qualified%.class}" --exclude-tag nightly --fail-fast --fail-if-no-tests --reports-dir "$2/$class" \
+    --disable-banner --disable-ansi-colors --details summary </dev/null
+)
+
+first_failure() { # report directory
+  awk '/<testcase / { name = $0; sub(/.* name="/, "", name); sub(/["(].*/, "", name) }
+       /^<(failure|error)[ >]/ { print name; exit }' "$1"/TEST-*.xml
+}
+
+# A test that fails without a patch proves nothing.
+require_passing_tests() {
+  local test
+  for test in $(tests_of_all); do
+    if grep -Fxqs "$test" "$control/passed"; then continue; fi
+    echo "break-guarantees: running $test without a patch"
+    if ! run_test "$test" "$control/reports" >"$work/unbroken.log" 2>&1; then
+      echo "break-guarantees: $test does not pass on the unchanged tree; see $work/unbroken.log" >&2
+      exit 1
+    fi
+    echo "$test" >>"$control/passed"
+  done
+}
+
+# Writes NAME.result: the key, the verdict, the seconds, the first failed test of each class.
+break_one() { # name, key
+  local patch=$patches/$1.patch copy=$work/$1 log=$work/$1.log verdict=caught started=$SECONDS
+  local failed='' class_path='' module test class code method
+  while read -r module; do
+    class_path+=$(class_path_of "$module"):
+  done < <(sed -n 's|^+++ b/\(.*\)/src/main/.*|\1|p' "$patch" | sort -u)
+  rm -rf "$copy"
+  if "$root/scripts/compile-patch.sh" "$patch" "$control" "${class_path%:}" "$copy" >"$log" 2>&1; then
+    for test in $(header "$patch" Tests); do
+      class=${test#*:} code=0
+      run_test "$test" "$copy" >>"$log" 2>&1 || code=$?
+      if [ "$code" = 0 ]; then
+        verdict="not caught by $class"
+      elif [ "$code" = 1 ] && method=$(first_failure "$copy/$class") && [ -n "$method" ]; then
+        failed+="${failed:+<br>}$class.$method"
+      else
+        verdict="$class crashed or timed out"
+      fi
+    done
+    if [ "$verdict" = caught ] && [ -z "$failed" ]; then verdict="names no test"; fi
+  else
+    verdict="does not apply or compile"
+  fi
+  printf '%s\n' "$2" "$verdict" "$((SECONDS - started))" "$failed" >"$work/$1.result"
   rm -rf "$copy"
 }
 
@@ -155,14 +161,7 @@ is_wanted() { # name
 row() { # name
   local -a lines
   mapfile -t lines <"$work/$1.result"
-  local failed
-  failed=$(printf '%s\n' "${lines[@]:3}" | awk -F. '
-    NF > 1 { if (!($1 in count)) { classes[++n] = $1; first[$1] = $2 } count[$1]++ }
-    END { for (i = 1; i <= n; i++) {
-            class = classes[i]
-            printf "%s%s.%s", (i > 1 ? "<br>" : ""), class, first[class]
-            if (count[class] > 1) printf " and %d more", count[class] - 1 } }')
-  printf '| %s | %s | %s | %s | %s |\n' "${1%%-*}" "${1#*-}" "${lines[1]}" "$failed" "${lines[2]}"
+  printf '| %s | %s | %s | %s | %s |\n' "${1%%-*}" "${1#*-}" "${lines[1]}" "${lines[3]}" "${lines[2]}"
 }
 
 names=()
@@ -171,13 +170,13 @@ for patch in "$patches"/*.patch; do
   if is_wanted "$name"; then names+=("$name"); fi
 done
 if [ ${#names[@]} = 0 ]; then
-  echo "break-guarantees: no patch begins with ${wanted[*]}" >&2
+  echo "break-guarantees: no patch name starts with ${wanted[*]}" >&2
   exit 1
 fi
 mkdir -p "$work"
 sources=$(sources_key)
-# Which sets of tests the unchanged tree has to pass follows from the headers.
-prepare "$sources-$(tests_of_all | sha256sum | cut -c1-16)"
+build
+require_passing_tests
 broken=0
 for name in "${names[@]}"; do
   key=$sources-$(sha256sum "$patches/$name.patch" | cut -c1-16)
@@ -189,12 +188,12 @@ for name in "${names[@]}"; do
   [ "$verdict" = caught ] || broken=$((broken + 1))
 done
 {
-  echo "| guarantee | patch | | tests that fail | seconds |"
+  echo "| guarantee | patch | verdict | first failures | seconds |"
   echo "|---|---|---|---|---|"
   for name in "${names[@]}"; do row "$name"; done
 } >"$work/results.md"
 cat "$work/results.md"
 if [ "$broken" -gt 0 ]; then
-  echo "break-guarantees: $broken of ${#names[@]} patches were not caught as their headers say; logs are in $work" >&2
+  echo "break-guarantees: $broken of ${#names[@]} patches were not caught by all of their tests; logs are in $work" >&2
   exit 1
 fi

@@ -62,13 +62,13 @@ present() {
 }
 
 say_how_by_hand() {
-  echo "components: MariaDB, PostgreSQL, Redis, etcd, protoc, promtool or a module of Python is not on this machine, and $1." >&2
+  echo "components: MariaDB, PostgreSQL, Redis, etcd, protoc, promtool or a Python module is missing, and $1." >&2
   echo "components: install MariaDB 10.6 or newer so that mariadbd and mariadb-install-db are on the PATH, PostgreSQL 15 or newer" >&2
   echo "components: (initdb and pg_ctl on the PATH or in /usr/lib/postgresql/VERSION/bin), redis-check-rdb and" >&2
   echo "components: redis-cli of Redis 7 or newer, etcd 3.4 or newer, protoc, promtool (it comes with Prometheus), and for /usr/bin/python3 the modules" >&2
   echo "components: protobuf, pydantic, urllib3, dateutil, typing_extensions, psycopg2 and pymysql" >&2
   echo "components: (Debian, Ubuntu: ${packages[*]} postgresql ${unpacked_programs[*]%%:*}; no service is needed)." >&2
-  echo "components: Without them the tests that need them are skipped." >&2
+  echo "components: Tests that require a missing component are skipped." >&2
   exit 3
 }
 
@@ -113,7 +113,7 @@ unpack_postgres() {
   shift
   if found_postgres; then return; fi
   package=$(postgres_package "$@")
-  [ -n "$package" ] || { echo "no package of PostgreSQL is known here"; return 1; }
+  [ -n "$package" ] || { echo "apt found no PostgreSQL package"; return 1; }
   mkdir -p "$folder" "$components_dir"
   (cd "$folder" && "$@" apt-get -q download "$package") || return
   dpkg-deb --fsys-tarfile "$folder/$package"_*.deb | tar -x -C "$components_dir" "${postgres_folders[@]}"
@@ -146,7 +146,7 @@ if present; then
   echo "components: all present"
   exit 0
 fi
-command -v apt-get >/dev/null && command -v dpkg-deb >/dev/null || say_how_by_hand "there is no apt-get to install it with"
+command -v apt-get >/dev/null && command -v dpkg-deb >/dev/null || say_how_by_hand "apt-get is not available"
 if [ "$(id -u)" = 0 ]; then
   echo "components: installing ${packages[*]}"
   log=$(mktemp)
@@ -156,8 +156,8 @@ if [ "$(id -u)" = 0 ]; then
     unpack_programs "$log.d" apt-get && install_postgres_libraries && unpack_postgres "$log.d" env; } >"$log" 2>&1 ||
     { cat "$log" >&2; exit 1; }
 else
-  echo "components: not root, unpacking ${packages[*]} postgresql below $components_dir"
+  echo "components: not root, unpacking ${packages[*]} postgresql into $components_dir"
   unpack_as_user
 fi
-present || say_how_by_hand "the packages did not bring it"
+present || say_how_by_hand "the installed packages do not provide it"
 echo "components: all present"

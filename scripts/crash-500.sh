@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Kills the packaged server 500 times under load, 25 times for each of 20 seeds, and audits every promise after each seed.
+# Kills the packaged server 500 times under load, 25 times for each of 20 seeds, and verifies the guarantees after each seed.
 #
-#   scripts/crash-500.sh [STATE]      STATE (target/crash-500-AIM.state) gets a line for each seed that passed
+#   scripts/crash-500.sh [STATE]      STATE records the seeds that passed (default: target/crash-500-AIM.state)
 #
-# Interrupted, it goes on after the last seed that passed; delete STATE to begin anew. CRASH_SEEDS=1-20 and CRASH_KILLS=25 say
-# which seeds, and how many kills each. CRASH_AIM=CUTS aims at snapshots, with a short retention (ANYWHERE). Exit codes: 0 all seeds passed, 1 one did not, 2 usage, 3 something the machine lacks.
+# An interrupted run resumes after the last seed that passed; delete STATE to start over. CRASH_SEEDS (1-20) selects the seeds and
+# CRASH_KILLS (25) the kills per seed. CRASH_AIM=CUTS kills during snapshots, with a short retention period (default: ANYWHERE).
+# Exit codes: 0 success, 1 failure, 2 invalid usage, 3 missing prerequisite.
 set -u
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
@@ -18,11 +19,11 @@ case $state in
 esac
 
 [[ $seeds =~ ^[0-9]+-[0-9]+$ && $kills =~ ^[1-9][0-9]*$ ]] || {
-    echo "crash-500: CRASH_SEEDS is FIRST-LAST and CRASH_KILLS a number; they are $seeds and $kills" >&2
+    echo "crash-500: CRASH_SEEDS must be FIRST-LAST and CRASH_KILLS a positive integer; got $seeds and $kills" >&2
     exit 2
 }
 [[ $aim = ANYWHERE || $aim = CUTS ]] || {
-    echo "crash-500: CRASH_AIM is ANYWHERE or CUTS; it is $aim" >&2
+    echo "crash-500: CRASH_AIM must be ANYWHERE or CUTS; got $aim" >&2
     exit 2
 }
 wanted=$((${seeds#*-} - ${seeds%-*} + 1))
@@ -40,11 +41,11 @@ passed() {
 
 other=$(awk -v kills="kills=$kills" 'NF && $2 != kills' "$state" | wc -l)
 [ "$other" = 0 ] || {
-    echo "crash-500: $state holds seeds with another number of kills than $kills: name another file" >&2
+    echo "crash-500: $state was recorded with a kill count other than $kills; specify a different state file" >&2
     exit 2
 }
 
-echo "crash-500: $(passed | wc -l) of $wanted seeds have passed before"
+echo "crash-500: $(passed | wc -l) of $wanted seeds already passed"
 # shellcheck disable=SC2086 # several arguments in one variable
 (cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -pl :holdfast-tests -am verify -Dtest=SigkillIT \
     -Dsurefire.failIfNoSpecifiedTests=false \

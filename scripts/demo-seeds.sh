@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Runs the demo once for each of several seeds and says what each verdict was.
+# Runs the demo once per seed and prints each verdict.
 #
 #   scripts/demo-seeds.sh [OPTION]...     options of "holdfast demo", for example --components real or --rate 300
 #
-# DEMO_SEEDS=1-10 says which seeds. Reports go to target/demo-seeds/. Interrupted, it goes on after the last seed that passed with the
-# same code and options; delete target/demo-seeds/passed to begin anew. Exit codes: 0 all passed, 1 one did not, 2 usage, 3 something the
-# machine lacks.
+# DEMO_SEEDS selects the seeds (default: 1-10). Reports go to target/demo-seeds. Seeds that passed with the same code and options are
+# skipped; delete target/demo-seeds/passed to start over.
+# Exit codes: 0 success, 1 failure, 2 invalid usage, 3 missing prerequisite.
 set -u
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
@@ -14,7 +14,7 @@ place=$root/target/demo-seeds
 passed=$place/passed
 
 [[ $seeds =~ ^[0-9]+-[0-9]+$ ]] || {
-    echo "demo-seeds: DEMO_SEEDS is FIRST-LAST; it is $seeds" >&2
+    echo "demo-seeds: DEMO_SEEDS must be FIRST-LAST; got $seeds" >&2
     exit 2
 }
 mkdir -p "$place" || exit 1
@@ -24,7 +24,7 @@ code=$(git -C "$root" describe --always --dirty --abbrev=12 --exclude='*' 2>/dev
 for ((seed = ${seeds%-*}; seed <= ${seeds#*-}; seed++)); do
     run="seed=$seed${*:+ $*}"
     if grep -Fxq "$code $run" "$passed"; then
-        echo "demo-seeds: $run passed before"
+        echo "demo-seeds: $run already passed"
         continue
     fi
     log=$place/seed-$seed.log
@@ -33,9 +33,9 @@ for ((seed = ${seeds%-*}; seed <= ${seeds#*-}; seed++)); do
     grep -E '^(orders|safety|latency|kills|verdict)' "$log" | sed "s/^/demo-seeds: $run: /"
     if [ "$exit_code" != 0 ]; then
         tail -n 20 "$log" >&2
-        echo "demo-seeds: $run failed with exit code $exit_code; all of it is in $log" >&2
+        echo "demo-seeds: $run failed with exit code $exit_code; the full output is in $log" >&2
         exit "$exit_code"
     fi
     echo "$code $run" >>"$passed"
 done
-echo "demo-seeds: all seeds from $seeds passed"
+echo "demo-seeds: all seeds in $seeds passed"

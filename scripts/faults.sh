@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Lets everything fail that can, on real processes in networks of their own: for each seed a group of three under load, fault after
-# fault for some time, then every promise and the whole history is judged. Prints a line for each seed. Needs root, nft and gcc.
+# Injects every kind of fault into a three-node cluster under load, with each node in its own network namespace. Verifies the guarantees
+# and the whole history after each seed. Requires root, nft and gcc.
 #
-#   scripts/faults.sh [STATE]      STATE (target/faults.state) gets a line for each seed that passed
+#   scripts/faults.sh [STATE]      STATE records the seeds that passed (default: target/faults.state)
 #
-# Interrupted, it goes on after the last seed that passed; delete STATE to begin anew. FAULT_SEEDS=1-10 says which seeds,
-# FAULT_SECONDS=75 for how long faults strike in each. Exit codes: 0 all seeds passed, 1 one did not, 2 usage, 3 something the machine
-# lacks.
+# An interrupted run resumes after the last seed that passed; delete STATE to start over. FAULT_SEEDS (1-10) selects the seeds and
+# FAULT_SECONDS (75) the duration of fault injection per seed.
+# Exit codes: 0 success, 1 failure, 2 invalid usage, 3 missing prerequisite.
 set -u
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
@@ -19,7 +19,7 @@ case $state in
 esac
 
 [[ $seeds =~ ^[0-9]+-[0-9]+$ && $seconds =~ ^[1-9][0-9]*$ && $# -le 1 ]] || {
-    echo "faults: FAULT_SEEDS is FIRST-LAST and FAULT_SECONDS a number; they are $seeds and $seconds" >&2
+    echo "faults: FAULT_SEEDS must be FIRST-LAST and FAULT_SECONDS a positive integer; got $seeds and $seconds" >&2
     exit 2
 }
 wanted=$((${seeds#*-} - ${seeds%-*} + 1))
@@ -39,7 +39,7 @@ passed() {
         '{ split($1, s, "=") } s[2] >= first && s[2] <= last && !seen[s[2]]++' "$state"
 }
 
-echo "faults: $(passed | wc -l) of $wanted seeds have passed before"
+echo "faults: $(passed | wc -l) of $wanted seeds already passed"
 # Whatever is missing fails, because a seed that was skipped has not passed.
 # shellcheck disable=SC2086 # several arguments in one variable
 (cd "$root" && HOLDFAST_REQUIRE_ALL=1 mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -Pnightly -pl :holdfast-tests -am verify -Dtest=FaultsIT \

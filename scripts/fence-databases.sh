@@ -4,7 +4,7 @@
 #   scripts/fence-databases.sh [OPTION OF MAVEN...]      for example -Dtest=FenceRulesIT
 #
 # MySQL's server is the mysqld on the PATH, or comes from conda-forge by micromamba into target/mysql. Needs what scripts/components.sh
-# installs. Ten minutes. Exit codes: 0 all passed, 1 a test failed, 3 something the machine lacks.
+# installs. Ten minutes. Exit codes: 0 all passed, 1 a test failed, 3 missing prerequisite.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -20,7 +20,7 @@ else
   mysqld=$root/target/mysql/bin/mysqld
   if [ ! -x "$mysqld" ]; then
     if ! command -v micromamba >/dev/null; then
-      echo "fence-databases: install MySQL so that mysqld is on the PATH, or micromamba, which gets it from conda-forge" >&2
+      echo "fence-databases: install MySQL so that mysqld is on the PATH, or install micromamba to download it from conda-forge" >&2
       exit 3
     fi
     micromamba create -y -q -p "$root/target/mysql" -c conda-forge mysql-server

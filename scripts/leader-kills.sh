@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Kills the leader of three nodes under load, again and again, and prints how long clients got no answer (median and maximum).
+# Repeatedly kills the leader of a three-node cluster under load, and prints the median and maximum failover time.
 #
-#   scripts/leader-kills.sh [MINUTES] [SECONDS]     10 minutes, every 10 seconds
+#   scripts/leader-kills.sh [MINUTES] [SECONDS]     duration and kill interval (default: 10 minutes, every 10 seconds)
 #
-# A machine on which a killed node is not back within SECONDS takes longer for as many kills; "seconds=" says how long.
-# LEADER_KILLS_SEED says what the clients do. Good means: nothing that was acknowledged is lost or changed, and everything ends. Exit
-# codes: 0 good, 1 not, 2 usage, 3 something the machine lacks.
+# The run takes longer if a killed node needs more than SECONDS to recover; "seconds=" reports the actual duration. LEADER_KILLS_SEED
+# seeds the clients. The run passes if no acknowledged write is lost or changed and every transaction finishes.
+# Exit codes: 0 success, 1 failure, 2 invalid usage, 3 missing prerequisite.
 set -u
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
@@ -13,7 +13,7 @@ minutes=${1:-10}
 seconds=${2:-10}
 seed=${LEADER_KILLS_SEED:-$RANDOM}
 [[ $minutes =~ ^[1-9][0-9]*$ && $seconds =~ ^[1-9][0-9]*$ && $seed =~ ^[0-9]+$ && $# -le 2 ]] || {
-    echo "leader-kills: MINUTES, SECONDS and LEADER_KILLS_SEED are numbers; they are $minutes, $seconds and $seed" >&2
+    echo "leader-kills: MINUTES, SECONDS and LEADER_KILLS_SEED must be integers; got $minutes, $seconds and $seed" >&2
     exit 2
 }
 

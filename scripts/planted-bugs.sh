@@ -1,14 +1,13 @@
 #!/usr/bin/env bash
-# Shows how soon the simulator finds bugs that were planted: applies each patch of tests/system/src/test/guarantees that names SeedsSimTest,
-# compiles what it changes and searches through seeds with it.
+# Measures how quickly the simulator finds the bugs planted by the patches in tests/system/src/test/guarantees that name SeedsSimTest.
 #
 #   scripts/planted-bugs.sh [--seeds N] [--again] [NAME...]
 #
-# NAME is the beginning of a patch's name. Each bug gets N seeds (100), in which the seeds that find it are counted; one that none of them
-# finds gets up to 2,000 quiet ones and then up to 2,000 like the first. The table goes to target/planted/results.md as well. Results are
-# kept and taken from there while patch and program stay the same; --again runs everything anew. mvn -Pplanted-bugs runs this script.
+# NAME is a prefix of patch names. The script counts how many of N seeds (default: 100) find each bug. If none does, it tries up to 2,000
+# low-traffic ("quiet") seeds and then up to 2,000 regular ones. The table goes to target/planted/results.md. Results are cached until
+# the patch or the program changes; --again ignores the cache. mvn -Pplanted-bugs runs this script.
 #
-# Exit codes: 0 every bug was found, 1 one was not, or a patch does not apply or compile, 2 usage, 3 something the machine lacks.
+# Exit codes: 0 success, 1 failure, 2 invalid usage, 3 missing prerequisite.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -53,18 +52,8 @@ is_wanted() { # name
 
 # Compiles what a patch changes into $work/NAME/classes.
 plant() { # name
-  local copy=$work/$1 file
-  rm -rf "$copy"
-  mkdir -p "$copy/classes"
-  local -a changed
-  mapfile -t changed < <(sed -n 's/^+++ b\///p' "$patches/$1.patch")
-  for file in "${changed[@]}"; do
-    mkdir -p "$copy/$(dirname "$file")"
-    cp "$root/$file" "$copy/$file"
-  done
-  # The copy lies inside a git work tree and is none of its own.
-  (cd "$copy" && GIT_CEILING_DIRECTORIES=$work git apply "$patches/$1.patch" &&
-    "$JAVA_HOME/bin/javac" -nowarn -proc:none -cp "$lib/*:$lib/tools/*" -d classes "${changed[@]}") >"$work/$1.log" 2>&1
+  rm -rf "${work:?}/$1"
+  "$root/scripts/compile-patch.sh" "$patches/$1.patch" "$root" "$lib/*:$lib/tools/*" "$work/$1" >"$work/$1.log" 2>&1
 }
 
 search() { # name, seeds, first
@@ -111,11 +100,11 @@ for patch in "$patches"/*.patch; do
   case ${result[1]} in "not found" | "does not"*) missed=$((missed + 1)) ;; esac
 done
 if [ ${#names[@]} = 0 ]; then
-  echo "planted-bugs: no patch begins with ${wanted[*]}" >&2
+  echo "planted-bugs: no patch name starts with ${wanted[*]}" >&2
   exit 1
 fi
 {
-  echo "| bug | found | what the simulator says |"
+  echo "| bug | found | violation |"
   echo "|---|---|---|"
   for name in "${names[@]}"; do
     mapfile -t result <"$work/$name.result"
@@ -125,7 +114,7 @@ fi
   done
 } >"$work/results.md"
 if [ "$missed" -gt 0 ]; then
-  echo "planted-bugs: $missed of ${#names[@]} were not found; logs are in $work" >&2
+  echo "planted-bugs: $missed of ${#names[@]} bugs were not found; logs are in $work" >&2
   exit 1
 fi
-echo "planted-bugs: all ${#names[@]} were found; see $work/results.md"
+echo "planted-bugs: all ${#names[@]} bugs were found; see $work/results.md"

@@ -3,10 +3,10 @@
 #
 #   ./holdfast release [--runtime]
 #
-# --runtime: one more archive, which brings its own Java and starts faster.
+# --runtime: also builds an archive that bundles Java and starts faster.
 #
 # holdfast-VERSION.tar.gz has the command with its libraries, the unit for systemd, samples of configurations, and a bill of materials
-# (CycloneDX). target/release/holdfast is the same, unpacked. Exit codes: 0 done, 1 a build failed, 2 usage, 3 something the machine lacks.
+# (CycloneDX). target/release/holdfast is the same, unpacked. Exit codes: 0 done, 1 a build failed, 2 usage, 3 missing prerequisite.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
@@ -23,7 +23,7 @@ done
 JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java")
 export JAVA_HOME
 if ! command -v mvn >/dev/null; then
-    echo "release: Maven 3.8 or newer is needed to build, and there is no mvn on the PATH" >&2
+    echo "release: Maven 3.8 or newer is needed to build, but mvn is not on the PATH" >&2
     exit 3
 fi
 
@@ -70,7 +70,7 @@ archive() { # name
 
 archive "holdfast-$version"
 if [ "$with_runtime" = true ]; then
-    echo "release: adding a Java" >&2
+    echo "release: bundling a Java runtime" >&2
     "$JAVA_HOME/bin/jlink" --output "$tree/runtime" --strip-debug --no-header-files --no-man-pages --compress zip-6 \
         --add-modules java.se,jdk.crypto.ec,jdk.httpserver,jdk.jfr,jdk.management,jdk.naming.dns,jdk.unsupported,jdk.zipfs
     # The cache knows the libraries by their times, which are the same wherever the archive is unpacked.

@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# Loads the packaged server for a long time and judges whether anything grows that should not.
+# Runs the packaged server under sustained load and checks that its disk usage stays bounded.
 #
-#   scripts/soak.sh [MINUTES] [RATE] [CSV]     30 minutes, 2000 transactions/s, target/soak.csv
+#   scripts/soak.sh [MINUTES] [RATE] [CSV]     default: 30 minutes, 2000 transactions/s, target/soak.csv
 #
-# An open loop over dtm's HTTP interface: of a hundred transactions 89 are two-step Sagas without calls, ten are TCCs that are begun
-# and aborted, one is a TCC settled by hand. The archive keeps finished transactions for a minute. 100 unfinished ones, begun at the
-# start, whose participant is down, must be there at the end. Every 10 s a line with the disk use of log and store, heap, RSS and
-# latency goes to CSV. Good means: in the last sixth of the time the disk use of log and of store is at most 10 % above that of the
-# third sixth (in half an hour: the last five minutes and minutes ten to fifteen; before that the store still fills), no request
-# failed, the unfinished are there, also after SIGKILL and a restart, which takes less than 5 s.
+# The load is an open loop over dtm's HTTP API: 89% two-step Sagas without calls, 10% aborted TCCs and 1% manually settled TCCs. Finished
+# transactions are retained for a minute. Disk usage, heap, RSS and latency are written to CSV every 10 s. The run passes if:
+#   - log and store are at most 10% larger in the last sixth of the run than in the third sixth, when the store has filled;
+#   - no request fails;
+#   - 100 transactions whose participant is down survive the run, a SIGKILL and a restart, which must take less than 5 s.
 #
-# SOAK_DIR says on which disk (the source tree's target/). Exit codes: 0 good, 1 not, 2 usage, 3 something the machine lacks.
+# SOAK_DIR selects the disk (default: target).
+# Exit codes: 0 success, 1 failure, 2 invalid usage, 3 missing prerequisite.
 set -u
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)

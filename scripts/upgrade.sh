@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# Upgrades a group of three under load, one node after the other, from an earlier release to what is in this checkout.
+# Performs a rolling upgrade of a three-node cluster under load. Fails if an acknowledged write is lost or changed.
 #
-#   scripts/upgrade.sh [COMMIT]     the release that was there first: 3af37e0 if none is given
+#   scripts/upgrade.sh [COMMIT]     the version to upgrade from (default: 3af37e0)
 #
-# The earlier release is built from the history of this repository, which takes some minutes the first time. Exit codes: 0 nothing that
-# was acknowledged is lost or changed, 1 something is, 2 usage, 3 something the machine lacks.
+# The earlier version is built from the history of this repository, which takes a few minutes the first time.
+# Exit codes: 0 success, 1 failure, 2 invalid usage, 3 missing prerequisite.
 set -u
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 commit=${1:-3af37e0}
 [[ $# -le 1 ]] && full=$(git -C "$root" rev-parse --verify --quiet "$commit^{commit}") || {
-    echo "upgrade: $commit is no commit of this repository: it needs the whole history" >&2
+    echo "upgrade: $commit is not a commit in this repository; in a shallow clone, run git fetch --unshallow" >&2
     exit 2
 }
 JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java") || exit

@@ -81,7 +81,17 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <excludeArtifactIds>${tools.artifacts}</excludeArtifactIds>
+              <excludeGroupIds>tools.jackson</excludeGroupIds>
               <outputDirectory>${project.build.directory}/holdfast/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Jackson 3, for the client. Selected by group, because Jackson 2 has the same artifact ids. -->
+            <id>distribution-tools-jackson</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeGroupIds>tools.jackson</includeGroupIds>
+              <outputDirectory>${project.build.directory}/holdfast/lib/tools</outputDirectory>
             </configuration>
           </execution>
           <execution>

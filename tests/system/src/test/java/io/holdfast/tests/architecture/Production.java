@@ -50,9 +50,7 @@ final class Production implements ImportOption {
                             "testkit")),
             Map.entry("cli",
                     Set.of("api", "check", "move", "core", "wire", "rpc", "engine", "files", "log", "store", "server",
-                            "fence",
-                            "testkit",
-                            "config", "simulator", "examples", "bench")));
+                            "config")));
 
     @Override
     public boolean includes(Location location) {

@@ -1,0 +1,53 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  list:
+    runs-on: ubuntu-24.04
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        shell: bash
+        run: .ci/nightly list | jq -Rnr '"names=" + ([inputs] | unique | tojson)' >>"$GITHUB_OUTPUT"
+
+  # One job per step, to stay within the time limit of a job.
+  step:
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        name: ${{ fromJSON(needs.list.outputs.names) }}
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The compatibility checks build earlier commits.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+      - if: matrix.name == 'fence-databases'
+        uses: mamba-org/setup-micromamba@v2
+      - run: sudo scripts/components.sh
+      # Tests with network namespaces and small disks require root.
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/nightly "$STEP"
+        env:
+          STEP: ${{ matrix.name }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: nightly-${{ matrix.name }}
+          path: target/nightly
