@@ -4,7 +4,7 @@
 #   scripts/crash-500.sh [STATE]      STATE records the seeds that passed (default: target/crash-500-AIM.state)
 #
 # An interrupted run resumes after the last seed that passed; delete STATE to start over. CRASH_SEEDS (1-20) selects the seeds and
-# CRASH_KILLS (25) the kills per seed. CRASH_AIM=CUTS kills during snapshots, with a short retention period (default: ANYWHERE).
+# CRASH_KILLS (25) the kills per seed. CRASH_AIM=SNAPSHOTS kills during snapshots, with a short retention period (default: ANYWHERE).
 # Exit codes: 0 success, 1 failure, 2 invalid usage, 3 missing prerequisite.
 set -u
 
@@ -12,6 +12,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 seeds=${CRASH_SEEDS:-1-20}
 kills=${CRASH_KILLS:-25}
 aim=${CRASH_AIM:-ANYWHERE}
+[ "$aim" != CUTS ] || aim=SNAPSHOTS # its former name
 state=${1:-$root/target/crash-500-$aim.state}
 case $state in
 /*) ;;
@@ -22,8 +23,8 @@ esac
     echo "crash-500: CRASH_SEEDS must be FIRST-LAST and CRASH_KILLS a positive integer; got $seeds and $kills" >&2
     exit 2
 }
-[[ $aim = ANYWHERE || $aim = CUTS ]] || {
-    echo "crash-500: CRASH_AIM must be ANYWHERE or CUTS; got $aim" >&2
+[[ $aim = ANYWHERE || $aim = SNAPSHOTS ]] || {
+    echo "crash-500: CRASH_AIM must be ANYWHERE or SNAPSHOTS; got $aim" >&2
     exit 2
 }
 wanted=$((${seeds#*-} - ${seeds%-*} + 1))
@@ -47,7 +48,7 @@ other=$(awk -v kills="kills=$kills" 'NF && $2 != kills' "$state" | wc -l)
 
 echo "crash-500: $(passed | wc -l) of $wanted seeds already passed"
 # shellcheck disable=SC2086 # several arguments in one variable
-(cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -pl :holdfast-tests -am verify -Dtest=SigkillIT \
+(cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -Pnightly -pl :holdfast-tests -am verify -Dtest=SigkillIT \
     -Dsurefire.failIfNoSpecifiedTests=false \
     "-Dholdfast.kills=$kills" "-Dholdfast.crash.aim=$aim" "-Dholdfast.seeds=$seeds" "-Dholdfast.crash.state=$state")
 code=$?

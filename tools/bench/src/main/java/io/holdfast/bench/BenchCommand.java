@@ -28,7 +28,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code holdfast bench}: measures this machine, and compares each figure with a floor from the same run. */
-@Command(name = "bench", description = "Measures this machine, and compares every figure with its floor from the same run.", mixinStandardHelpOptions = true, sortOptions = false, subcommands = SoakCommand.class)
+@Command(name = "bench", description = "Runs benchmarks and compares each result with a baseline measured in the same run.", mixinStandardHelpOptions = true, sortOptions = false, subcommands = SoakCommand.class)
 public final class BenchCommand implements Callable<Integer> {
 
     private static final List<Benchmark> USUAL = List.of(new CommandsBench(), new GroupBench(),
@@ -43,22 +43,22 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: commands, group, saga, slow-participant, dtm-saga, tcc, calls, random-ids, restart, heap, timer.")
     private List<String> only = List.of();
 
-    @Option(names = "--seconds", defaultValue = "15", paramLabel = "N", description = "Seconds for the floor and for Holdfast each, in benchmarks that measure rates (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "15", paramLabel = "N", description = "Measurement time in seconds for each side of a throughput benchmark, baseline and Holdfast" + " (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--transactions", defaultValue = "1000000", paramLabel = "N", description = "Open transactions in restart, heap and timer (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--transactions", defaultValue = "1000000", paramLabel = "N", description = "Number of open transactions in the restart, heap and timer benchmarks (default: ${DEFAULT-VALUE}).")
     private int transactions;
 
-    @Option(names = "--archived", defaultValue = "1000000", paramLabel = "N", description = "Transactions in the archive in random-ids (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--archived", defaultValue = "1000000", paramLabel = "N", description = "Number of archived transactions in the random-ids benchmark (default: ${DEFAULT-VALUE}).")
     private int archived;
 
-    @Option(names = "--peer", paramLabel = "URL", description = "In saga, also measures this server, which has dtm's HTTP interface and calls participants on this machine, for example http://127.0.0.1:36789.")
+    @Option(names = "--peer", paramLabel = "URL", description = "Additional server to measure in the saga benchmark, for example http://127.0.0.1:36789. It must" + " implement dtm's HTTP API and be able to call participants on this machine.")
     private @Nullable URI peer;
 
-    @Option(names = "--compare", paramLabel = "FILE", description = "Fails if a ratio is worse by a fifth than in the table of this page, which --markdown wrote.")
+    @Option(names = "--compare", paramLabel = "FILE", description = "Fails if a ratio is more than 20 percent worse than in this file, which contains a table" + " written by --markdown.")
     private @Nullable Path earlier;
 
-    @Option(names = "--dir", defaultValue = ".", paramLabel = "DIR", description = "Directory on the disk to measure (default: the current one).")
+    @Option(names = "--dir", defaultValue = ".", paramLabel = "DIR", description = "Directory on the disk to measure (default: the working directory).")
     private Path directory = Path.of(".");
 
     @Option(names = "--json", paramLabel = "FILE", description = "Also writes the table as JSON, one row per line.")
@@ -86,7 +86,7 @@ public final class BenchCommand implements Callable<Integer> {
         requireRange("--transactions", transactions, 1_000, 10_000_000);
         requireRange("--archived", archived, 1_000, 1_000_000_000);
         if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
-            throw wrong("--dir=" + directory + ", allowed: a directory that exists and can be written to");
+            throw wrong("--dir=" + directory + ", allowed: an existing, writable directory");
         }
         requireFile("--json", json);
         requireFile("--markdown", markdown);
@@ -114,7 +114,7 @@ public final class BenchCommand implements Callable<Integer> {
 
     private int compare(EarlierRatios ratios, List<BenchResult> results) {
         List<String> worse = ratios.worse(results);
-        worse.forEach(line -> commandLine().getErr().println("worse than before: " + line));
+        worse.forEach(line -> commandLine().getErr().println("regression: " + line));
         commandLine().getErr().flush();
         return worse.isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
@@ -123,7 +123,7 @@ public final class BenchCommand implements Callable<Integer> {
         try {
             return EarlierRatios.read(page);
         } catch (IOException e) {
-            throw wrong("--compare=" + page + ", allowed: a page with the table of --markdown");
+            throw wrong("--compare=" + page + ", allowed: a file with a table written by --markdown");
         }
     }
 
@@ -146,8 +146,7 @@ public final class BenchCommand implements Callable<Integer> {
                 Machine.load(), machine.java(), machine.maxHeapBytes() >> 20);
         if (machine.isInMemory()) {
             out.println(
-                    "WARNING: this directory is in memory, not on a disk: a sync costs nothing and nothing is durable. These figures"
-                            + " say nothing about durable transactions. Choose another directory with --dir.");
+                    "WARNING: this directory is in memory, so syncs are free and nothing is durable. The results do" + " not represent durable transactions. Use --dir to select a directory on a disk.");
         }
         out.flush();
     }
@@ -177,7 +176,7 @@ public final class BenchCommand implements Callable<Integer> {
 
     private void requireFile(String option, @Nullable Path file) {
         if (file != null && (Files.isDirectory(file) || !Files.isWritable(file.toAbsolutePath().getParent()))) {
-            throw wrong(option + "=" + file + ", allowed: a file in a directory that exists and can be written to");
+            throw wrong(option + "=" + file + ", allowed: a file in an existing, writable directory");
         }
     }
 

@@ -60,10 +60,10 @@ final class CallsBench implements Benchmark {
                 ServerJvm server = run.server(data).awaitListening();
                 BareCalls bare = new BareCalls(participant.await(START_LIMIT).asInt())) {
             return List.of(
-                    measure(run, name(), participant, server, bare, bare.url(), "Sagas of the same four calls",
+                    measure(run, name(), participant, server, bare, bare.url(), "Sagas with the same four calls",
                             LEAST_RATIO),
                     measure(run, name() + "-grpc", participant, server, bare, bare.grpcUrl(),
-                            "Sagas of four calls over gRPC", null));
+                            "Sagas with four calls over gRPC", null));
         } finally {
             run.workplace().discard(data);
         }
@@ -83,8 +83,8 @@ final class CallsBench implements Benchmark {
                     run.progress());
             server.requireAlive();
             return BenchResult.ofTurns(name,
-                    "groups of four consecutive POSTs, directly with a general HTTP client, callers: " + CALLERS,
-                    what + ", submitted over dtm's HTTP interface, callers: " + CALLERS, turns,
+                    "sequences of four POST requests from a general-purpose HTTP client, callers: " + CALLERS,
+                    what + ", submitted over dtm's HTTP API, callers: " + CALLERS, turns,
                     leastRatio == null ? null : Goal.ratioAtLeast(leastRatio, turns.ratio()), conditions.ended());
         }
     }
@@ -129,7 +129,7 @@ final class CallsBench implements Benchmark {
                     .aggregate()
                     .join();
             if (!answer.status().equals(HttpStatus.OK)) {
-                throw new IOException("the participant answered " + answer.status());
+                throw new IOException("the participant returned " + answer.status());
             }
         }
 

@@ -48,7 +48,7 @@ final class DtmSagaBench implements Benchmark {
 
     @Override
     public String description() {
-        return "two-step Sagas without calls over dtm's HTTP interface, compared with pings";
+        return "two-step Sagas without calls over dtm's HTTP API, compared with pings";
     }
 
     @Override
@@ -82,7 +82,7 @@ final class DtmSagaBench implements Benchmark {
             server.requireAlive();
             Conditions ended = conditions.ended();
             return BenchResult.ofTurns(name() + "-" + callers, "/api/ping, keep-alive HTTP/1.1, callers: " + callers,
-                    "two-step Sagas to their end, callers: " + callers, turns, goal(callers, turns.product(), ended),
+                    "completed two-step Sagas, callers: " + callers, turns, goal(callers, turns.product(), ended),
                     ended);
         }
     }

@@ -50,7 +50,7 @@ final class RestartBench implements Benchmark {
 
     @Override
     public String description() {
-        return "start of the server to its first decision with very many unfinished transactions, compared with an empty one";
+        return "time from server start to the first decision with many unfinished transactions, compared with an empty server";
     }
 
     @Override
@@ -69,7 +69,7 @@ final class RestartBench implements Benchmark {
             if (alsoCold && dropCaches()) {
                 cold.add(start(run, data, "page cache dropped"));
             } else if (alsoCold && turn == 0) {
-                run.progress().say("the page cache cannot be dropped here (only root may): measured warm only");
+                run.progress().say("dropping the page cache requires root; measuring with a warm cache only");
             }
         }
         run.workplace().discard(data);

@@ -62,7 +62,7 @@ final class SagaBench implements Benchmark {
 
     @Override
     public String description() {
-        return "two-step Sagas with both participants called, compared with the same calls without state";
+        return "two-step Sagas that call both participants, compared with a stateless relay";
     }
 
     @Override
@@ -104,7 +104,7 @@ final class SagaBench implements Benchmark {
             server.requireAlive();
             Conditions ended = conditions.ended();
             BenchResult result = BenchResult.ofTurns(name() + "-" + callers,
-                    "the same two calls for each request, without state, callers: " + callers,
+                    "the same two calls per request through a stateless relay, callers: " + callers,
                     "two-step Sagas until the second call, callers: " + callers, turns,
                     goal(callers, turns, ended), ended);
             return peer == null
@@ -123,7 +123,7 @@ final class SagaBench implements Benchmark {
         return switch (callers) {
             case 1 -> Goal.under("p50",
                     turns.floor().p50Micros() + conditions.sync().p50Micros() + MOST_MORE_MICROS,
-                    "us (floor, a sync and 100 us)", turns.product().p50Micros());
+                    "us (baseline + one sync + 100 us)", turns.product().p50Micros());
             case MANY -> Goal.ratioAtLeast(LEAST_RATIO, turns.ratio());
             default -> null;
         };
@@ -139,15 +139,15 @@ final class SagaBench implements Benchmark {
             try (ServerJvm server = run.server(data).awaitListening()) {
                 fresh.add(many(participants, server, NEW_MILLIS));
                 before.add(many(participants, old, 0));
-                run.progress().say(String.format(Locale.ROOT, "new server %d of %d: %,.0f/s beside %,.0f/s",
+                run.progress().say(String.format(Locale.ROOT, "new server %d of %d: %,.0f/s, baseline %,.0f/s",
                         i + 1, newServers, fresh.get(i).opsPerSecond(), before.get(i).opsPerSecond()));
             } finally {
                 run.workplace().discard(data);
             }
         }
         Turns turns = Turns.of(before, fresh);
-        return BenchResult.ofTurns("saga-new", "two-step Sagas with calls of a server that is warm, callers: " + MANY,
-                "the same of a new server after 5 s of load", turns, Goal.ratioAtLeast(LEAST_NEW_RATIO, turns.ratio()),
+        return BenchResult.ofTurns("saga-new", "two-step Sagas with calls on a warmed-up server, callers: " + MANY,
+                "the same on a new server after 5 s of load", turns, Goal.ratioAtLeast(LEAST_NEW_RATIO, turns.ratio()),
                 conditions.ended());
     }
 

@@ -48,7 +48,7 @@ final class SlowParticipantBench implements Benchmark {
 
     @Override
     public String description() {
-        return "latency of Sagas while one participant in a hundred is slow, compared with all quick";
+        return "Saga latency when one participant in a hundred is slow, compared with no slow participant";
     }
 
     @Override
@@ -75,7 +75,7 @@ final class SlowParticipantBench implements Benchmark {
                     beside.add(besideSlow(plan, sagas, slow));
                     places.getFirst().delay(0);
                     run.progress()
-                            .say(String.format(Locale.ROOT, "turn %d of %d: p99 %.1f ms, beside a slow one %.1f ms",
+                            .say(String.format(Locale.ROOT, "round %d of %d: p99 %.1f ms, with a slow participant %.1f ms",
                                     turn + 1, TURNS, quick.get(turn), beside.get(turn)));
                 }
             }
@@ -86,7 +86,7 @@ final class SlowParticipantBench implements Benchmark {
         double ratio = Median.of(beside) / Median.of(quick);
         return List.of(BenchResult.ofFigures(name(),
                 new Figure(Median.of(quick), "ms",
-                        "p99 of two-step Sagas, " + callers + " callers with a Saga a second each"),
+                        "p99 latency of two-step Sagas, " + callers + " callers at one Saga per second each"),
                 new Figure(Median.of(beside), "ms", "the same while another participant takes a second for each call"),
                 new Goal(String.format(Locale.ROOT, "ratio at most %.2f", MOST_RATIO), ratio <= MOST_RATIO),
                 conditions.ended()));

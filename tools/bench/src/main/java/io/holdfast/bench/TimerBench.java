@@ -40,7 +40,7 @@ final class TimerBench implements Benchmark {
 
     @Override
     public String description() {
-        return "delay and processor share when the deadlines of very many open transactions pass";
+        return "timer delay and CPU usage when many open transactions reach their deadlines";
     }
 
     @Override
@@ -71,8 +71,8 @@ final class TimerBench implements Benchmark {
         return BenchResult.ofFigures(name(),
                 new Figure(wakeUpMillis, "ms", "delay of a thread that parks for a millisecond, p99"),
                 new Figure(told.p99Millis(), "ms",
-                        load + ": from a deadline until the end is durable and archived, p99"),
-                Goal.under("the latest", MOST_LATE_MILLIS, "ms", told.maxMillis()), conditions)
+                        load + ": time from the deadline until the outcome is durable and archived, p99"),
+                Goal.under("maximum delay", MOST_LATE_MILLIS, "ms", told.maxMillis()), conditions)
                 .with("p50_us", told.p50Millis() * MICROS_PER_MILLI)
                 .with("p99_us", told.p99Millis() * MICROS_PER_MILLI)
                 .with("max_us", told.maxMillis() * MICROS_PER_MILLI);
@@ -82,9 +82,9 @@ final class TimerBench implements Benchmark {
         double busy = told.busyPercent().values().stream().mapToDouble(Double::doubleValue).sum();
         BenchResult result = BenchResult.ofFigures("timer-cpu",
                 new Figure(told.cancelPercent(), "%",
-                        "of one core, used by the engine's threads while callers cancel as many per second"),
-                new Figure(busy, "%", load + ": of one core, used by the engine's threads while the deadlines pass"),
-                Goal.under("above the floor", MOST_PERCENT, "%", busy - told.cancelPercent()), conditions)
+                        "of one core, used by engine threads while callers cancel at the same rate"),
+                new Figure(busy, "%", load + ": fraction of one core used by engine threads while the deadlines expire"),
+                Goal.under("above the baseline", MOST_PERCENT, "%", busy - told.cancelPercent()), conditions)
                 .with("percent_with_all_open_and_none_due", told.idlePercent());
         for (Map.Entry<String, Double> thread : told.busyPercent().entrySet()) {
             result = result.with("percent_" + thread.getKey(), thread.getValue());

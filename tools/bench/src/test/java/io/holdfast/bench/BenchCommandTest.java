@@ -25,15 +25,15 @@ class BenchCommandTest {
     @ParameterizedTest
     @CsvSource({"--seconds=2,3 to 3600", "--transactions=999,1000 to 10000000", "--archived=999,1000 to 1000000000",
             "--only=nothing,commands", "--peer=localhost:1,http://HOST:PORT", "--peer=http://h/api,http://HOST:PORT",
-            "--compare=/no/such/page,a page with the table",
-            "--dir=/no/such/place,a directory", "--json=/no/such/place/x.json,a file"})
+            "--compare=/no/such/page,a file with a table",
+            "--dir=/no/such/place,an existing", "--json=/no/such/place/x.json,a file"})
     void aWrongOptionIsAUsageErrorThatSaysWhatIsAllowed(String option, String allowed) {
         assertThat(execute(option)).isEqualTo(2);
         assertThat(errors.toString()).contains(option + ", allowed: ").contains(allowed);
     }
 
     @ParameterizedTest
-    @CsvSource({"--minutes=0,1 to 10080", "--rate=0,1 to 100000", "--dir=/no/such/place,a directory",
+    @CsvSource({"--minutes=0,1 to 10080", "--rate=0,1 to 100000", "--dir=/no/such/place,an existing",
             "--csv=/no/such/place/x.csv,a file"})
     void aWrongOptionOfTheSoakIsOneToo(String option, String allowed) {
         assertThat(execute("soak", option)).isEqualTo(2);

@@ -8,8 +8,8 @@ import picocli.CommandLine.Spec;
 
 /** Prints what a shell needs to complete commands and options. */
 @Command(name = "completion", mixinStandardHelpOptions = true, description = {
-        "Prints a script that completes commands and options in bash and zsh.",
-        "Run in the shell: source <(holdfast completion)"})
+        "Prints a completion script for bash and zsh.",
+        "To enable completion, run: source <(holdfast completion)"})
 final class CompletionCommand implements Callable<Integer> {
 
     @Spec

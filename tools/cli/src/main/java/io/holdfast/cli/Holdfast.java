@@ -38,7 +38,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
  */
 @Command(name = "holdfast", description = "A coordinator for distributed transactions between services.", versionProvider = BuildVersion.class, mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
         "0:ok", "1:a check or an operation failed",
-        "2:wrong usage", "3:something the machine lacks; the message says what and how to get it"})
+        "2:invalid usage", "3:missing prerequisite; the error message explains how to install it"})
 public final class Holdfast implements Runnable {
 
     /** Set to 1 in the environment, it asks for stack traces like {@code --verbose}. */

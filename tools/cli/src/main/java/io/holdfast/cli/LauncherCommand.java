@@ -15,6 +15,6 @@ abstract class LauncherCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         throw new ParameterException(spec.commandLine(),
-                "This command needs the source tree: use the launcher there, ./holdfast " + spec.name());
+                "This command requires a source checkout. In its root directory, run ./holdfast " + spec.name());
     }
 }

@@ -5,5 +5,5 @@ import io.holdfast.server.data.LogDumpCommand;
 import picocli.CommandLine.Command;
 
 /** {@code holdfast log}. */
-@Command(name = "log", description = "Shows the log of a server.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = LogDumpCommand.class)
+@Command(name = "log", description = "Inspects a server's transaction log.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = LogDumpCommand.class)
 public final class LogCommands extends CommandGroup {}

@@ -3,6 +3,6 @@ package io.holdfast.cli;
 import picocli.CommandLine.Command;
 
 @Command(name = "release", mixinStandardHelpOptions = true, description = {
-        "Makes an archive to install, in target/release.",
-        "With --runtime it also makes an archive that includes Java."})
+        "Builds a release archive in target/release.",
+        "With --runtime, also builds an archive that bundles a Java runtime."})
 final class ReleaseCommand extends LauncherCommand {}

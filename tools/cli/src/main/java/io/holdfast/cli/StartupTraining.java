@@ -166,7 +166,7 @@ final class StartupTraining {
         post(url + "/api/dtmsvr/registerBranch", tcc + ",\"branch_id\":\"01\",\"confirm\":\"" + participant
                 + "/confirm\",\"cancel\":\"" + participant + "/cancel\"}");
         post(url + "/api/dtmsvr/submit", tcc + "}");
-        await(name + " has ended",
+        await(name + " has exited",
                 () -> get(url + "/api/dtmsvr/query?gid=" + name).body().contains("\"succeed\""));
         post(url + "/api/v1/transactions", "{\"gid\":\"" + name + "-native\"}");
         get(url + "/metrics");
@@ -195,7 +195,7 @@ final class StartupTraining {
     }
 
     private void awaitAnswer(String url) throws IOException, InterruptedException {
-        await(url + " answers with " + OK, () -> {
+        await(url + " responds with " + OK, () -> {
             try {
                 return get(url).statusCode() == OK;
             } catch (IOException e) {
@@ -209,7 +209,7 @@ final class StartupTraining {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         while (!condition.holds()) {
             if (System.nanoTime() > deadline) {
-                throw new IllegalStateException("not within " + LIMIT + ": " + what);
+                throw new IllegalStateException("timed out after " + LIMIT + " waiting until: " + what);
             }
             Thread.sleep(PAUSE);
         }
@@ -227,10 +227,10 @@ final class StartupTraining {
     private void post(String url, String json) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(url)).header("Content-Type", "application/json")
                 .POST(BodyPublishers.ofString(json)).build();
-        await(url + " takes " + json, () -> {
+        await(url + " accepts " + json, () -> {
             HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
             if (response.statusCode() >= BAD && response.statusCode() != NO_LEADER) {
-                throw new IllegalStateException(url + " answered " + response.statusCode() + ": " + response.body());
+                throw new IllegalStateException(url + " returned " + response.statusCode() + ": " + response.body());
             }
             return response.statusCode() < BAD;
         });

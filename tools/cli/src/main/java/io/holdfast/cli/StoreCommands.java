@@ -7,6 +7,6 @@ import io.holdfast.server.data.StoreVerifyCommand;
 import picocli.CommandLine.Command;
 
 /** {@code holdfast store}. */
-@Command(name = "store", description = "Checks, backs up and restores the data of a server.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
+@Command(name = "store", description = "Verifies, backs up and restores a server's data.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
         StoreVerifyCommand.class, BackupCommand.class, RestoreCommand.class})
 public final class StoreCommands extends CommandGroup {}

@@ -23,7 +23,7 @@ final class UsageErrors implements IParameterExceptionHandler {
         }
         PrintWriter err = command.getErr();
         if (error instanceof UnmatchedArgumentException unmatched && isUnknownCommand(command, unmatched)) {
-            err.println("holdfast: there is no command '" + unmatched.getUnmatched().getFirst() + "'");
+            err.println("holdfast: unknown command '" + unmatched.getUnmatched().getFirst() + "'");
             listCommands(command, err);
         } else {
             err.println("holdfast: " + error.getMessage());

@@ -29,13 +29,13 @@ class HoldfastTest {
     @Test
     void helpListsTheCommandsAndTheExitCodes() {
         assertThat(run("--help")).isZero();
-        assertThat(out.toString()).contains("test", "help", "Exit codes:", "something the machine lacks");
+        assertThat(out.toString()).contains("test", "help", "Exit codes:", "missing prerequisite");
     }
 
     @Test
     void unknownCommandIsAUsageErrorThatListsTheCommands() {
         assertThat(run("nonsense")).isEqualTo(2);
-        assertThat(err.toString()).contains("there is no command 'nonsense'",
+        assertThat(err.toString()).contains("unknown command 'nonsense'",
                 "Commands: server, log, store, tx, cluster, members, move, route, worker, check-participant, demo, bench, sim, test, release, completion",
                 "Help: holdfast --help");
     }
@@ -43,13 +43,13 @@ class HoldfastTest {
     @Test
     void misspeltCommandIsAnsweredWithTheCommands() {
         assertThat(run("tset")).isEqualTo(2);
-        assertThat(err.toString()).contains("there is no command 'tset'", "test");
+        assertThat(err.toString()).contains("unknown command 'tset'", "test");
     }
 
     @Test
     void helpForAnUnknownCommandIsAUsageErrorToo() {
         assertThat(run("nonsense", "--help")).isEqualTo(2);
-        assertThat(err.toString()).contains("there is no command 'nonsense'");
+        assertThat(err.toString()).contains("unknown command 'nonsense'");
         assertThat(run("test", "--help")).isZero();
         assertThat(out.toString()).contains("Usage: holdfast test");
     }

@@ -6,7 +6,7 @@ public final class MissingProgramException extends Exception {
 
     /** @param what the missing program, as in a sentence: {@code mariadbd} */
     public MissingProgramException(String what) {
-        super(what + " is not on this machine: run scripts/components.sh, which installs or unpacks it");
+        super(what + " is not installed: run scripts/components.sh");
         this.what = what;
     }
 

@@ -31,7 +31,7 @@ public final class Python {
                 return candidate;
             }
         }
-        throw new MissingProgramException("a Python 3 with " + String.join(", ", modules));
+        throw new MissingProgramException("Python 3 with " + String.join(", ", modules));
     }
 
     /**

@@ -42,7 +42,7 @@ final class SiteProcess {
     /** Waits for the end of the process. If it failed, throws with the end of its output. */
     void awaitSuccess() throws IOException, InterruptedException {
         if (process.waitFor() != 0) {
-            throw new IOException(name + " ended with exit code " + process.exitValue() + logTail());
+            throw new IOException(name + " exited with code " + process.exitValue() + logTail());
         }
     }
 
@@ -55,7 +55,7 @@ final class SiteProcess {
                 return;
             } catch (IOException e) {
                 if (!process.isAlive() || System.nanoTime() - giveUpAtNanos >= 0) {
-                    throw new IOException(name + " does not answer: " + e.getMessage() + logTail(), e);
+                    throw new IOException(name + " is not responding: " + e.getMessage() + logTail(), e);
                 }
             }
             LockSupport.parkNanos(POLL_NANOS);

@@ -15,7 +15,7 @@ class ProgramsTest {
     void whatIsMissingIsNamedTogetherWithTheWayToGetIt() {
         assertThat(Programs.find("no-such-program")).isEmpty();
         assertThatThrownBy(() -> Programs.required("no-such-program")).isInstanceOf(MissingProgramException.class)
-                .hasMessageContaining("no-such-program is not on this machine")
+                .hasMessageContaining("no-such-program is not installed")
                 .hasMessageContaining("scripts/components.sh");
     }
 
@@ -27,6 +27,6 @@ class ProgramsTest {
     @Test
     void aPythonWithoutTheModuleIsMissing() {
         assertThatThrownBy(() -> Python.with("no_such_module")).isInstanceOf(MissingProgramException.class)
-                .hasMessageContaining("a Python 3 with no_such_module");
+                .hasMessageContaining("Python 3 with no_such_module");
     }
 }

@@ -23,11 +23,8 @@ import picocli.CommandLine.Spec;
 
 /** {@code holdfast sim}: whole clusters on one thread, faults drawn from a seed. */
 @Command(name = "sim", mixinStandardHelpOptions = true, sortOptions = false, description = {
-        "Runs the coordinator on a virtual clock with a faulty network, faulty disks and dying processes, alone or in a group,"
-                + " with or without workers, all of it drawn from a seed,"
-                + " and checks the guarantees at every step.",
-        "With --seed it runs one seed and prints its trace; otherwise it searches seeds until one breaks a guarantee, reduces"
-                + " that run as far as it can, and prints how to repeat it."})
+        "Runs a deterministic simulation with network faults, disk faults and crashes, and checks the" + " guarantees at every step.",
+        "A seed determines the topology, workload and faults. With --seed, runs that seed and prints its" + " trace. Otherwise, searches for a seed that violates a guarantee, minimizes the failing run and" + " prints the command to reproduce it."})
 public final class SimCommand implements Callable<Integer> {
 
     private static final int EXIT_BROKEN = 1;
@@ -42,46 +39,46 @@ public final class SimCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Run this seed and print its trace.")
+    @Option(names = "--seed", paramLabel = "N", description = "Runs this seed and prints its trace.")
     private @Nullable Long seed;
 
-    @Option(names = "--trace", paramLabel = "FILE", description = "With --seed: write the trace to this file instead of the screen.")
+    @Option(names = "--trace", paramLabel = "FILE", description = "Writes the trace to this file instead of standard output. Requires --seed.")
     private @Nullable Path trace;
 
     @Option(names = "--for", paramLabel = "TIME", description = "Duration of the search, for example 30s, 10m or 2h (default: 1m).")
     private @Nullable String duration;
 
-    @Option(names = "--seeds", paramLabel = "N", description = "Number of seeds to search, without a limit on the time.")
+    @Option(names = "--seeds", paramLabel = "N", description = "Number of seeds to search, with no time limit.")
     private @Nullable Long seeds;
 
-    @Option(names = "--first", defaultValue = "1", paramLabel = "N", description = "The first seed of a search (${DEFAULT-VALUE}).")
+    @Option(names = "--first", defaultValue = "1", paramLabel = "N", description = "The first seed of a search (default: ${DEFAULT-VALUE}).")
     private long first;
 
-    @Option(names = "--threads", paramLabel = "N", description = "Runs at the same time in a search (default: one per processor).")
+    @Option(names = "--threads", paramLabel = "N", description = "Number of parallel runs in a search (default: one per processor).")
     private @Nullable Integer threads;
 
-    @Option(names = "--transactions", defaultValue = "200", paramLabel = "N", description = "Transactions of a run (${DEFAULT-VALUE}).")
+    @Option(names = "--transactions", defaultValue = "200", paramLabel = "N", description = "Number of transactions per run (default: ${DEFAULT-VALUE}).")
     private int transactions;
 
-    @Option(names = "--first-transaction", defaultValue = "0", paramLabel = "N", description = "Number of the first transaction (${DEFAULT-VALUE}).")
+    @Option(names = "--first-transaction", defaultValue = "0", paramLabel = "N", description = "Number of the first transaction (default: ${DEFAULT-VALUE}).")
     private int firstTransaction;
 
-    @Option(names = "--spread", paramLabel = "MILLIS", description = "Virtual time within which they begin (default: 300 for each).")
+    @Option(names = "--spread", paramLabel = "MILLIS", description = "Period of virtual time in which transactions start, in milliseconds (default: 300 per transaction).")
     private @Nullable Integer spreadMillis;
 
-    @Option(names = "--nodes", defaultValue = "drawn", paramLabel = "drawn|alone|group", description = "One node on files of its own, a group that agrees on its log, or what the seed says (${DEFAULT-VALUE}).")
+    @Option(names = "--nodes", defaultValue = "drawn", paramLabel = "drawn|alone|group", description = "Simulates a single node or a cluster, or lets the seed choose (default: ${DEFAULT-VALUE}).")
     private Topology nodes = Topology.DRAWN;
 
-    @Option(names = "--workers", defaultValue = "drawn", paramLabel = "drawn|none|some", description = "Whether calls are made by workers, which die, stand still and are cut off like nodes: none, some, or what the seed says (${DEFAULT-VALUE}).")
+    @Option(names = "--workers", defaultValue = "drawn", paramLabel = "drawn|none|some", description = "Simulates direct calls or workers, or lets the seed choose. Workers crash, stall and are" + " partitioned like nodes (default: ${DEFAULT-VALUE}).")
     private Workers workers = Workers.DRAWN;
 
-    @Option(names = "--without", defaultValue = "", paramLabel = "FAULTS", description = "Faults to leave out: LOSS,CRASH#0 are all lost messages and the first crash.")
+    @Option(names = "--without", defaultValue = "", paramLabel = "FAULTS", description = "Faults to disable. For example, LOSS,CRASH#0 disables all message loss and the first crash.")
     private String without = "";
 
-    @Option(names = "--keep-going", description = "Count the seeds that break a guarantee instead of stopping at the first.")
+    @Option(names = "--keep-going", description = "Counts all failing seeds instead of stopping at the first.")
     private boolean keepGoing;
 
-    @Option(names = "--no-shrink", description = "Do not make a failing run smaller.")
+    @Option(names = "--no-shrink", description = "Does not minimize a failing run.")
     private boolean noShrink;
 
     @Override
@@ -93,7 +90,7 @@ public final class SimCommand implements Callable<Integer> {
             return runOne(seed, options);
         }
         if (trace != null) {
-            throw wrong("--trace needs --seed");
+            throw wrong("--trace requires --seed");
         }
         return search(options);
     }
@@ -150,11 +147,11 @@ public final class SimCommand implements Callable<Integer> {
         return String.format(Locale.ROOT, """
                 seed %d kept every guarantee
                   nodes         %d
-                  workers       %d, given %d calls: %d handed back, %d given up
-                  transactions  %d confirmed, %d cancelled, %d settled by hand
+                  workers       %d, assigned %d calls: %d returned, %d abandoned
+                  transactions  %d confirmed, %d cancelled, %d manually settled
                   virtual time  %.1f s
-                  processes     %d ended before the end, %d of them by their disk; the lead was taken %d times
-                  log           %d entries, %d snapshots, %d of them installed by others
+                  processes     %d terminated early, %d of them after disk faults; %d leader elections
+                  log           %d entries, %d snapshots, %d of them installed on other nodes
                   calls         %d
                   faults        %d: %s""", report.seed(), report.nodes(), report.workers(),
                 report.given(), report.handedBack(), report.givenUp(), report.confirmed(), report.cancelled(),
@@ -168,7 +165,7 @@ public final class SimCommand implements Callable<Integer> {
         if (seeds != null) {
             refuse("--for", duration, "--seeds");
             if (seeds < 1) {
-                throw wrong("--seeds=" + seeds + ", allowed: 1 and more");
+                throw wrong("--seeds=" + seeds + ", allowed: 1 or more");
             }
         }
         int runners = threads == null ? Runtime.getRuntime().availableProcessors() : threads;
@@ -182,7 +179,7 @@ public final class SimCommand implements Callable<Integer> {
         PrintWriter out = out();
         double seconds = (System.nanoTime() - began) / 1e9;
         out.printf(Locale.ROOT,
-                "%s in %.1f s: %.0f virtual hours per hour of a processor, %.1f transactions per virtual second%n",
+                "%s in %.1f s: %.0f virtual hours per CPU hour, %.1f transactions per virtual second%n",
                 search.totals(), seconds, search.totals().virtualHours() * 3_600 / seconds / runners,
                 search.totals().transactionsPerVirtualSecond());
         for (Fault fault : Fault.values()) {
@@ -226,13 +223,13 @@ public final class SimCommand implements Callable<Integer> {
     private void shrink(SeedSearch.Found found, SimOptions options, PrintWriter out) {
         Shrinker.Shrunk shrunk = Shrinker.shrink(smaller -> Simulation.run(found.seed(), smaller),
                 options, found.violation(), SHRINK_RUNS, line -> {
-                    out.println("  smaller: " + line);
+                    out.println("  minimized: " + line);
                     out.flush();
                 });
         SimOptions small = shrunk.options();
         out.println("after " + shrunk.runs() + " runs: " + shrunk.violation().getMessage());
         out.printf(Locale.ROOT,
-                "repeat it with%n  ./holdfast sim --seed %d --nodes %s --workers %s --transactions %d --first-transaction %d --spread %d%s%n",
+                "reproduce with%n  ./holdfast sim --seed %d --nodes %s --workers %s --transactions %d" + " --first-transaction %d --spread %d%s%n",
                 found.seed(), small.topology().name().toLowerCase(Locale.ROOT),
                 small.workers().name().toLowerCase(Locale.ROOT), small.transactions(),
                 small.firstTransaction(), small.spreadMillis(),
@@ -250,7 +247,7 @@ public final class SimCommand implements Callable<Integer> {
 
     private void refuse(String option, @Nullable Object value, String other) {
         if (value != null) {
-            throw wrong(option + " and " + other + " do not go together");
+            throw wrong(option + " and " + other + " are mutually exclusive");
         }
     }
 

@@ -80,7 +80,6 @@ public final class OwnerOnly {
         }
         return mode.stream().noneMatch(OTHERS::contains)
                 ? Optional.empty()
-                : Optional.of("other users of this machine can read the directory " + directory + " ("
-                        + PosixFilePermissions.toString(mode) + "): change that with chmod -R go= " + directory);
+                : Optional.of("other users of this machine can read the directory " + directory + " (" + PosixFilePermissions.toString(mode) + "); restrict access with chmod -R go= " + directory);
     }
 }

@@ -65,7 +65,7 @@ final class StandardDescriptor extends OutputStream {
             int refusing = (int) function(linker, "open", ValueLayout.ADDRESS, ValueLayout.JAVA_INT)
                     .invokeExact(arena.allocateFrom(path.toString()), WRITE_WITHOUT_BLOCKING);
             if (refusing < 0) {
-                throw new IOException(path + " cannot be opened again");
+                throw new IOException(path + " cannot be reopened");
             }
             OutputStream blocking = new FileOutputStream(path.toFile());
             int unused = (int) function(linker, "dup2", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT)

@@ -72,7 +72,7 @@ public final class StandardStreams {
         DESCRIPTORS.add(destination);
         LineQueue queue = new LineQueue(name, destination, MAX_WAITING_BYTES,
                 lines -> LOG.atWarn().addKeyValue("stream", name).addKeyValue("lines", lines)
-                        .log("lines are missing here: the output was not read, and they did not fit into memory"));
+                        .log("log lines were dropped: the output was not being read and the buffer was full"));
         QUEUES.add(queue);
         return new PrintStream(queue, true, before.charset());
     }

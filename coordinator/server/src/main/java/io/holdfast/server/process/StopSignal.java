@@ -48,7 +48,7 @@ public final class StopSignal implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             // With -Xrs, or on a system without this signal. The log recovers from any end.
             LOG.atWarn().addKeyValue("signal", name)
-                    .log("this signal cannot be handled: it will end the process at once");
+                    .log("cannot install a handler for this signal; it will terminate the process immediately");
         }
     }
 

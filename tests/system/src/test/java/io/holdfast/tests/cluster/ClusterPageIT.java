@@ -90,7 +90,7 @@ class ClusterPageIT {
         Eventually.holds("another one leads", LIMIT, () -> !leader().isEmpty() && !leader().equals(leader));
         Eventually.holds("it is told how to start the node again", LIMIT,
                 () -> shell.said("try").contains("holdfast server --config "));
-        Matcher again = Pattern.compile("start it again with: holdfast (server --config \\S+)")
+        Matcher again = Pattern.compile("restart it with: holdfast (server --config \\S+)")
                 .matcher(shell.said("try"));
         assertThat(again.find()).isTrue();
         // Not the script of the shell, which gives servers a port of its own.

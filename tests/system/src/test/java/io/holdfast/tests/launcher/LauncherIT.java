@@ -199,7 +199,7 @@ class LauncherIT {
         assertThat(mavenCalls()).singleElement().asString().contains("!checked,fast", "test -pl tools/cli -am");
         Result unknown = finish(start(Map.of(), tree.resolve("holdfast"), "test", "--fast", "clii"));
         assertThat(unknown.exitCode()).isEqualTo(2);
-        assertThat(unknown.text()).contains("there is no module clii");
+        assertThat(unknown.text()).contains("unknown module clii");
     }
 
     /** What an installation has: no sources, no Maven, no JDK. */

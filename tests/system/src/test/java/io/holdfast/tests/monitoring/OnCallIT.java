@@ -114,7 +114,7 @@ class OnCallIT {
                 "Decision            confirm",
                 "Why it is stuck     Confirm of branch money at 127.0.0.1:" + downPort,
                 "If nothing is done  Confirm is called",
-                "the decision stands", "Still held          money", "the only one that waits for",
+                "the decision stands", "Still held          money", "no other transaction is waiting for",
                 "./holdfast tx retry order-4711");
         try (Participant mended = mend()) {
             assertThat(run("retry")).contains("retry of order-4711", "confirmed: everything took effect");
@@ -151,12 +151,12 @@ class OnCallIT {
             for (String action : List.of("retry", "settle")) {
                 Cli.Outcome dry = tx(action, "--target", target, "--reason", "r", "--dry-run");
                 assertThat(dry.exitCode()).as("%s", dry).isZero();
-                assertThat(dry.out()).contains("2 unfinished transactions match", "order-4713", "Nothing was done.");
+                assertThat(dry.out()).contains("2 unfinished transactions match", "order-4713", "No changes were made.");
                 assertThat(tx(action, "--target", target, "--reason", "r").exitCode()).isEqualTo(USAGE);
                 assertUntouched("order-4713");
             }
             // Still sick, or one of them could be through by an attempt of its own between look and order.
-            assertThat(run("many", target)).contains("2 unfinished transactions match", "Nothing was done.",
+            assertThat(run("many", target)).contains("2 unfinished transactions match", "No changes were made.",
                     "for 2 of them");
             isMended.set(true);
             assertThat(tx("retry", "--target", target, "--yes").exitCode()).isZero();
@@ -186,8 +186,8 @@ class OnCallIT {
             assertThat(refused.exitCode()).as("%s", refused).isEqualTo(USAGE);
             assertUntouched(GID);
         }
-        assertThat(run("settle")).contains("Its decision, confirm, does not change", "Still held", "money",
-                "Nothing was done.", "settled by hand");
+        assertThat(run("settle")).contains("Its decision, confirm, does not change", "release these reservations", "money",
+                "No changes were made.", "settled by hand");
         JsonNode settled = api.transaction(GID);
         assertThat(settled.path("state").asText()).isEqualTo("SETTLED_BY_HAND");
         assertThat(settled.path("decision").asText()).isEqualTo("confirm");

@@ -243,7 +243,7 @@ class BackupIT {
             if (Files.exists(incomplete(name))) {
                 assertThat(backups.resolve(name)).doesNotExist();
                 assertThat(Files.readString(directory.resolve(name + ".err")))
-                        .contains("no answer from " + server.url());
+                        .contains("no response from " + server.url());
                 return name;
             }
             server.startAgain();

@@ -34,7 +34,7 @@ public final class ChildMain {
                 case PREPARE -> Prepare.run(parent, rest);
                 case HEAP -> LiveSet.run(parent, rest);
                 case TIMERS -> Timers.run(parent, rest);
-                default -> throw new IllegalArgumentException("no child is called " + arguments[0]);
+                default -> throw new IllegalArgumentException("unknown child process: " + arguments[0]);
             }
         } catch (Throwable failure) {
             failure.printStackTrace();

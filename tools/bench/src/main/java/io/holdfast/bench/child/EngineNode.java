@@ -55,7 +55,7 @@ final class EngineNode implements AutoCloseable {
     /** A node of a group, whose peers replicate the log. */
     static EngineNode ofGroup(Path directory, RaftSettings settings) throws StorageException {
         RaftLog log = new RaftLog(settings, (leader, firstIndex) -> die(new IllegalStateException(
-                "this node lags so far behind that it needs a snapshot of " + leader + ": nothing can be measured")));
+                "cannot measure: this node lags so far behind that it needs a snapshot of " + leader)));
         return new EngineNode(new Engine(log, store(directory), EngineNode::noCall, Clock.SYSTEM,
                 RandomGenerator.getDefault(), EngineOptions.DEFAULT.withSnapshots(SnapshotOptions.IN_GROUP),
                 EngineNode::die));

@@ -89,7 +89,7 @@ final class GroupTurns {
                 if (leads.now(leader) || lost == MOST_LOST_TURNS) {
                     throw failure;
                 }
-                parent.say("the leadership was lost: repeating the turn");
+                parent.say("leadership was lost; repeating the round");
             }
         }
     }
@@ -105,7 +105,6 @@ final class GroupTurns {
             }
             LockSupport.parkNanos(LOOK_NANOS);
         }
-        throw new IllegalStateException("none of three peers leads after "
-                + TimeUnit.NANOSECONDS.toSeconds(LEADER_LIMIT_NANOS) + " s");
+        throw new IllegalStateException("the three peers elected no leader within " + TimeUnit.NANOSECONDS.toSeconds(LEADER_LIMIT_NANOS) + " s");
     }
 }

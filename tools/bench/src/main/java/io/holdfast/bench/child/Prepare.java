@@ -43,7 +43,7 @@ final class Prepare {
             node.submit(Shapes.empty(gid));
             node.submit(Shapes.confirm(gid));
         });
-        parent.say(String.format(Locale.ROOT, "%,d finished ones written after the last snapshot", tail));
+        parent.say(String.format(Locale.ROOT, "%,d finished transactions written after the last snapshot", tail));
         parent.answer(tail);
     }
 }

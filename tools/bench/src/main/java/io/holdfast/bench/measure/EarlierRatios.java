@@ -47,7 +47,7 @@ public final class EarlierRatios {
             }
             double part = result.product().unit().equals("/s") ? result.ratio() / before : before / result.ratio();
             if (part < LEAST_PART) {
-                worse.add(String.format(Locale.ROOT, "%s has a ratio of %.2f, before %.2f", result.name(),
+                worse.add(String.format(Locale.ROOT, "%s has a ratio of %.2f, previously %.2f", result.name(),
                         result.ratio(), before));
             }
         }

@@ -23,13 +23,13 @@ public final class ResultTable {
     /** Prints each row with its meaning and its conditions. */
     public static void print(List<BenchResult> results, PrintWriter out) {
         out.println();
-        out.printf(Locale.ROOT, ROW, "", "floor", "holdfast", "ratio", "goal", "");
+        out.printf(Locale.ROOT, ROW, "", "baseline", "holdfast", "ratio", "goal", "");
         for (BenchResult result : results) {
             Goal goal = result.goal();
             out.printf(Locale.ROOT, ROW, result.name(), result.floor().shown(), result.product().shown(),
                     String.format(Locale.ROOT, "%.2f", result.ratio()), goal == null ? "-" : goal.text(),
                     goal == null ? "" : goal.reached() ? "reached" : "NOT reached");
-            out.println("    floor     " + result.floor().what());
+            out.println("    baseline  " + result.floor().what());
             out.println("    holdfast  " + result.product().what());
             if (!result.details().isEmpty()) {
                 out.println("    " + result.details().entrySet().stream().map(ResultTable::shown)
@@ -41,8 +41,7 @@ public final class ResultTable {
         }
         out.println();
         out.println(
-                "The floor is the figure of this machine without Holdfast, measured in the same run; ratio is holdfast to floor."
-                        + " Percentiles are for one call of holdfast; cpu_us is the processor time of all processes per operation.");
+                "The baseline is measured on this machine in the same run; the ratio is holdfast divided by" + " baseline. Percentiles are the latency of one Holdfast call; cpu_us is the CPU time of all" + " processes per operation.");
         out.flush();
     }
 

@@ -63,7 +63,7 @@ public final class Turns {
         Turns turns = new Turns();
         turns.floorWarmUpMillis = warmUp(plan, floor);
         turns.productWarmUpMillis = warmUp(plan, product);
-        progress.say(String.format(Locale.ROOT, "warmed up: floor %,d ms, holdfast %,d ms", turns.floorWarmUpMillis,
+        progress.say(String.format(Locale.ROOT, "warmed up: baseline %,d ms, holdfast %,d ms", turns.floorWarmUpMillis,
                 turns.productWarmUpMillis));
         if (other != null) {
             warmUp(plan, other);
@@ -75,7 +75,7 @@ public final class Turns {
             if (other != null) {
                 turns.others.add(counted(other, one));
             }
-            progress.say(String.format(Locale.ROOT, "turn %d of %d: floor %,.0f/s, holdfast %,.0f/s, ratio %.2f",
+            progress.say(String.format(Locale.ROOT, "round %d of %d: baseline %,.0f/s, holdfast %,.0f/s, ratio %.2f",
                     turn + 1, plan.turns(), turns.floors.get(turn).opsPerSecond(),
                     turns.products.get(turn).opsPerSecond(), turns.ratio(turn)));
         }
@@ -85,7 +85,7 @@ public final class Turns {
     private static Measured counted(Turn turn, Callers.Plan plan) throws Exception {
         Measured measured = turn.take(plan);
         if (measured.opsPerSecond() == 0) {
-            throw new IllegalStateException("no call was answered within " + plan.millis() + " ms");
+            throw new IllegalStateException("no call completed within " + plan.millis() + " ms");
         }
         return measured;
     }

@@ -103,12 +103,12 @@ public final class ChildJvm implements AutoCloseable {
     public JsonNode await(Duration atMost) throws IOException, InterruptedException {
         Optional<JsonNode> answer = answers.poll(atMost.toMillis(), TimeUnit.MILLISECONDS);
         if (answer == null) {
-            throw new ChildFailed(name + " did not answer within " + atMost.toSeconds() + " s", output);
+            throw new ChildFailed(name + " did not respond within " + atMost.toSeconds() + " s", output);
         }
         if (answer.isEmpty()) {
             answers.add(answer);
             process.waitFor(1, TimeUnit.SECONDS);
-            throw new ChildFailed(name + " ended by itself" + (process.isAlive()
+            throw new ChildFailed(name + " exited unexpectedly" + (process.isAlive()
                     ? ""
                     : " with exit code "
                             + process.exitValue()),

@@ -34,7 +34,7 @@ final class Launch {
     /** Processor time so far. */
     static long cpuNanos(Process process, String name, Path output) throws ChildFailed {
         return process.info().totalCpuDuration().map(Duration::toNanos)
-                .orElseThrow(() -> new ChildFailed(name + " is gone", output));
+                .orElseThrow(() -> new ChildFailed(name + " is no longer running", output));
     }
 
     static void kill(Process process, Workplace workplace) {

@@ -101,7 +101,7 @@ public final class ServerJvm implements AutoCloseable {
     /** Throws with the end of its output if the process has ended. */
     public void requireAlive() throws ChildFailed {
         if (!process.isAlive()) {
-            throw new ChildFailed("the server ended by itself with exit code " + process.exitValue(), output);
+            throw new ChildFailed("the server exited unexpectedly with exit code " + process.exitValue(), output);
         }
     }
 

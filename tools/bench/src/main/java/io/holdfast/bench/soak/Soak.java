@@ -49,10 +49,10 @@ final class Soak {
             load.awaitEnd();
             server.requireAlive();
             missing = pledges.missing(wire);
-            progress.say(String.format(Locale.ROOT, "%,d transactions done, server used %.0f us of CPU for each",
+            progress.say(String.format(Locale.ROOT, "%,d transactions completed, %.0f us of server CPU time each",
                     load.done(), server.cpuNanos() / 1e3 / Math.max(1, load.done())));
         }
-        progress.say("killed; starting again");
+        progress.say("server killed; restarting");
         try (ServerJvm again = ServerJvm.start(workplace, start)) {
             FirstDecision first = FirstDecision.await(again);
             progress.say("restart: " + first);

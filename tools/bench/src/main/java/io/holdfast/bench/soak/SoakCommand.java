@@ -19,9 +19,8 @@ import picocli.CommandLine.Spec;
 
 /** {@code holdfast bench soak}: tests whether resource use grows over time. Exit code 1 if it does. */
 @Command(name = "soak", mixinStandardHelpOptions = true, sortOptions = false, description = {
-        "Loads a server for a long time and judges whether its disk use stays flat.",
-        "Finished transactions are kept for a minute. 100 unfinished ones from the start must still exist at the end, also"
-                + " after SIGKILL and a restart, which may take 5 s. Any failed request fails the run."})
+        "Runs a server under sustained load and checks that its disk usage stays bounded.",
+        "Finished transactions are retained for one minute. The run fails if a request fails, if any of" + " 100 unfinished transactions is lost, or if the restart after a final SIGKILL takes 5 s or more."})
 public final class SoakCommand implements Callable<Integer> {
 
     private static final int EXIT_FAILED = 1;
@@ -29,16 +28,16 @@ public final class SoakCommand implements Callable<Integer> {
 
     private final String serverMain;
 
-    @Option(names = "--minutes", defaultValue = "30", paramLabel = "N", description = "Duration (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--minutes", defaultValue = "30", paramLabel = "N", description = "Duration in minutes (default: ${DEFAULT-VALUE}).")
     private int minutes;
 
     @Option(names = "--rate", defaultValue = "2000", paramLabel = "N", description = "Transactions per second (default: ${DEFAULT-VALUE}).")
     private int rate;
 
-    @Option(names = "--dir", defaultValue = ".", paramLabel = "DIR", description = "Directory on the disk to use (default: the current one).")
+    @Option(names = "--dir", defaultValue = ".", paramLabel = "DIR", description = "Directory on the disk to use (default: the working directory).")
     private Path directory = Path.of(".");
 
-    @Option(names = "--csv", defaultValue = "./soak.csv", paramLabel = "FILE", description = "File that receives a line every 10 s (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--csv", defaultValue = "./soak.csv", paramLabel = "FILE", description = "CSV file that receives a sample every 10 s (default: ${DEFAULT-VALUE}).")
     private Path csv = Path.of("soak.csv");
 
     @Spec
@@ -60,9 +59,9 @@ public final class SoakCommand implements Callable<Integer> {
         require(minutes >= 1 && minutes <= MOST_MINUTES, "--minutes=" + minutes + ", allowed: 1 to " + MOST_MINUTES);
         require(rate >= 1 && rate <= 100_000, "--rate=" + rate + ", allowed: 1 to 100000");
         require(Files.isDirectory(directory) && Files.isWritable(directory),
-                "--dir=" + directory + ", allowed: a directory that exists and can be written to");
+                "--dir=" + directory + ", allowed: an existing, writable directory");
         require(!Files.isDirectory(csv) && Files.isWritable(csv.toAbsolutePath().getParent()),
-                "--csv=" + csv + ", allowed: a file in a directory that exists and can be written to");
+                "--csv=" + csv + ", allowed: a file in an existing, writable directory");
         PrintWriter out = commandLine.getOut();
         try (Workplace workplace = Workplace.create(directory)) {
             Machine machine = Machine.of(workplace.path());

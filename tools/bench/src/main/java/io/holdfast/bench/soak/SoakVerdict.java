@@ -32,7 +32,7 @@ final class SoakVerdict {
         verdict.say(after.failed == 0, after.failed + " of " + plan.transactions() + " transactions failed"
                 + (after.failures.isEmpty() ? "" : ": " + String.join("; ", after.failures)));
         verdict.say(after.done >= LEAST_DONE * plan.transactions(),
-                after.done + " of " + plan.transactions() + " transactions were done");
+                after.done + " of " + plan.transactions() + " transactions completed");
         verdict.say(after.missing.isEmpty(), unfinished(plan, after.missing) + " at the end");
         verdict.say(after.missingAfterRestart.isEmpty(),
                 unfinished(plan, after.missingAfterRestart) + " after the restart");
@@ -43,7 +43,7 @@ final class SoakVerdict {
     }
 
     private static String unfinished(SoakPlan plan, List<String> missing) {
-        return (plan.pledges() - missing.size()) + " of " + plan.pledges() + " unfinished transactions are there"
+        return (plan.pledges() - missing.size()) + " of " + plan.pledges() + " unfinished transactions exist"
                 + (missing.isEmpty() ? "" : " (" + String.join(", ", missing) + ")");
     }
 
@@ -52,14 +52,14 @@ final class SoakVerdict {
         List<SoakSample> early = samples.stream().filter(between(2 * sixth, 3 * sixth)).toList();
         List<SoakSample> late = samples.stream().filter(between(5 * sixth, Double.MAX_VALUE)).toList();
         if (early.isEmpty() || late.isEmpty()) {
-            say(false, "too few looks at the disk to judge: " + samples.size());
+            say(false, "too few disk usage samples: " + samples.size());
             return;
         }
         // Judged separately: the log is so much larger that it would hide a store that doubles.
         judgeGrowth("log", early, late, SoakSample::logBytes);
         judgeGrowth("store", early, late, SoakSample::storeBytes);
         say(late.getLast().expired() > 0,
-                late.getLast().expired() + " finished transactions were forgotten by retention");
+                late.getLast().expired() + " finished transactions expired");
     }
 
     private void judgeGrowth(String what, List<SoakSample> early, List<SoakSample> late,
@@ -67,7 +67,7 @@ final class SoakVerdict {
         double before = Median.of(early, bytes);
         double after = Median.of(late, bytes);
         say(before > 0 && after <= MOST_GROWTH * before, String.format(Locale.ROOT,
-                "disk use of the %s: median %,.1f MiB in the third sixth of the time, %,.1f MiB in the last (%+.1f %%, allowed: %+.0f %%)",
+                "disk usage of the %s: median %,.1f MiB in the third sixth of the run, %,.1f MiB in the last" + " (%+.1f %%, allowed: %+.0f %%)",
                 what, before / (1 << 20), after / (1 << 20), 100 * (after / before - 1), 100 * (MOST_GROWTH - 1)));
     }
 

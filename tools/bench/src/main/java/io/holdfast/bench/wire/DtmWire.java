@@ -71,7 +71,7 @@ public final class DtmWire implements Closeable {
 
     private static String require(KeepAlive.Answer answer, String word) throws IOException {
         if (answer.status() != OK || !answer.body().contains(word)) {
-            throw new IOException("answered " + answer.status() + " " + answer.body());
+            throw new IOException("unexpected response: " + answer.status() + " " + answer.body());
         }
         return answer.body();
     }

@@ -47,11 +47,11 @@ public final class KeepAlive implements Closeable {
         out.write(request.getBytes(StandardCharsets.UTF_8));
         MessageReader.Message answer = in.next();
         if (answer == null) {
-            throw new EOFException("the server closed the connection before it had answered");
+            throw new EOFException("the server closed the connection before responding");
         }
         if (!answer.hasLength()) {
             throw new IOException(
-                    "an answer without content-length: " + answer.head().lines().findFirst().orElse(""));
+                    "response without content-length: " + answer.head().lines().findFirst().orElse(""));
         }
         return new Answer(Integer.parseInt(answer.head().substring(9, 12)), answer.body());
     }

@@ -78,9 +78,9 @@ public final class NativeStream implements Closeable {
                 throw new IOException("refused: " + reply.getError());
             }
         } catch (ExecutionException e) {
-            throw new IOException("the stream has ended after " + ids + " commands", e.getCause());
+            throw new IOException("the stream closed after " + ids + " commands", e.getCause());
         } catch (TimeoutException e) {
-            throw new IOException("no answer within " + ANSWER_SECONDS + " s", e);
+            throw new IOException("no response within " + ANSWER_SECONDS + " s", e);
         }
     }
 
@@ -122,7 +122,7 @@ public final class NativeStream implements Closeable {
 
         @Override
         public void onCompleted() {
-            onError(new IOException("the server has ended the stream"));
+            onError(new IOException("the server closed the stream"));
         }
     }
 

@@ -26,7 +26,7 @@ class EarlierRatiosTest {
         EarlierRatios earlier = EarlierRatios.read(page);
         assertThat(earlier.worse(List.of(rate("calls", 401), time("restart", 249), rate("new", 1)))).isEmpty();
         assertThat(earlier.worse(List.of(rate("calls", 399), time("restart", 251)))).containsExactly(
-                "calls has a ratio of 0.40, before 0.50", "restart has a ratio of 2.51, before 2.00");
+                "calls has a ratio of 0.40, previously 0.50", "restart has a ratio of 2.51, previously 2.00");
     }
 
     @Test

@@ -53,7 +53,7 @@ class TurnsTest {
     @Test
     void aTurnWithoutAnAnswerIsNoFigure() {
         assertThatThrownBy(() -> Turns.take(PLAN, plan -> measured(0), plan -> measured(1), line -> {
-        })).hasMessageContaining("no call was answered");
+        })).hasMessageContaining("no call completed");
     }
 
     /** Warm-up slices are shorter than turns. */

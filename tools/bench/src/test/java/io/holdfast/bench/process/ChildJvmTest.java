@@ -26,7 +26,7 @@ class ChildJvmTest {
         try (Workplace workplace = Workplace.create(directory);
                 ChildJvm child = start(workplace, "nobody")) {
             assertThatThrownBy(() -> child.await(LIMIT)).isInstanceOf(ChildFailed.class)
-                    .hasMessageContaining("exit code 1").hasMessageContaining("no child is called nobody");
+                    .hasMessageContaining("exit code 1").hasMessageContaining("unknown child process: nobody");
         }
         assertThat(directory).isEmptyDirectory();
     }

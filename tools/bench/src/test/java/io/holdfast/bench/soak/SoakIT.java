@@ -30,9 +30,9 @@ class SoakIT {
             }).run(csv);
         }
         assertThat(verdict.lines()).contains("ok       0 of 200 transactions failed",
-                "ok       200 of 200 transactions were done",
-                "ok       4 of 4 unfinished transactions are there at the end",
-                "ok       4 of 4 unfinished transactions are there after the restart");
+                "ok       200 of 200 transactions completed",
+                "ok       4 of 4 unfinished transactions exist at the end",
+                "ok       4 of 4 unfinished transactions exist after the restart");
         List<String> lines = Files.readAllLines(csv);
         assertThat(lines).hasSize(5).first().isEqualTo(SoakSample.CSV_HEADER);
         String[] last = lines.getLast().split(",", -1);

@@ -21,14 +21,14 @@ class SoakVerdictTest {
     void aDiskThatGrowsSlowlyIsNotFlat() {
         SoakVerdict verdict = judge(seconds -> 1_000 + seconds / 8, GOOD);
         assertThat(verdict.isGood()).isFalse();
-        assertThat(verdict.lines()).anyMatch(line -> line.startsWith("BROKEN   disk use"));
+        assertThat(verdict.lines()).anyMatch(line -> line.startsWith("BROKEN   disk usage"));
     }
 
     @Test
     void aStoreThatGrowsIsNotHiddenByALogThatDoesNot() {
         SoakVerdict verdict = judge(_ -> 1_500, seconds -> 20 + seconds / 60, GOOD);
-        assertThat(verdict.lines()).anyMatch(line -> line.startsWith("BROKEN   disk use of the store"))
-                .anyMatch(line -> line.startsWith("ok       disk use of the log"));
+        assertThat(verdict.lines()).anyMatch(line -> line.startsWith("BROKEN   disk usage of the store"))
+                .anyMatch(line -> line.startsWith("ok       disk usage of the log"));
     }
 
     @Test
@@ -55,7 +55,7 @@ class SoakVerdictTest {
     void aMissingTransactionBreaksIt() {
         SoakVerdict verdict = judge(seconds -> 1_000, after(PLAN.transactions(), 0, List.of("g is unknown"), 900));
         assertThat(verdict.lines()).contains(
-                "BROKEN   99 of 100 unfinished transactions are there (g is unknown) after the restart");
+                "BROKEN   99 of 100 unfinished transactions exist (g is unknown) after the restart");
     }
 
     @Test

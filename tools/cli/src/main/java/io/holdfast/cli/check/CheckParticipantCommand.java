@@ -41,11 +41,10 @@ import picocli.CommandLine.Spec;
 
 /** {@code holdfast check-participant}. */
 @Command(name = "check-participant", mixinStandardHelpOptions = true, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
-        "0:every rule is kept", "1:a rule is broken",
-        "2:wrong usage, or the participant cannot be checked as it stands"}, description = {
-                "Delivers calls to a participant in every legal order, repeated, late, lost and at once, and says which rules it"
-                        + " breaks.",
-                "It moves what the payload takes, and uses up what it confirms: name a test instance that has no other work."})
+        "0:the participant follows every rule", "1:the participant violates a rule",
+        "2:invalid usage, or the participant cannot be checked in its current state"}, description = {
+                "Tests a participant with reordered, duplicate, late, lost and concurrent calls, and reports rule violations.",
+                "The calls reserve and consume real resources. Use a test instance that has no other traffic."})
 public final class CheckParticipantCommand implements Callable<Integer> {
 
     private static final int KEPT = 0;
@@ -54,37 +53,37 @@ public final class CheckParticipantCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--url", paramLabel = "URL", required = true, description = "Address of the participant (http, https, grpc or grpcs). {op} in it stands for try, confirm, cancel, action or compensate.")
+    @Option(names = "--url", paramLabel = "URL", required = true, description = "Participant URL (http, https, grpc or grpcs). {op} is replaced with try, confirm, cancel," + " action or compensate.")
     private String url = "";
 
-    @Option(names = "--payload", paramLabel = "TEXT", description = "Body of every call, sent as it is.")
+    @Option(names = "--payload", paramLabel = "TEXT", description = "Request body of every call, sent unchanged.")
     private String payload = "";
 
-    @Option(names = "--base64", description = "--payload and --rejected are Base64, for messages of gRPC.")
+    @Option(names = "--base64", description = "Decodes --payload and --rejected from Base64, for gRPC messages.")
     private boolean isBase64;
 
-    @Option(names = "--watch", paramLabel = "URL", required = true, description = "Address that returns the amounts as JSON, for example {\"free\": 5, \"held\": 0}.")
+    @Option(names = "--watch", paramLabel = "URL", required = true, description = "URL that returns the participant's amounts as JSON, for example {\"free\": 5, \"held\": 0}.")
     private String watch = "";
 
-    @Option(names = "--invariant", paramLabel = "EXPRESSION", description = "What always holds of the amounts, for example 'free + held + sold = 5'.")
+    @Option(names = "--invariant", paramLabel = "EXPRESSION", description = "Condition that the amounts must always satisfy, for example 'free + held + sold = 5'.")
     private @Nullable String invariant;
 
     @Option(names = "--mode", paramLabel = "MODE", defaultValue = "tcc", description = "tcc (try, confirm, cancel) or saga (action, compensate); default: ${DEFAULT-VALUE}.")
     private Mode mode = Mode.TCC;
 
-    @Option(names = "--rejected", paramLabel = "TEXT", description = "A payload that the participant has to reject, for one that has more than a hundred times what --payload takes.")
+    @Option(names = "--rejected", paramLabel = "TEXT", description = "Payload that the participant must reject. Use it if a hundred calls with --payload do not" + " exhaust the resource.")
     private @Nullable String rejected;
 
-    @Option(names = "--restart", paramLabel = "COMMAND", description = "Shell command that kills the participant and starts it again in the background.")
+    @Option(names = "--restart", paramLabel = "COMMAND", description = "Shell command that kills the participant and restarts it in the background.")
     private @Nullable String restart;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "File for the report as JSON.")
+    @Option(names = "--json", paramLabel = "FILE", description = "Writes a JSON report to this file.")
     private @Nullable Path json;
 
     @Option(names = "--allow", paramLabel = "HOST-OR-CIDR", split = ",", description = "Hosts and networks that may be called (default: loopback).")
     private List<String> allow = AllowList.LOOPBACK;
 
-    @Option(names = "--header", paramLabel = "NAME:VALUE", description = "Header of every call and of --watch, for example 'authorization: Bearer TOKEN'; may be repeated.")
+    @Option(names = "--header", paramLabel = "NAME:VALUE", description = "Header to send with every call and --watch request, for example 'authorization: Bearer TOKEN'. Repeatable.")
     private List<String> headers = List.of();
 
     /** One line, and the exit code of wrong usage: no rule has been judged. */
@@ -124,7 +123,7 @@ public final class CheckParticipantCommand implements Callable<Integer> {
                 targets.require("--url", HttpSubject.address(url, Operation.CONFIRM));
                 targets.require("--watch", watch);
                 if (!watch.toLowerCase(Locale.ROOT).startsWith("http")) {
-                    throw new IllegalArgumentException("--watch: an http or https address is allowed, not " + watch);
+                    throw new IllegalArgumentException("--watch: expected an http or https URL, got " + watch);
                 }
             } catch (IllegalArgumentException e) {
                 throw usage(e);
@@ -154,7 +153,7 @@ public final class CheckParticipantCommand implements Callable<Integer> {
     private static Header header(String text) {
         int colon = text.indexOf(':');
         if (colon < 0) {
-            throw new IllegalArgumentException("--header: a name, a colon and a value are allowed, as in 'x-shop: 7'");
+            throw new IllegalArgumentException("--header: expected NAME: VALUE, for example 'x-shop: 7'");
         }
         return new Header(text.substring(0, colon).strip(), text.substring(colon + 1).strip());
     }
@@ -163,7 +162,7 @@ public final class CheckParticipantCommand implements Callable<Integer> {
         try {
             return Payload.of(isBase64 ? Base64.getDecoder().decode(text) : text.getBytes(StandardCharsets.UTF_8));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(option + ": with --base64 only Base64 is allowed", e);
+            throw new IllegalArgumentException(option + ": the value must be valid Base64 when --base64 is set", e);
         }
     }
 

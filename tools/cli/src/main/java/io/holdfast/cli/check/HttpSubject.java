@@ -142,7 +142,7 @@ final class HttpSubject implements Subject {
     @Override
     public void restart() throws NotCheckableException, InterruptedException {
         if (restart == null) {
-            throw new IllegalStateException("there is no command for it");
+            throw new IllegalStateException("no restart command was specified");
         }
         restart.run();
         Delivery harmless = new Delivery("check-start-" + UUID.randomUUID(), "01",
@@ -161,8 +161,7 @@ final class HttpSubject implements Subject {
                     }
                 }
             } else if (isLate) {
-                throw new NotCheckableException("--restart: the participant does not answer after "
-                        + TimeUnit.NANOSECONDS.toSeconds(START_LIMIT_NANOS) + " s: " + reply.detail());
+                throw new NotCheckableException("--restart: the participant did not respond within " + TimeUnit.NANOSECONDS.toSeconds(START_LIMIT_NANOS) + " s: " + reply.detail());
             }
             TimeUnit.MILLISECONDS.sleep(START_PAUSE_MILLIS);
         }

@@ -18,16 +18,14 @@ record RestartCommand(String text) {
             process = new ProcessBuilder("sh", "-c", text).redirectInput(Redirect.from(new File("/dev/null")))
                     .redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD).start();
         } catch (IOException e) {
-            throw new NotCheckableException("--restart: no shell runs it: " + e.getMessage(), e);
+            throw new NotCheckableException("--restart: cannot start the shell: " + e.getMessage(), e);
         }
         if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly();
-            throw new NotCheckableException("--restart: the command has not ended after " + LIMIT_SECONDS
-                    + " s. Let it start the participant in the background");
+            throw new NotCheckableException("--restart: the command did not exit within " + LIMIT_SECONDS + " s. It must start the participant in the background");
         }
         if (process.exitValue() != 0) {
-            throw new NotCheckableException("--restart: the command has ended with " + process.exitValue()
-                    + ". Run it by hand to see why");
+            throw new NotCheckableException("--restart: the command exited with code " + process.exitValue() + ". Run it manually to see its output");
         }
     }
 }

@@ -33,17 +33,16 @@ final class Targets {
             host = host(url);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    option + ": " + url + " is no address; only {op} in --url stands for something else", e);
+                    option + ": " + url + " is not a valid URL; the only supported placeholder is {op} in --url", e);
         }
         try {
             for (InetAddress address : InetAddress.getAllByName(host)) {
                 if (!allowed.allowsHost(host) && !allowed.allowsAddress(address)) {
-                    throw new IllegalArgumentException(option + ": " + host + " may not be called, because the check"
-                            + " moves what it is given; --allow " + host + " allows it, for a test instance");
+                    throw new IllegalArgumentException(option + ": " + host + " is not an allowed host. The check modifies data; if this is a test instance, add --allow " + host);
                 }
             }
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException(option + ": the name " + host + " cannot be resolved", e);
+            throw new IllegalArgumentException(option + ": cannot resolve host " + host, e);
         }
     }
 

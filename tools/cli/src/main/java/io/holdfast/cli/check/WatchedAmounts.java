@@ -39,7 +39,7 @@ record WatchedAmounts(URL address, List<Header> headers) {
                 return Amounts.of(Json.MAPPER.readValue(text, Object.class));
             }
         } catch (JsonProcessingException e) {
-            throw problem("they are no JSON", e);
+            throw problem("the response is not valid JSON", e);
         } catch (IOException | IllegalArgumentException e) {
             throw problem(String.valueOf(e.getMessage()), e);
         }

@@ -20,13 +20,13 @@ abstract class AccessOptions {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--token-file", paramLabel = "FILE", description = "File with the token for the server. The variable HOLDFAST_TOKEN does the same.")
+    @Option(names = "--token-file", paramLabel = "FILE", description = "File that contains the access token. Alternatively, set HOLDFAST_TOKEN.")
     private @Nullable Path tokenFile;
 
-    @Option(names = "--ca", paramLabel = "FILE", description = "Certificates (PEM) of an authority to trust, in addition to those that Java trusts.")
+    @Option(names = "--ca", paramLabel = "FILE", description = "PEM file with CA certificates to trust in addition to Java's trust store.")
     private @Nullable Path authority;
 
-    @Option(names = "--insecure", description = "Sends the token over http to other hosts too: use it only where something else encrypts.")
+    @Option(names = "--insecure", description = "Allows sending the token to remote hosts over plain HTTP. Use only on an encrypted network.")
     private boolean insecure;
 
     /** @param environment returns the value of a variable; null if it is not set */
@@ -52,16 +52,14 @@ abstract class AccessOptions {
         try {
             return Trust.beside(authority);
         } catch (IOException e) {
-            throw usage("--ca " + authority + " is not allowed: a readable PEM file with certificates ("
-                    + e.getMessage() + ")");
+            throw usage("--ca " + authority + " must be a readable PEM file with certificates (" + e.getMessage() + ")");
         }
     }
 
     /** @throws ParameterException if the token would be sent in plain text */
     void requireSafe(ServerAddress address) throws ClientException {
         if (address.isExposed() && !insecure && token() != null) {
-            throw usage("the token would go to " + address + " in plain text; allowed: https, or a loopback address,"
-                    + " unless --insecure says that something else encrypts");
+            throw usage("refusing to send the token to " + address + " in plain text; use https or a loopback address, or add --insecure if the network is encrypted");
         }
     }
 

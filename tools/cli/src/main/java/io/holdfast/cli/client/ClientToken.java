@@ -49,7 +49,7 @@ final class ClientToken {
         }
         if (token.isEmpty() || !token.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
             throw new ClientException(
-                    "there is no token in " + from + ": one line of visible ASCII characters is allowed");
+                    "no valid token in " + from + ": expected one line of visible ASCII characters");
         }
         return token;
     }

@@ -25,11 +25,11 @@ record ServerAddress(URI uri) {
         try {
             uri = new URI(text);
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException(text + " is not allowed: it is no URL", e);
+            throw new IllegalArgumentException(text + " is not a valid URL", e);
         }
         String wrong = wrong(uri);
         if (!wrong.isEmpty()) {
-            throw new IllegalArgumentException(text + " is not allowed: it " + wrong);
+            throw new IllegalArgumentException(text + " is invalid: it " + wrong);
         }
         return new ServerAddress(uri);
     }
@@ -39,10 +39,10 @@ record ServerAddress(URI uri) {
             return "does not begin with http:// or https://";
         }
         if (uri.getHost() == null) {
-            return "names no host";
+            return "has no host";
         }
         if (uri.getPort() == 0 || uri.getPort() > MAX_PORT) {
-            return "has no port from 1 to " + MAX_PORT;
+            return "needs a port from 1 to " + MAX_PORT;
         }
         if (!uri.getPath().isEmpty() && !uri.getPath().equals("/")) {
             return "has a path";

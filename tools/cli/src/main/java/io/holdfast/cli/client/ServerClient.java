@@ -95,14 +95,14 @@ public final class ServerClient implements AutoCloseable {
         try {
             answer = http.send(request, BodyHandlers.ofString());
         } catch (IOException e) {
-            throw ClientException.noAnswer("no answer from " + server + ": " + reason(e), e);
+            throw ClientException.noAnswer("no response from " + server + ": " + reason(e), e);
         }
         compareClocks(answer);
         JsonNode body = body(answer);
         int status = answer.statusCode();
         if (status == UNAUTHENTICATED) {
-            throw new ClientException(status, "", server + (token == null ? " asks for a token" : " refuses the token")
-                    + ": give it with --token-file FILE or the variable HOLDFAST_TOKEN");
+            throw new ClientException(status, "", server + (token == null ? " requires a token" : " rejected the token")
+                    + ": use --token-file FILE or set HOLDFAST_TOKEN");
         }
         if (status / 100 != 2) {
             throw new ClientException(status, body.path("code").asText(""), refusal(status, body));
@@ -112,23 +112,21 @@ public final class ServerClient implements AutoCloseable {
 
     private String reason(IOException e) {
         if (e instanceof ConnectException) {
-            return "nothing takes connections there (" + e + ")";
+            return "cannot connect (" + e + ")";
         }
         if (e instanceof HttpTimeoutException) {
-            return "none within " + ANSWER_LIMIT.toSeconds() + " s";
+            return "timed out after " + ANSWER_LIMIT.toSeconds() + " s";
         }
         String why = String.valueOf(e.getMessage());
         if (e instanceof SSLException && why.contains("PKIX")) {
-            return "its certificate is not signed by a trusted authority: name the authority with --ca FILE (" + e
-                    + ")";
+            return "the server certificate is not signed by a trusted certificate authority; specify one with --ca FILE (" + e + ")";
         }
         if (e instanceof SSLException && why.toLowerCase(Locale.ROOT).contains("unrecognized ssl message")) {
-            return "it does not speak TLS: try " + withScheme("http") + " (" + e + ")";
+            return "the server does not use TLS; try " + withScheme("http") + " (" + e + ")";
         }
         // The answer of a TLS port to a plain-text request.
         return server.getScheme().equalsIgnoreCase("http") && why.contains("header parser")
-                ? "it closed the connection without a word of HTTP; if it has TLS, try " + withScheme("https") + " ("
-                        + e + ")"
+                ? "the server closed the connection without an HTTP response; if it uses TLS, try " + withScheme("https") + " (" + e + ")"
                 : e.toString();
     }
 
@@ -137,7 +135,7 @@ public final class ServerClient implements AutoCloseable {
     }
 
     private static String refusal(int status, JsonNode body) {
-        String said = body.path("message").asText("the server answered " + status);
+        String said = body.path("message").asText("the server returned " + status);
         String allowed = body.path("allowed").asText("");
         String also = allowed.isEmpty() || said.endsWith(allowed) ? "" : "; allowed: " + allowed;
         JsonNode state = body.path("transaction").path("state");
@@ -154,8 +152,7 @@ public final class ServerClient implements AutoCloseable {
         }
         if (body == null || !body.isObject()) {
             throw new ClientException(answer.statusCode(), "",
-                    server + " does not answer as a Holdfast server does: status "
-                            + answer.statusCode() + ", "
+                    server + " does not appear to be a Holdfast server: status " + answer.statusCode() + ", "
                             + answer.headers().firstValue("content-type").orElse("no content"));
         }
         return body;

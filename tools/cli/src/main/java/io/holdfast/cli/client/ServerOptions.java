@@ -9,7 +9,7 @@ public final class ServerOptions extends AccessOptions {
 
     public static final String DEFAULT_SERVER = "http://127.0.0.1:36789";
 
-    @Option(names = "--server", paramLabel = "URL", defaultValue = DEFAULT_SERVER, description = "The server: scheme, host and port (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--server", paramLabel = "URL", defaultValue = DEFAULT_SERVER, description = "Server URL with scheme, host and port (default: ${DEFAULT-VALUE}).")
     private String server = DEFAULT_SERVER;
 
     public ServerOptions() {

@@ -12,9 +12,9 @@ import picocli.CommandLine.Option;
 /** Options of a command that talks to all nodes of a group. */
 public final class ServersOptions extends AccessOptions {
 
-    private static final String ALLOWED = "HOST:PORT or a URL of scheme, host and port, for example 127.0.0.1:36789";
+    private static final String ALLOWED = "HOST:PORT or a URL with scheme, host and port, for example 127.0.0.1:36789";
 
-    @Option(names = "--server", paramLabel = "HOST:PORT", split = ",", defaultValue = "127.0.0.1:36789", description = "All nodes, separated by commas; use URLs for https (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--server", paramLabel = "HOST:PORT", split = ",", defaultValue = "127.0.0.1:36789", description = "Comma-separated addresses of all nodes; use URLs for https (default: ${DEFAULT-VALUE}).")
     private List<String> servers = List.of();
 
     public ServersOptions() {

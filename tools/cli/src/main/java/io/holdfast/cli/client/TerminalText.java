@@ -18,11 +18,9 @@ public final class TerminalText {
     }
 
     /**
-     * Quotes an argument of our command line without changing its value, and escapes characters that are unsafe on a terminal. picocli
-     * removes the first of two leading {@code @}; after a single one it would look for a file of arguments.
+     * Quotes an argument of our command line without changing its value, and escapes characters that are unsafe on a terminal.
      */
-    public static String argument(String text) {
-        String word = text.startsWith("@") ? "@" + text : text;
+    public static String argument(String word) {
         if (word.equals(oneLine(word))) {
             return quoted(word);
         }

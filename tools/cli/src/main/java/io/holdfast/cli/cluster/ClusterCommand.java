@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
  * Runs a group of nodes on this machine until it is stopped. Each node is a process with its own readable configuration, so that an
  * operator can kill and restart it by hand. Exit codes: 0 stopped, 1 a node did not start, 2 usage.
  */
-@Command(name = "cluster", description = "Runs several nodes on this machine, to try them out.", mixinStandardHelpOptions = true)
+@Command(name = "cluster", description = "Runs a local cluster for evaluation.", mixinStandardHelpOptions = true)
 public final class ClusterCommand implements Callable<Integer> {
 
     private static final int FAILED = 1;
@@ -43,13 +43,13 @@ public final class ClusterCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--nodes", defaultValue = "3", paramLabel = "N", description = "Number of nodes: 1, 3, 5, 7 or 9 (${DEFAULT-VALUE}).")
+    @Option(names = "--nodes", defaultValue = "3", paramLabel = "N", description = "Number of nodes: 1, 3, 5, 7 or 9 (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
-    @Option(names = "--base-port", defaultValue = "36800", paramLabel = "PORT", description = "Port for requests to the first node. The other nodes use the next ports, and their logs as many ports after these (${DEFAULT-VALUE}).")
+    @Option(names = "--base-port", defaultValue = "36800", paramLabel = "PORT", description = "API port of the first node. The API ports of the other nodes follow, then one replication port" + " per node (default: ${DEFAULT-VALUE}).")
     private int basePort;
 
-    @Option(names = "--data", defaultValue = "./cluster-data", paramLabel = "DIR", description = "Directory for all nodes: each has a subdirectory with its configuration and output (${DEFAULT-VALUE}).")
+    @Option(names = "--data", defaultValue = "./cluster-data", paramLabel = "DIR", description = "Cluster directory. Each node has a subdirectory with its configuration and output (default: ${DEFAULT-VALUE}).")
     private Path data = Path.of("cluster-data");
 
     /** @param program the main class that runs the command {@code server} */
@@ -102,7 +102,7 @@ public final class ClusterCommand implements Callable<Integer> {
                     if (!process.isAlive() || System.nanoTime() - giveUpAtNanos > 0) {
                         complain("node " + process.files().id() + (process.isAlive()
                                 ? " is not ready after " + START_LIMIT.toSeconds() + " s"
-                                : " ended with exit code " + process.exitCode()) + ". Its last output:\n"
+                                : " exited with code " + process.exitCode()) + ". Its last output:\n"
                                 + process.lastWords());
                         return FAILED;
                     }
@@ -125,8 +125,7 @@ public final class ClusterCommand implements Callable<Integer> {
             for (NodeProcess process : List.copyOf(alive)) {
                 if (!process.isAlive()) {
                     alive.remove(process);
-                    out.println("node " + process.files().id() + " ended with exit code " + process.exitCode()
-                            + "; start it again with: holdfast server --config " + process.files().config());
+                    out.println("node " + process.files().id() + " exited with code " + process.exitCode() + "; restart it with: holdfast server --config " + process.files().config());
                     out.flush();
                 }
             }

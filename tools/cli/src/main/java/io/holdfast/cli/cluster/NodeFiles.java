@@ -76,7 +76,7 @@ public record NodeFiles(String id, Path directory, int api, String text) {
             Files.writeString(config(), text);
         } else if (!present.equals(text)) {
             throw new IOException(
-                    config() + " belongs to a group with other nodes or ports: use the same ones, or another --data");
+                    config() + " belongs to a cluster with different nodes or ports; use the original options or a different --data directory");
         }
     }
 }

@@ -31,10 +31,9 @@ import picocli.CommandLine.Spec;
 
 /** {@code holdfast store backup}: asks a running server for a backup and waits for it, or backs up a stopped server. */
 @Command(name = "backup", description = {
-        "Takes a backup of a running server, which goes on meanwhile, into the directory that the server was started with"
-                + " (--backups).",
-        "Ends when the backup is complete. If you stop this command earlier, the server still completes the backup.",
-        "With --data and --to: of a server that was stopped with SIGTERM and has ended."}, mixinStandardHelpOptions = true)
+        "Takes an online backup in the server's backup directory (server --backups).",
+        "Waits until the backup is complete. Interrupting the command does not cancel the backup.",
+        "With --data and --to, takes an offline backup of a server that has exited after SIGTERM."}, mixinStandardHelpOptions = true)
 public final class BackupCommand implements Callable<Integer> {
 
     private static final int OK = 0;
@@ -49,7 +48,7 @@ public final class BackupCommand implements Callable<Integer> {
     @Mixin
     private ServerOptions server = new ServerOptions();
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Name of the backup in the server's backup directory (default: backup- and the time).")
+    @Option(names = "--name", paramLabel = "NAME", description = "Name of the backup in the server's backup directory (default: backup-TIMESTAMP).")
     private @Nullable String name;
 
     @ArgGroup(exclusive = false)
@@ -58,10 +57,10 @@ public final class BackupCommand implements Callable<Integer> {
     /** The data of a stopped server and the directory for its backup. */
     private static final class Stopped {
 
-        @Option(names = "--data", paramLabel = "DIR", required = true, description = "Data directory of a stopped server; the command then asks no running server.")
+        @Option(names = "--data", paramLabel = "DIR", required = true, description = "Data directory of a stopped server, for an offline backup.")
         private Path data = Path.of(DataDirectory.DEFAULT);
 
-        @Option(names = "--to", paramLabel = "DIR", required = true, description = "Directory of the new backup; it must not exist.")
+        @Option(names = "--to", paramLabel = "DIR", required = true, description = "Destination directory of an offline backup. It must not exist.")
         private Path to = Path.of("backup");
     }
 
@@ -92,7 +91,7 @@ public final class BackupCommand implements Callable<Integer> {
     private int ofStopped(Stopped where) throws BackupException, StorageException {
         CommandLine command = Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
         if (name != null) {
-            throw new ParameterException(command, "--name is for a running server, --to for a stopped one");
+            throw new ParameterException(command, "--name applies to online backups; use --to for a stopped server");
         }
         StoppedBackup taken = StoppedBackup.take(where.data, where.to);
         command.getOut().println("backup of everything up to entry " + taken.lastEntry() + " in "
@@ -125,7 +124,7 @@ public final class BackupCommand implements Callable<Integer> {
                 throw e;
             }
             throw new BackupException(
-                    e.getMessage() + ". It is unknown whether the backup is complete: it is if it has a file "
+                    e.getMessage() + ". The result is unknown; the backup is complete if it contains the file "
                             + StoppedBackup.MANIFEST,
                     e);
         }

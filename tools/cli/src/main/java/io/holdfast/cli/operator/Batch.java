@@ -77,9 +77,9 @@ final class Batch {
             try {
                 answer = client.post(path, request(page.cursor()).put("dryRun", false));
             } catch (ClientException e) {
-                throw new ClientException((applied == 0 ? "" : applied + " were done before this: ") + e.getMessage()
+                throw new ClientException((applied == 0 ? "" : applied + " were processed before this error: ") + e.getMessage()
                         + (e.mayHaveBeenDone()
-                                ? ". It may have been carried out: check with tx list, or repeat the order"
+                                ? ". The command may have been applied: check with tx list, or run it again"
                                 : ""),
                         e);
             }

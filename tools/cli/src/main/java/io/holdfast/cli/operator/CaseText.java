@@ -48,8 +48,8 @@ final class CaseText {
         line("Decision", transaction.has("decision")
                 ? text("decision") + moment("decidedAt") + reason()
                 : "none yet");
-        line("Begun",
-                text("createdAt") + ", " + Words.ago(transaction, "createdAt", now) + " ago, over " + text("wire"));
+        line("Started",
+                text("createdAt") + ", " + Words.ago(transaction, "createdAt", now) + " ago, via " + text("wire"));
         line("Deadline", deadline());
         line("Finished", transaction.has("finishedAt") ? text("finishedAt") + moment("finishedAt") : "");
         line("Attention", transaction.path("needsAttention").asBoolean() ? "needed: " + text("attentionReason") : "");
@@ -74,8 +74,8 @@ final class CaseText {
         }
         String whole = Words.span(Duration.ofMillis(millis)) + " for the decision";
         return transaction.has("deadlineInMillis")
-                ? "in " + Words.span(Duration.ofMillis(transaction.path("deadlineInMillis").asLong())) + ", of " + whole
-                : whole + "; not relevant any more, because the decision is taken";
+                ? "in " + Words.span(Duration.ofMillis(transaction.path("deadlineInMillis").asLong())) + ", out of " + whole
+                : whole + "; no longer applies because the transaction is decided";
     }
 
     private void why() {
@@ -84,18 +84,18 @@ final class CaseText {
         line("If nothing is done", text("ifNothingIsDone"));
         List<String> held = new ArrayList<>();
         transaction.path("held").forEach(branch -> held.add(Words.clean(branch.asText())));
-        line("Still held", held.isEmpty() ? "nothing" : String.join(", ", held));
+        line("Still reserved", held.isEmpty() ? "nothing" : String.join(", ", held));
         if (alike >= 0) {
-            line("One or many", alike <= 1
-                    ? "the only one that waits for " + Cases.target(transaction)
-                    : (alike < MANY ? alike : MANY + " or more") + " transactions wait for "
+            line("Affected", alike <= 1
+                    ? "no other transaction is waiting for " + Cases.target(transaction)
+                    : (alike < MANY ? alike : MANY + " or more") + " transactions are waiting for "
                             + Cases.target(transaction));
         }
     }
 
     private void branches() {
         lines.add("");
-        Table table = new Table("BRANCH", "STATE", "ATTEMPTS", "LAST CALL", "NEXT CALL", "LAST ANSWER");
+        Table table = new Table("BRANCH", "STATE", "ATTEMPTS", "LAST CALL", "NEXT CALL", "LAST RESPONSE");
         for (JsonNode branch : transaction.path("branches")) {
             String last = Words.ago(branch, "lastAttemptAt", now);
             table.row(Words.text(branch, "branchId"), Words.text(branch, "stateText"),
@@ -136,7 +136,7 @@ final class CaseText {
         if (done.isEmpty()) {
             return Words.NOTHING;
         }
-        return (branch.path("alreadyDone").asBoolean() ? "already done before, reported " : "done ") + done + " ago";
+        return (branch.path("alreadyDone").asBoolean() ? "already applied, reported " : "done ") + done + " ago";
     }
 
     private void audit() {
@@ -148,34 +148,34 @@ final class CaseText {
         for (JsonNode one : transaction.path("audit")) {
             String why = Words.text(one, "reason");
             lines.add("  " + Words.text(one, "at") + "  " + Words.text(one, "actor") + ": " + Words.text(one, "action")
-                    + " in state " + Words.text(one, "stateBefore") + (why.isEmpty() ? "" : ", because: " + why));
+                    + " in state " + Words.text(one, "stateBefore") + (why.isEmpty() ? "" : ", reason: " + why));
         }
     }
 
     private void next() {
         lines.add("");
         if (transaction.path("finished").asBoolean()) {
-            lines.add("Nothing is left to do.");
+            lines.add("No action is required.");
             return;
         }
         lines.add("Next");
         if (transaction.path("paused").asBoolean()) {
-            command("resume", "", "make the calls again");
+            command("resume", "", "resume calls to participants");
         } else if (alike >= 0) {
-            command("retry", "", "call now, after the participant is repaired");
+            command("retry", "", "retry now, once the participant is fixed");
         }
         if (alike > 1) {
             next("retry --target " + TerminalText.quoted(Words.clean(Cases.target(transaction))) + " --dry-run"
                     + server,
-                    "the same for all " + (alike < MANY
+                    "retry all " + (alike < MANY
                             ? Integer.toString(alike)
-                            : "of them") + ": lists them first");
+                            : "of them") + " (the dry run only lists them)");
         }
         if (!transaction.path("paused").asBoolean() && alike >= 0) {
-            command("pause", " --reason TEXT", "stop the calls for now");
+            command("pause", " --reason TEXT", "suspend calls to participants");
         }
-        command("show", " --text case.txt", "write this text to a file");
-        command("settle", " --reason TEXT --dry-run", "last resort: shows what would stay held");
+        command("show", " --text case.txt", "save this report to a file");
+        command("settle", " --reason TEXT --dry-run", "last resort: preview the reservations that would remain");
     }
 
     /** A command for this transaction. */

@@ -15,22 +15,22 @@ import picocli.CommandLine.Option;
 /** The filter options that a list and an order for many share. */
 final class FilterOptions {
 
-    @Option(names = "--state", paramLabel = "STATE", split = ",", description = "In one of these states: ${COMPLETION-CANDIDATES}.")
+    @Option(names = "--state", paramLabel = "STATE", split = ",", description = "Filters by state: ${COMPLETION-CANDIDATES}.")
     private List<State> states = List.of();
 
-    @Option(names = "--mode", paramLabel = "MODE", description = "Mode: tcc or saga.")
+    @Option(names = "--mode", paramLabel = "MODE", description = "Filters by mode: tcc or saga.")
     private @Nullable Mode mode;
 
-    @Option(names = "--from", paramLabel = "TIME", converter = MomentConverter.class, description = "Begun at this time or later: 2026-11-22T10:00:00Z, or an age such as 90s, 15m, 2h, 3d.")
+    @Option(names = "--from", paramLabel = "TIME", converter = MomentConverter.class, description = "Earliest start time, as a timestamp (2026-11-22T10:00:00Z) or an age (90s, 15m, 2h, 3d).")
     private @Nullable Instant from;
 
-    @Option(names = "--to", paramLabel = "TIME", converter = MomentConverter.class, description = "Begun at this time or earlier.")
+    @Option(names = "--to", paramLabel = "TIME", converter = MomentConverter.class, description = "Latest start time, in the same format as --from.")
     private @Nullable Instant to;
 
-    @Option(names = "--needs-attention", description = "Only those that need an operator's attention.")
+    @Option(names = "--needs-attention", description = "Selects only transactions that need attention.")
     private boolean needsAttention;
 
-    @Option(names = "--paused", description = "Only those that an operator has paused.")
+    @Option(names = "--paused", description = "Selects only paused transactions.")
     private boolean paused;
 
     List<State> states() {

@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 /** An order that another order can undo. For one transaction it is carried out at once; for many it needs a confirmation. */
 abstract class HarmlessOrder extends OrderCommand {
 
-    @Option(names = "--yes", description = "For many: skips the confirmation.")
+    @Option(names = "--yes", description = "Skips the confirmation prompt when a filter is used.")
     private boolean yes;
 
     HarmlessOrder(Prompt prompt) {
@@ -32,7 +32,7 @@ abstract class HarmlessOrder extends OrderCommand {
             return true;
         }
         if (!prompt.isThere()) {
-            err.println("holdfast: this needs --yes, or a terminal for the confirmation");
+            err.println("holdfast: confirmation required: add --yes or run the command in a terminal");
             return false;
         }
         String question = action() + " " + Words.counted(count, "transaction", "transactions") + "? Type yes: ";
@@ -48,8 +48,7 @@ abstract class HarmlessOrder extends OrderCommand {
 
         private static final int MAX_SECONDS = 40;
 
-        @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "5", description = "For one: how long to wait for its end, 0 to "
-                + MAX_SECONDS + " (default: ${DEFAULT-VALUE}).")
+        @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "5", description = "Seconds to wait for a single transaction to finish, 0 to " + MAX_SECONDS + " (default: ${DEFAULT-VALUE}).")
         private int waitSeconds = 5;
 
         Calling(Prompt prompt) {
@@ -60,7 +59,7 @@ abstract class HarmlessOrder extends OrderCommand {
         void check() {
             super.check();
             if (waitSeconds < 0 || waitSeconds > MAX_SECONDS) {
-                throw usage("--wait=" + waitSeconds + " is not allowed; allowed: 0 to " + MAX_SECONDS);
+                throw usage("--wait=" + waitSeconds + " is out of range; allowed: 0 to " + MAX_SECONDS);
             }
         }
 

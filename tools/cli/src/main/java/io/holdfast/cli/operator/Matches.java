@@ -49,7 +49,7 @@ record Matches(int count, List<JsonNode> shown) {
         }
         table.lines().forEach(line -> lines.add(INDENT + line));
         if (count > shown.size()) {
-            lines.add(INDENT + "and " + (count - shown.size()) + " more (--json names all)");
+            lines.add(INDENT + "and " + (count - shown.size()) + " more (--json lists all)");
         }
         return lines;
     }

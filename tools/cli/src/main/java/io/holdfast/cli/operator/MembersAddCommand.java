@@ -10,17 +10,17 @@ import picocli.CommandLine.Parameters;
 
 /** {@code holdfast members add}. */
 @Command(name = "add", description = {
-        "Adds a node that has started with an empty data directory and waits to be added.",
-        "The node votes when this command returns."}, mixinStandardHelpOptions = true)
+        "Adds a node to the cluster. Start the node with an empty data directory first.",
+        "Returns when the node is a voting member."}, mixinStandardHelpOptions = true)
 final class MembersAddCommand extends MembersCommand {
 
-    @Parameters(index = "0", paramLabel = "ID", description = "ID of the node; no other node may ever have had it.")
+    @Parameters(index = "0", paramLabel = "ID", description = "Node ID. The IDs of current and former members cannot be reused.")
     private String id = "";
 
-    @Parameters(index = "1", paramLabel = "HOST:PORT", description = "Address of its log for the other nodes.")
+    @Parameters(index = "1", paramLabel = "HOST:PORT", description = "Replication address of the node.")
     private String log = "";
 
-    @Parameters(index = "2", paramLabel = "URL", description = "Its URL for requests.")
+    @Parameters(index = "2", paramLabel = "URL", description = "API URL of the node.")
     private String api = "";
 
     @Override

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 /** A command about the members of a group, which any node accepts. Exit codes: 0 done; 1 the server refused, or has not answered. */
 abstract class MembersCommand implements Callable<Integer> {
 
-    private static final String UNKNOWN = ". The change may have been made, or may still be made: check with members list";
+    private static final String UNKNOWN = ". The change may have been applied or may still be in progress: check with members list";
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -61,7 +61,7 @@ abstract class MembersCommand implements Callable<Integer> {
 
     /** Prints the new members with a hint where to configure them. */
     static void sayConfiguration(JsonNode answer, PrintWriter out) {
-        out.println("The members now, for cluster.members in the configuration of each node:");
+        out.println("Set cluster.members in each node's configuration to:");
         lines(answer, out);
     }
 }

@@ -5,7 +5,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** {@code holdfast members}. */
-@Command(name = "members", description = "Shows and changes the members of a group of nodes.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
+@Command(name = "members", description = "Lists and changes the members of a cluster.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
         MembersListCommand.class, MembersAddCommand.class, MembersRemoveCommand.class, MembersLeadCommand.class})
 public final class MembersCommands extends CommandGroup {
 

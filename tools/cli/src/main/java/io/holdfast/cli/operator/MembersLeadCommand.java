@@ -10,8 +10,8 @@ import picocli.CommandLine.Parameters;
 
 /** {@code holdfast members lead}. */
 @Command(name = "lead", description = {
-        "Makes a member the leader, for example before you stop the machine of the present leader.",
-        "The member leads when this command returns."}, mixinStandardHelpOptions = true)
+        "Transfers leadership to a member, for example before maintenance on the current leader.",
+        "Returns when the member is the leader."}, mixinStandardHelpOptions = true)
 final class MembersLeadCommand extends MembersCommand {
 
     @Parameters(index = "0", paramLabel = "ID", description = "ID of the member.")
@@ -24,6 +24,6 @@ final class MembersLeadCommand extends MembersCommand {
 
     @Override
     void tell(JsonNode answer, PrintWriter out) {
-        out.println(Words.text(answer, "leader") + " leads.");
+        out.println(Words.text(answer, "leader") + " is now the leader.");
     }
 }

@@ -7,7 +7,7 @@ import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 
 /** {@code holdfast members list}. */
-@Command(name = "list", description = "Shows the members: which one leads, which are up, and how far behind each is.", mixinStandardHelpOptions = true)
+@Command(name = "list", description = "Lists the members with their role, availability and replication lag.", mixinStandardHelpOptions = true)
 final class MembersListCommand extends MembersCommand {
 
     private static final int MILLIS = 1_000;
@@ -26,8 +26,8 @@ final class MembersListCommand extends MembersCommand {
                     state(member, leader), behind(member));
         }
         table.lines().forEach(out::println);
-        out.println("Asked: " + Words.text(answer, "node") + " (" + Words.text(answer, "standing") + "), term "
-                + Words.text(answer, "term") + (leader.isEmpty() ? "; it knows of no leader" : ""));
+        out.println("Reported by " + Words.text(answer, "node") + " (" + Words.text(answer, "standing") + "), term "
+                + Words.text(answer, "term") + (leader.isEmpty() ? "; no known leader" : ""));
     }
 
     /** Only the leader knows which members are up. Without a leader, and with nodes of an older version, this is unknown. */

@@ -9,8 +9,8 @@ import picocli.CommandLine.Parameters;
 
 /** {@code holdfast members remove}. */
 @Command(name = "remove", description = {
-        "Removes a member, whether it runs or not. A leader hands over the leadership first.",
-        "The process of the member ends. It cannot join again with its present data."}, mixinStandardHelpOptions = true)
+        "Removes a running or stopped member. A leader transfers its leadership first.",
+        "The member's process exits. It cannot rejoin with its existing data."}, mixinStandardHelpOptions = true)
 final class MembersRemoveCommand extends MembersCommand {
 
     @Parameters(index = "0", paramLabel = "ID", description = "ID of the member.")
@@ -23,7 +23,7 @@ final class MembersRemoveCommand extends MembersCommand {
 
     @Override
     void tell(JsonNode answer, PrintWriter out) {
-        out.println(Words.clean(id) + " is no member any more.");
+        out.println(Words.clean(id) + " is no longer a member.");
         sayConfiguration(answer, out);
     }
 }

@@ -40,25 +40,25 @@ abstract class OrderCommand implements Callable<Integer> {
     @Mixin
     private ServerOptions server = new ServerOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "GID", description = "One transaction; without it, all that match the options below.")
+    @Parameters(arity = "0..1", paramLabel = "GID", description = "The transaction to act on. Omit it to select transactions with the filter options.")
     private @Nullable String gid;
 
     @Mixin
     private FilterOptions filter = new FilterOptions();
 
-    @Option(names = "--target", paramLabel = "HOST:PORT", description = "Those with an owed call to this participant.")
+    @Option(names = "--target", paramLabel = "HOST:PORT", description = "Selects transactions with a pending call to this participant.")
     private @Nullable String target;
 
-    @Option(names = "--error-contains", paramLabel = "TEXT", description = "Those with this text in the logged error class of a branch, for example 'no connection'. The full text of the last answer is not searched.")
+    @Option(names = "--error-contains", paramLabel = "TEXT", description = "Selects transactions whose logged error class contains this text, for example 'no connection'." + " Response bodies are not searched.")
     private @Nullable String errorContains;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Reason, for the audit trail.")
+    @Option(names = "--reason", paramLabel = "TEXT", description = "Reason to record in the audit trail.")
     private @Nullable String reason;
 
-    @Option(names = "--actor", paramLabel = "NAME", description = "Your name, for the audit trail (default: the user of this machine).")
+    @Option(names = "--actor", paramLabel = "NAME", description = "Operator name to record in the audit trail (default: the operating system user).")
     private String actor = System.getProperty("user.name", "");
 
-    @Option(names = "--dry-run", description = "Only shows what would be done.")
+    @Option(names = "--dry-run", description = "Shows the effect without changing anything.")
     private boolean dryRun;
 
     @Option(names = "--json", description = "Prints JSON.")
@@ -105,7 +105,7 @@ abstract class OrderCommand implements Callable<Integer> {
 
     /** The result in one sentence, without its full stop. */
     String sum(Batch.Done done) {
-        return action() + " ordered as " + Words.clean(actor) + " for " + done.applied() + " of them";
+        return action() + " requested by " + Words.clean(actor) + " for " + done.applied() + " of them";
     }
 
     String actor() {
@@ -137,10 +137,10 @@ abstract class OrderCommand implements Callable<Integer> {
     void check() {
         boolean some = !filter.isEmpty() || target != null || errorContains != null;
         if (gid != null && some) {
-            throw usage("Either a GID or a filter, not both");
+            throw usage("Specify either a GID or a filter, not both");
         }
         if (gid == null && !some) {
-            throw usage("Which transactions? Give a GID, or a filter such as --needs-attention or --target HOST:PORT");
+            throw usage("Specify a GID, or a filter such as --needs-attention or --target HOST:PORT");
         }
     }
 
@@ -169,7 +169,7 @@ abstract class OrderCommand implements Callable<Integer> {
             } else {
                 out.println(Words.clean(found) + " is " + Words.text(transaction, "stateText") + ".");
                 out.println(effect(transaction));
-                out.println("Nothing was done.");
+                out.println("No changes were made.");
             }
             return OK;
         }
@@ -199,8 +199,8 @@ abstract class OrderCommand implements Callable<Integer> {
             if (!e.mayHaveBeenDone()) {
                 throw e;
             }
-            throw new ClientException(e.getMessage() + ". It may have been carried out: check with "
-                    + Words.command("tx show", found, server.again()) + ", or repeat the order", e);
+            throw new ClientException(e.getMessage() + ". The command may have been applied: check with "
+                    + Words.command("tx show", found, server.again()) + ", or run it again", e);
         }
     }
 
@@ -209,13 +209,12 @@ abstract class OrderCommand implements Callable<Integer> {
             after(client, found);
             return client.get(Cases.path(found));
         } catch (ClientException e) {
-            throw new ClientException(action() + " of " + Words.clean(found) + ": ordered as " + Words.clean(actor)
-                    + "; its end could not be read: " + e.getMessage(), e);
+            throw new ClientException(action() + " of " + Words.clean(found) + ": requested by " + Words.clean(actor) + ", but the resulting state could not be read: " + e.getMessage(), e);
         }
     }
 
     private void tell(JsonNode done, String found, PrintWriter out) {
-        out.println(action() + " of " + Words.clean(found) + ": ordered as " + Words.clean(actor) + ".");
+        out.println(action() + " of " + Words.clean(found) + ": requested by " + Words.clean(actor) + ".");
         out.println("State: " + Words.text(done, "stateText") + ".");
         if (!done.path("finished").asBoolean()) {
             out.println(Words.text(done, "whyStuck"));
@@ -250,14 +249,14 @@ abstract class OrderCommand implements Callable<Integer> {
         list(matches, out, err);
         String tooMany = tooMany(count);
         if (dryRun || count == 0) {
-            end(found, matches, NOTHING_DONE, "Nothing was done." + (tooMany.isEmpty() ? "" : " " + tooMany), out);
+            end(found, matches, NOTHING_DONE, "No changes were made." + (tooMany.isEmpty() ? "" : " " + tooMany), out);
             return OK;
         }
         if (!tooMany.isEmpty()) {
-            err.println("holdfast: nothing was done: " + tooMany);
+            err.println("holdfast: no changes were made: " + tooMany);
         }
         if (!tooMany.isEmpty() || !confirmed(count, err)) {
-            end(found, matches, NOTHING_DONE, "Nothing was done.", out);
+            end(found, matches, NOTHING_DONE, "No changes were made.", out);
             return NOT_CONFIRMED;
         }
         Batch.Done done = carryOut(client, batch, found, line -> told(line, out));

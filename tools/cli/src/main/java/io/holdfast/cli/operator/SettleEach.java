@@ -42,7 +42,7 @@ final class SettleEach {
             if (isThere) {
                 isThere = settle(gid);
             } else {
-                other(gid, NOT_ORDERED, "not ordered: the server had stopped answering before");
+                other(gid, NOT_ORDERED, "not sent: the server had already stopped responding");
             }
         }
         return new Batch.Done(settled, others);
@@ -55,9 +55,9 @@ final class SettleEach {
         } catch (ClientException e) {
             if (e.mayHaveBeenDone()) {
                 other(gid, NO_ANSWER, "it may have been settled: check with " + Words.command("tx show", gid, "")
-                        + ", or repeat the order: " + e.getMessage());
+                        + ", or run the command again: " + e.getMessage());
             } else if (e.isNoAnswer()) {
-                other(gid, NOT_ORDERED, "not ordered: " + e.getMessage());
+                other(gid, NOT_ORDERED, "not sent: " + e.getMessage());
             } else {
                 other(gid, e.code().isEmpty() ? "refused" : e.code(), "refused: " + e.getMessage());
             }
@@ -72,7 +72,7 @@ final class SettleEach {
         JsonNode refusal = Json.object().put("gid", gid).put("code", code).put("message", message);
         others.add(refusal);
         if (Batch.Done.isFinishedMeanwhile(refusal)) {
-            told.accept("  " + Words.clean(gid) + ": finished meanwhile");
+            told.accept("  " + Words.clean(gid) + ": already finished");
         }
     }
 
@@ -82,9 +82,9 @@ final class SettleEach {
         long unknown = coded(done, NO_ANSWER);
         long notOrdered = coded(done, NOT_ORDERED);
         long refused = done.problems().size() - unknown - notOrdered;
-        return done.applied() + " settled, " + finished + " finished meanwhile, " + refused + " refused"
-                + (unknown == 0 ? "" : ", " + unknown + " without an answer")
-                + (notOrdered == 0 ? "" : ", " + notOrdered + " not ordered");
+        return done.applied() + " settled, " + finished + " already finished, " + refused + " refused"
+                + (unknown == 0 ? "" : ", " + unknown + " without a response")
+                + (notOrdered == 0 ? "" : ", " + notOrdered + " not sent");
     }
 
     private static long coded(Batch.Done done, String code) {

@@ -5,7 +5,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** {@code holdfast tx}. */
-@Command(name = "tx", description = "Finds, explains and repairs transactions of a running server.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND")
+@Command(name = "tx", description = "Inspects and manages transactions on a running server.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND")
 public final class TxCommands extends CommandGroup {
 
     private TxCommands() {

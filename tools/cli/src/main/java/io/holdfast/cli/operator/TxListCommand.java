@@ -24,8 +24,8 @@ import picocli.CommandLine.Spec;
 
 /** {@code holdfast tx list}: lists transactions, or groups those with the same problem. */
 @Command(name = "list", description = {
-        "Lists transactions, the oldest first; by default only unfinished ones.",
-        "'!' marks those that need an operator's attention."}, mixinStandardHelpOptions = true)
+        "Lists transactions, oldest first. By default, lists only unfinished transactions.",
+        "'!' marks transactions that need attention."}, mixinStandardHelpOptions = true)
 final class TxListCommand implements Callable<Integer> {
 
     private static final int OK = 0;
@@ -43,21 +43,19 @@ final class TxListCommand implements Callable<Integer> {
     @Mixin
     private FilterOptions filter = new FilterOptions();
 
-    @Option(names = "--business-key", paramLabel = "KEY", description = "The one with this business key, for example an order number; also if it is finished.")
+    @Option(names = "--business-key", paramLabel = "KEY", description = "Finds the transaction with this business key, such as an order number, even if it is finished.")
     private @Nullable String businessKey;
 
-    @Option(names = "--label", paramLabel = "NAME=VALUE", description = "Those with this label, for example of a customer; may be repeated.")
+    @Option(names = "--label", paramLabel = "NAME=VALUE", description = "Filters by label. Repeat the option to require several labels.")
     private Map<String, String> labels = Map.of();
 
-    @Option(names = "--all", description = "Includes finished ones.")
+    @Option(names = "--all", description = "Includes finished transactions.")
     private boolean all;
 
-    @Option(names = "--limit", paramLabel = "N", description = "Shows at most N transactions, 1 to " + MAX_LIMIT
-            + " (default: "
-            + DEFAULT_LIMIT + "; with --group it limits how many are examined: " + DEFAULT_GROUP_LIMIT + ").")
+    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of transactions to list, 1 to " + MAX_LIMIT + " (default: " + DEFAULT_LIMIT + "). With --group, the number to examine (default: " + DEFAULT_GROUP_LIMIT + ").")
     private @Nullable Integer limit;
 
-    @Option(names = "--group", description = "Groups them by target and error, to show how many have the same problem.")
+    @Option(names = "--group", description = "Groups transactions by target and error, to show how many share a problem.")
     private boolean group;
 
     @Option(names = "--json", description = "Prints JSON.")
@@ -69,7 +67,7 @@ final class TxListCommand implements Callable<Integer> {
         int most = limit == null ? group ? DEFAULT_GROUP_LIMIT : DEFAULT_LIMIT : limit;
         if (most < 1 || most > MAX_LIMIT) {
             throw new ParameterException(commandLine,
-                    "--limit=" + most + " is not allowed; allowed: 1 to " + MAX_LIMIT);
+                    "--limit=" + most + " is out of range; allowed: 1 to " + MAX_LIMIT);
         }
         PrintWriter out = commandLine.getOut();
         try (ServerClient client = server.open()) {
@@ -135,8 +133,7 @@ final class TxListCommand implements Callable<Integer> {
         table.lines().forEach(out::println);
         if (summaries.more()) {
             out.println(
-                    "These are the oldest " + summaries.found().size() + ", and there are more: --limit N shows more, "
-                            + "--group counts those with the same problem.");
+                    "Showing only the oldest " + summaries.found().size() + ". Use --limit N to show more, or --group to count them by problem.");
         }
     }
 
@@ -171,7 +168,7 @@ final class TxListCommand implements Callable<Integer> {
         }
         table.lines().forEach(out::println);
         if (groups.more()) {
-            out.println("This covers the oldest " + groups.looked() + ", and there are more: --limit N covers more.");
+            out.println("Only the oldest " + groups.looked() + " were examined. Use --limit N to include more.");
         }
     }
 }

@@ -5,8 +5,8 @@ import picocli.CommandLine.Command;
 
 /** {@code holdfast tx pause}. */
 @Command(name = "pause", description = {
-        "Stops the calls to participants until an operator resumes them. A deadline still decides.",
-        "For one transaction, or for all that match a filter; the latter needs a confirmation or --yes."}, mixinStandardHelpOptions = true)
+        "Suspends calls to participants until an operator resumes them. Deadlines still apply.",
+        "Acts on one transaction or on all that match a filter. A filter requires confirmation or --yes."}, mixinStandardHelpOptions = true)
 final class TxPauseCommand extends HarmlessOrder {
 
     TxPauseCommand(Prompt prompt) {
@@ -21,9 +21,8 @@ final class TxPauseCommand extends HarmlessOrder {
     @Override
     String effect(JsonNode transaction) {
         if (transaction.path("finished").asBoolean()) {
-            return "It is finished: the order would be refused.";
+            return "The transaction is finished, so the command would be rejected.";
         }
-        return "No participant would be called until an operator resumes it, and what is held stays held; a call in progress still"
-                + " counts, and a deadline still decides.";
+        return "No participant would be called until an operator resumes the transaction. Reservations would" + " remain, calls in progress could still take effect, and the deadline would still apply.";
     }
 }

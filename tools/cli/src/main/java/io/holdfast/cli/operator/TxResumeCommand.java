@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine.Command;
 
 /** {@code holdfast tx resume}. */
-@Command(name = "resume", description = {"Makes the calls of paused transactions again.",
-        "For one transaction, or for all that match a filter; the latter needs a confirmation or --yes."}, mixinStandardHelpOptions = true)
+@Command(name = "resume", description = {"Resumes calls to participants for paused transactions.",
+        "Acts on one transaction or on all that match a filter. A filter requires confirmation or --yes."}, mixinStandardHelpOptions = true)
 final class TxResumeCommand extends HarmlessOrder.Calling {
 
     TxResumeCommand(Prompt prompt) {
@@ -20,7 +20,7 @@ final class TxResumeCommand extends HarmlessOrder.Calling {
     @Override
     String effect(JsonNode transaction) {
         return transaction.path("finished").asBoolean()
-                ? "It is finished: the order would be refused."
-                : "It would no longer be paused, and its owed calls would be made at once.";
+                ? "The transaction is finished, so the command would be rejected."
+                : "The transaction would be resumed and its pending calls sent immediately.";
     }
 }

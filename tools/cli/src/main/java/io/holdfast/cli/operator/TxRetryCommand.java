@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine.Command;
 
 /** {@code holdfast tx retry}. */
-@Command(name = "retry", description = {"Makes every call that waits for its next attempt due now.",
-        "For one transaction, or for all that match a filter; the latter needs a confirmation or --yes."}, mixinStandardHelpOptions = true)
+@Command(name = "retry", description = {"Retries pending calls immediately, without waiting for the backoff.",
+        "Acts on one transaction or on all that match a filter. A filter requires confirmation or --yes."}, mixinStandardHelpOptions = true)
 final class TxRetryCommand extends HarmlessOrder.Calling {
 
     TxRetryCommand(Prompt prompt) {
@@ -20,10 +20,10 @@ final class TxRetryCommand extends HarmlessOrder.Calling {
     @Override
     String effect(JsonNode transaction) {
         if (transaction.path("finished").asBoolean()) {
-            return "It is finished: a retry would be refused.";
+            return "The transaction is finished, so the command would be rejected.";
         }
         return transaction.path("paused").asBoolean()
-                ? "It is paused: a retry calls no participant before it is resumed."
-                : "Its owed calls would be made now instead of at the next attempt; its decision does not change.";
+                ? "The transaction is paused, so no participant would be called until it is resumed."
+                : "Pending calls would be retried immediately. The decision would not change.";
     }
 }

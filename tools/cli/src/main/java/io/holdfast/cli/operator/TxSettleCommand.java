@@ -13,19 +13,17 @@ import picocli.CommandLine.Option;
 
 /** {@code holdfast tx settle}: the last resort, so it needs a reason and a second confirmation. */
 @Command(name = "settle", description = {
-        "Finishes a transaction as settled by hand: no participant is called any more, and what is held stays held."
-                + " This changes no decision and cannot be undone.",
-        "Needs --reason. For one transaction it needs --confirm with the gid, for many --confirm-count with the number that"
-                + " --dry-run shows; on a terminal it asks for these. Of many it settles exactly those that it lists, one after the other."}, mixinStandardHelpOptions = true)
+        "Marks a transaction as manually settled. Calls to participants stop and their reservations" + " remain. This does not change the decision and cannot be undone.",
+        "Requires --reason and a confirmation: --confirm for one transaction, --confirm-count for a" + " filter, or the prompt in a terminal. With a filter, settles exactly the listed transactions, one at a time."}, mixinStandardHelpOptions = true)
 final class TxSettleCommand extends OrderCommand {
 
     /** More than one person can check. */
     private static final int MAX_AT_ONCE = 1_000;
 
-    @Option(names = "--confirm", paramLabel = "GID", description = "For one: its gid, as a confirmation.")
+    @Option(names = "--confirm", paramLabel = "GID", description = "Confirms settling one transaction. Must equal its gid.")
     private @Nullable String confirm;
 
-    @Option(names = "--confirm-count", paramLabel = "N", description = "For many: their number, as a confirmation.")
+    @Option(names = "--confirm-count", paramLabel = "N", description = "Confirms settling by filter. Must equal the number of matches, which --dry-run shows.")
     private @Nullable Integer confirmCount;
 
     TxSettleCommand(Prompt prompt) {
@@ -42,31 +40,29 @@ final class TxSettleCommand extends OrderCommand {
         super.check();
         String why = reason();
         if (why == null || why.isBlank()) {
-            throw usage("settle needs --reason: it is kept in the audit trail");
+            throw usage("settle requires --reason for the audit trail");
         }
         if (isAboutOne() && confirmCount != null) {
-            throw usage("--confirm-count is for a filter; one transaction is confirmed with --confirm GID");
+            throw usage("--confirm-count applies to a filter; use --confirm GID for one transaction");
         }
         if (!isAboutOne() && confirm != null) {
-            throw usage("--confirm is for one transaction; those of a filter are confirmed with --confirm-count N");
+            throw usage("--confirm applies to one transaction; use --confirm-count N with a filter");
         }
     }
 
     @Override
     String effect(JsonNode transaction) {
         if (transaction.path("finished").asBoolean()) {
-            return "It is finished: the order would be refused.";
+            return "The transaction is finished, so the command would be rejected.";
         }
         List<String> held = Matches.held(transaction);
-        return "It would be finished as settled by hand: no participant is called any more. "
+        return "The transaction would be marked as manually settled, and no participant would be called again. "
                 + (transaction.has("decision")
                         ? "Its decision, " + Words.text(transaction, "decision") + ", does not change. "
-                        : "It stays undecided forever. ")
+                        : "It remains permanently undecided. ")
                 + (held.isEmpty()
-                        ? "Nothing is held."
-                        : "Still held, to be confirmed or released by you at the participants: "
-                                + String.join(", ", held)
-                                + ".");
+                        ? "No reservations remain."
+                        : "You must confirm or release these reservations at the participants: " + String.join(", ", held) + ".");
     }
 
     @Override
@@ -78,7 +74,7 @@ final class TxSettleCommand extends OrderCommand {
             typed = prompt.isThere() ? prompt.ask("Type the gid to settle it: ") : "";
         }
         if (!typed.equals(gid)) {
-            err.println("holdfast: nothing was done: to settle it, confirm with --confirm"
+            err.println("holdfast: no changes were made: to settle the transaction, add --confirm"
                     + (gid.startsWith("-") ? "=" : " ") + TerminalText.argument(gid));
             return false;
         }
@@ -94,8 +90,7 @@ final class TxSettleCommand extends OrderCommand {
     String tooMany(int count) {
         return count <= MAX_AT_ONCE
                 ? ""
-                : count + " match, and " + MAX_AT_ONCE
-                        + " at most are settled at once: narrow it down, for example with --target or --to";
+                : count + " match, but at most " + MAX_AT_ONCE + " can be settled at once; narrow the filter, for example with --target or --to";
     }
 
     /** All of them, because operators should not confirm transactions that they have not seen. */
@@ -109,12 +104,11 @@ final class TxSettleCommand extends OrderCommand {
         String typed = confirmCount == null ? "" : confirmCount.toString();
         if (confirmCount == null && prompt.isThere()) {
             typed = prompt.ask(Words.counted(count, "transaction", "transactions")
-                    + " would be finished, with what they hold still held. Type the number to settle them: ");
+                    + " would be settled without releasing any reservations. Type the number to settle them: ");
         }
         if (!typed.equals(Integer.toString(count))) {
             err.println(
-                    "holdfast: nothing was done: " + count + " match, and to settle them that has to be confirmed with"
-                            + " --confirm-count " + count);
+                    "holdfast: no changes were made: " + count + " match; to settle them, add --confirm-count " + count);
             return false;
         }
         return true;
@@ -133,6 +127,6 @@ final class TxSettleCommand extends OrderCommand {
 
     @Override
     String sum(Batch.Done done) {
-        return "settle ordered as " + Words.clean(actor()) + ": " + SettleEach.totals(done);
+        return "settle requested by " + Words.clean(actor()) + ": " + SettleEach.totals(done);
     }
 }

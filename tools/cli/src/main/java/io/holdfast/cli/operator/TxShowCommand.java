@@ -25,9 +25,8 @@ import picocli.CommandLine.Spec;
 
 /** {@code holdfast tx show}: one transaction on one screen. */
 @Command(name = "show", description = {
-        "Shows one transaction: its state, why it is stuck, what happens if nothing is done, each"
-                + " branch, and what to type next.",
-        "The output is complete enough for a ticket."}, mixinStandardHelpOptions = true)
+        "Shows a transaction's state and branches, why it is stuck, what happens without intervention," + " and suggested commands.",
+        "The output is suitable for attaching to a ticket."}, mixinStandardHelpOptions = true)
 final class TxShowCommand implements Callable<Integer> {
 
     private static final int OK = 0;
@@ -38,10 +37,10 @@ final class TxShowCommand implements Callable<Integer> {
     @Mixin
     private ServerOptions server = new ServerOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "GID", description = "Its gid or its business key.")
+    @Parameters(arity = "0..1", paramLabel = "GID", description = "The gid or business key of the transaction.")
     private @Nullable String gid;
 
-    @Option(names = "--business-key", paramLabel = "KEY", description = "The one with this business key, for example an order number.")
+    @Option(names = "--business-key", paramLabel = "KEY", description = "Looks up the transaction by business key, such as an order number.")
     private @Nullable String businessKey;
 
     @Option(names = "--text", paramLabel = "FILE", description = "Writes the output to a new file, for a ticket. An existing file is not overwritten.")
@@ -57,7 +56,7 @@ final class TxShowCommand implements Callable<Integer> {
         String key = businessKey;
         if ((id == null) == (key == null)) {
             throw new ParameterException(commandLine,
-                    "Which transaction? Give a GID or --business-key KEY, and one of them only");
+                    "Specify exactly one of GID and --business-key KEY");
         }
         PrintWriter out = commandLine.getOut();
         try (ServerClient client = server.open()) {
@@ -85,7 +84,7 @@ final class TxShowCommand implements Callable<Integer> {
                     StandardOpenOption.CREATE_NEW);
         } catch (IOException e) {
             throw new ClientException(Files.exists(file)
-                    ? file + " exists already: choose another name"
+                    ? file + " already exists; choose a different name"
                     : file + " cannot be written: " + e);
         }
     }

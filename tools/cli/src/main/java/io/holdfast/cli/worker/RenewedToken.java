@@ -32,7 +32,7 @@ final class RenewedToken implements Supplier<@Nullable String> {
             last = source.read();
         } catch (ClientException e) {
             LOG.atError().addKeyValue("why", e.getMessage())
-                    .log("the new token cannot be used: the previous one stays in force");
+                    .log("cannot load the new token; continuing with the previous one");
         }
         return last;
     }

@@ -29,7 +29,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Runs a worker until it is stopped. Exit codes: 0 stopped, 1 it could not run, 2 usage. */
-@Command(name = "worker", description = "Makes calls to participants for a coordinator.", mixinStandardHelpOptions = true)
+@Command(name = "worker", description = "Runs a worker that calls participants on behalf of the coordinator.", mixinStandardHelpOptions = true)
 public final class WorkerCommand implements Callable<Integer> {
 
     /** How long a stopping worker waits for its calls in progress. */
@@ -47,23 +47,23 @@ public final class WorkerCommand implements Callable<Integer> {
     @Option(names = "--name", paramLabel = "NAME", description = "Name of the worker in logs and lists (default: worker-PID).")
     private String name = "worker-" + ProcessHandle.current().pid();
 
-    @Option(names = "--slots", paramLabel = "N", defaultValue = "256", description = "Largest number of simultaneous calls (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--slots", paramLabel = "N", defaultValue = "256", description = "Maximum number of concurrent calls (default: ${DEFAULT-VALUE}).")
     private int slots = 256;
 
     @Option(names = "--allow", paramLabel = "HOST-OR-CIDR", split = ",", description = "Hosts and networks of the participants that may be called (default: loopback).")
     private List<String> allow = AllowList.LOOPBACK;
 
-    @Option(names = "--parent", hidden = true, paramLabel = "PID", description = "Ends when the process that started it ends.")
+    @Option(names = "--parent", hidden = true, paramLabel = "PID", description = "Exits when the parent process exits.")
     private @Nullable Long parentPid;
 
     @Override
     public Integer call() throws InterruptedException, ClientException {
         StandardStreams.neverBlock();
         if (slots < 1 || slots > MOST_SLOTS) {
-            throw usage("--slots " + slots + " is not allowed: 1 to " + MOST_SLOTS);
+            throw usage("--slots " + slots + " is out of range; allowed: 1 to " + MOST_SLOTS);
         }
         if (!name.matches("[!-~]{1,64}")) {
-            throw usage("--name: 1 to 64 visible ASCII characters are allowed");
+            throw usage("--name: expected 1 to 64 visible ASCII characters");
         }
         AllowList allowed;
         try {
@@ -86,10 +86,10 @@ public final class WorkerCommand implements Callable<Integer> {
             out.println("holdfast " + Version.CURRENT + " worker " + name + " for " + nodes);
             out.flush();
             stop.await();
-            LOG.info("stopping: no more calls are taken");
+            LOG.info("stopping: no new calls are accepted");
             int left = worker.drain(DRAIN_MILLIS);
             if (left > 0) {
-                LOG.atWarn().addKeyValue("calls", left).log("stopping before every call has ended: the time is up");
+                LOG.atWarn().addKeyValue("calls", left).log("shutdown timed out with calls still in progress");
             }
             return 0;
         }

@@ -70,15 +70,15 @@ class CheckParticipantCommandTest {
     /** Every address is that of the test's own server. */
     @ParameterizedTest
     @ValueSource(strings = {
-            "--url SERVER/stock/{op} --watch SERVER/amounts --allow 127.0.0.2 # --url: 127.0.0.1 may not be called",
+            "--url SERVER/stock/{op} --watch SERVER/amounts --allow 127.0.0.2 # --url: 127.0.0.1 is not an allowed host",
             "--url SERVER/stock/{op} --watch SERVER/amounts --allow 127.0.0.1/8 # allow=127.0.0.1/8 is not allowed",
-            "--url SERVER/stock/{operation} --watch SERVER/amounts # only {op} in --url",
+            "--url SERVER/stock/{operation} --watch SERVER/amounts # placeholder is {op} in --url",
             "--url SERVER/stock/{op} --watch PORT/amounts # --watch: url", "--url SERVER/stock/{op} # --watch",
             "--url SERVER/stock/{op} --watch SERVER/nothing # the amounts cannot be read from",
             "--url SERVER/stock/{op} --watch SERVER/amounts --invariant free # at its end",
             "--url SERVER/stock/{op} --watch SERVER/amounts --invariant fre=5 # watched: free, held, sold",
-            "--url SERVER/stock/{op} --watch SERVER/amounts --payload {} --base64 # --payload: with --base64",
-            "--url SERVER/stock/{op} --watch SERVER/amounts --header secret # --header: a name, a colon",
+            "--url SERVER/stock/{op} --watch SERVER/amounts --payload {} --base64 # --payload: the value must be valid Base64",
+            "--url SERVER/stock/{op} --watch SERVER/amounts --header secret # --header: expected NAME: VALUE",
             "--url SERVER/stock/{op} --watch SERVER/amounts --header host:shop # host",
             "--url SERVER/stock/{op} --watch SERVER/amounts --mode xa # xa"})
     void badInputIsOneClearLineAndMovesNothing(String line) throws IOException {

@@ -18,7 +18,7 @@ class ServerClientTest {
     void whoAsksAPlainPortOverTlsIsToldSo() {
         try (TestServer server = TestServer.ready()) {
             String plain = server.server.url();
-            assertThat(failure(plain.replace("http:", "https:"))).contains("does not speak TLS", "try " + plain);
+            assertThat(failure(plain.replace("http:", "https:"))).contains("does not use TLS", "try " + plain);
         }
     }
 

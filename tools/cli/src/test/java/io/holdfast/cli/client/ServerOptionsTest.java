@@ -72,21 +72,20 @@ class ServerOptionsTest {
     @ValueSource(strings = {"0123456789abcdef\u00fc", "0123456789\r\nabcdef", "0123 456789abcdef", "01234\u202e56789"})
     void whatIsNoTokenIsRefusedAndNotShown(String token) {
         assertThatThrownBy(() -> options(token).open()).isInstanceOf(ClientException.class)
-                .hasMessage("there is no token in the variable HOLDFAST_TOKEN: one line of visible ASCII characters is"
-                        + " allowed")
+                .hasMessage("no valid token in the variable HOLDFAST_TOKEN: expected one line of visible ASCII characters")
                 .hasNoCause();
     }
 
     @Test
     void anEmptyTokenIsNone() {
-        assertThatThrownBy(() -> options(" \n").open()).hasMessageContaining("there is no token in the variable");
+        assertThatThrownBy(() -> options(" \n").open()).hasMessageContaining("no valid token in the variable");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"http://127.0.0.1:1/api", "http://127.0.0.1:1?a=b", "http://127.0.0.1:1#a", "127.0.0.1:1",
             "ftp://127.0.0.1", "http://", "http:///x", "http://127.0.0.1:99999", "http://127.0.0.1:1/a b", "localhost"})
     void anAddressIsSchemeHostAndPort(String url) {
-        assertThat(usageError(null, "--server", url)).contains("--server: " + url + " is not allowed",
+        assertThat(usageError(null, "--server", url)).contains("--server: " + url + " is ", "valid",
                 "allowed: scheme, host and port, for example http://127.0.0.1:36789");
     }
 
@@ -115,7 +114,7 @@ class ServerOptionsTest {
 
     @Test
     void whatIsNoAuthorityIsRefused() {
-        assertThat(usageError(null, "--ca", "/does/not/exist")).contains("--ca /does/not/exist is not allowed",
+        assertThat(usageError(null, "--ca", "/does/not/exist")).contains("--ca /does/not/exist must be a readable PEM file",
                 "PEM file");
     }
 

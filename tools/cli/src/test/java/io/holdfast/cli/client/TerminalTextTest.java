@@ -30,7 +30,7 @@ class TerminalTextTest {
             String argument = TerminalText.argument(text);
 
             assertThat(TerminalText.oneLine(argument)).isEqualTo(argument);
-            assertThat(expanded("printf %s " + argument)).isEqualTo(text.startsWith("@") ? "@" + text : text);
+            assertThat(expanded("printf %s " + argument)).isEqualTo(text);
         }
     }
 

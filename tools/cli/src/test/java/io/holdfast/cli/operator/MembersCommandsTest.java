@@ -52,7 +52,7 @@ class MembersCommandsTest {
                 heading -> assertThat(heading).startsWith("ID"),
                 first -> assertThat(first).startsWith("n1").doesNotContain("leads"),
                 second -> assertThat(second).startsWith("n2").contains("10.0.0.2:1", "http://10.0.0.2:80", "leads"),
-                asked -> assertThat(asked).isEqualTo("Asked: n1 (member), term 7"));
+                asked -> assertThat(asked).isEqualTo("Reported by n1 (member), term 7"));
     }
 
     @Test
@@ -62,7 +62,7 @@ class MembersCommandsTest {
         assertThat(out).contains("n2 is a member.", "    - n2 10.0.0.2:1 http://10.0.0.2:80");
         server.answers("DELETE", "/api/v1/cluster/members/n3", 200, "{" + MEMBERS + "}");
         assertThat(run("remove", "n3")).as(err).isZero();
-        assertThat(out).contains("n3 is no member any more.", "    - n1 10.0.0.1:1 http://10.0.0.1:80");
+        assertThat(out).contains("n3 is no longer a member.", "    - n1 10.0.0.1:1 http://10.0.0.1:80");
     }
 
     @Test
@@ -73,7 +73,7 @@ class MembersCommandsTest {
         assertThat(err).contains("without n3 there is none").doesNotContain("may have been");
         server.hangsUp("DELETE", "/api/v1/cluster/members/n2");
         assertThat(run("remove", "n2")).isOne();
-        assertThat(err).contains("may have been made", "members list --server " + server.url());
+        assertThat(err).contains("may have been applied", "members list --server " + server.url());
     }
 
     @Test
@@ -91,14 +91,14 @@ class MembersCommandsTest {
                 second -> assertThat(second).contains("up", "1 entry"),
                 third -> assertThat(third).contains("down for 15 s", "1234 entries"),
                 fourth -> assertThat(fourth).containsPattern("unknown +unknown"),
-                asked -> assertThat(asked).startsWith("Asked: n1"));
+                asked -> assertThat(asked).startsWith("Reported by n1"));
     }
 
     @Test
     void leadSaysWhoLeadsOrWhyNot() {
         server.answers("POST", "/api/v1/cluster/members/n2/lead", 200, "{\"leader\":\"n2\"}");
         assertThat(run("lead", "n2")).as(err).isZero();
-        assertThat(out).isEqualTo("n2 leads." + System.lineSeparator());
+        assertThat(out).isEqualTo("n2 is now the leader." + System.lineSeparator());
         server.answers("POST", "/api/v1/cluster/members/n3/lead", 409,
                 "{\"code\":\"member_unreachable\",\"message\":\"n3 was last heard 15 s ago\"}");
         assertThat(run("lead", "n3")).isOne();

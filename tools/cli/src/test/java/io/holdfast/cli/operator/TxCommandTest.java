@@ -48,7 +48,7 @@ class TxCommandTest {
                 .isZero();
         assertThat(server.coordinator.only(Operate.class))
                 .isEqualTo(new Operate("g1", OperatorAction.RETRY, "ann", "shop is back"));
-        assertThat(tx.out()).contains("retry of g1: ordered as ann.", "State: decided to confirm");
+        assertThat(tx.out()).contains("retry of g1: requested by ann.", "State: decided to confirm");
     }
 
     @Test
@@ -63,9 +63,9 @@ class TxCommandTest {
     void aDryRunOfOneSaysTheEffectAndDoesNothing() {
         for (String action : List.of("retry", "pause", "resume", "settle")) {
             assertThat(tx.run(action, "g1", "--reason", "why", "--dry-run")).as(tx.err()).isZero();
-            assertThat(tx.out()).contains("g1 is decided to confirm", "would", "Nothing was done.");
+            assertThat(tx.out()).contains("g1 is decided to confirm", "would", "No changes were made.");
         }
-        assertThat(tx.out()).contains("Its decision, confirm, does not change", "Still held", "money");
+        assertThat(tx.out()).contains("Its decision, confirm, does not change", "release these reservations", "money");
         assertThat(server.coordinator.commands()).isEmpty();
     }
 
@@ -84,9 +84,9 @@ class TxCommandTest {
     @Test
     void settlingOneNeedsAReasonAndTheGidOnceMore() {
         assertThat(tx.run("settle", "g1", "--confirm", "g1")).isEqualTo(2);
-        assertThat(tx.err()).contains("settle needs --reason");
+        assertThat(tx.err()).contains("settle requires --reason");
         assertThat(tx.run("settle", "g1", "--reason", "given up")).isEqualTo(2);
-        assertThat(tx.err()).contains("Still held", "nothing was done", "--confirm g1");
+        assertThat(tx.err()).contains("release these reservations", "no changes were made", "--confirm g1");
         assertThat(tx.run("settle", "g1", "--reason", "given up", "--confirm", "g2")).isEqualTo(2);
         assertThat(server.coordinator.commands()).isEmpty();
 
@@ -110,7 +110,7 @@ class TxCommandTest {
         server.coordinator.lists(new Page(List.of(confirming("g1"), confirming("g2")), ""));
         String[] order = {"retry", "--needs-attention", "--target", "127.0.0.1"};
         assertThat(tx.run("retry", "--needs-attention", "--target", "127.0.0.1", "--dry-run")).as(tx.err()).isZero();
-        assertThat(tx.out()).contains("2 unfinished transactions match:", "  g1", "  g2", "Nothing was done.");
+        assertThat(tx.out()).contains("2 unfinished transactions match:", "  g1", "  g2", "No changes were made.");
         assertThat(tx.run(order)).isEqualTo(2);
         assertThat(tx.out()).contains("2 unfinished transactions match:");
         assertThat(tx.err()).contains("--yes");
@@ -153,7 +153,7 @@ class TxCommandTest {
         assertThat(tx.seenWhenAsked()).contains("2 unfinished transactions match:", "g2").containsPattern(
                 "g1 +decided to confirm; 0 of 1 branch is confirmed +confirm +money");
         assertThat(tx.out()).contains("g1: settled",
-                "settle ordered as ann: 2 settled, 0 finished meanwhile, 0 refused.");
+                "settle requested by ann: 2 settled, 0 already finished, 0 refused.");
     }
 
     @Test
@@ -166,8 +166,8 @@ class TxCommandTest {
         });
         String[] order = {"settle", "--state", "confirming", "--reason", "r", "--confirm-count", "3"};
         assertThat(tx.run(order)).isEqualTo(1);
-        assertThat(tx.out()).contains("g1: settled", "g2: finished meanwhile",
-                "1 settled, 1 finished meanwhile, 1 refused.");
+        assertThat(tx.out()).contains("g1: settled", "g2: already finished",
+                "1 settled, 1 already finished, 1 refused.");
         assertThat(tx.err()).contains("g3: refused: said no").doesNotContain("g2");
         assertThat(tx.run("settle", "--state", "confirming", "--reason", "r", "--confirm-count", "3", "--json"))
                 .isEqualTo(1);
@@ -191,7 +191,7 @@ class TxCommandTest {
                 ? new Page(IntStream.range(0, 1_000).mapToObj(i -> confirming("a" + i)).toList(), "next")
                 : new Page(List.of(confirming("b")), ""));
         assertThat(tx.run("settle", "--state", "confirming", "--reason", "r", "--confirm-count", "1001")).isEqualTo(2);
-        assertThat(tx.err()).contains("nothing was done: 1001 match, and 1000 at most are settled at once");
+        assertThat(tx.err()).contains("no changes were made: 1001 match, but at most 1000 can be settled at once");
         assertThat(server.coordinator.commands()).isEmpty();
         assertThat(tx.run("settle", "--state", "confirming", "--reason", "r", "--dry-run")).isZero();
         assertThat(tx.out()).contains("1000 at most");
@@ -201,9 +201,9 @@ class TxCommandTest {
     void aConfirmationOfTheOtherKindIsAUsageError() {
         server.coordinator.lists(new Page(List.of(confirming("g1")), ""));
         assertThat(tx.run("settle", "--state", "confirming", "--reason", "r", "--confirm", "g1")).isEqualTo(2);
-        assertThat(tx.err()).contains("--confirm is for one transaction");
+        assertThat(tx.err()).contains("--confirm applies to one transaction");
         assertThat(tx.run("settle", "g1", "--reason", "r", "--confirm", "g1", "--confirm-count", "1")).isEqualTo(2);
-        assertThat(tx.err()).contains("--confirm-count is for a filter");
+        assertThat(tx.err()).contains("--confirm-count applies to a filter");
         assertThat(server.coordinator.commands()).isEmpty();
     }
 
@@ -216,11 +216,11 @@ class TxCommandTest {
             stub.answers("GET", "/api/v1/transactions/g1/wait", 429, "{\"message\":\"too many wait\"}");
             assertThat(run.run("retry", "g1", "--actor", "ann")).isEqualTo(1);
             assertThat(run.err()).isEqualToIgnoringNewLines(
-                    "retry of g1: ordered as ann; its end could not be read: too many wait");
+                    "retry of g1: requested by ann, but the resulting state could not be read: too many wait");
             stub.hangsUp("POST", "/api/v1/transactions/g1/operator/retry");
             assertThat(run.run("retry", "g1")).isEqualTo(1);
-            assertThat(run.err()).contains("no answer from", "It may have been carried out: check with tx show g1",
-                    "or repeat the order");
+            assertThat(run.err()).contains("no response from", "The command may have been applied: check with tx show g1",
+                    "or run it again");
         }
     }
 
@@ -237,8 +237,8 @@ class TxCommandTest {
             stub.hangsUp("POST", "/api/v1/transactions/b/operator/settle");
             assertThat(run.run("settle", "--paused", "--reason", "r", "--confirm-count", "3")).isEqualTo(1);
             assertThat(run.out()).contains("a: settled",
-                    "1 settled, 0 finished meanwhile, 0 refused, 1 without an answer, 1 not ordered.");
-            assertThat(run.err()).contains("b: it may have been settled: check with tx show b", "c: not ordered");
+                    "1 settled, 0 already finished, 0 refused, 1 without a response, 1 not sent.");
+            assertThat(run.err()).contains("b: it may have been settled: check with tx show b", "c: not sent");
             assertThat(stub.asked()).doesNotContain("POST /api/v1/transactions/c/operator/settle");
         }
     }
@@ -257,14 +257,14 @@ class TxCommandTest {
         assertThat(tx.run("pause", "--state", "confirming", "--yes")).isEqualTo(1);
         assertThat(tx.err()).contains("g1: said no");
         server.coordinator.answers(Transactions.refused(ErrorCode.WRONG_STATE, confirming("g1")));
-        assertThat(tx.run("pause", "--state", "confirming", "--yes")).as("it finished meanwhile").isZero();
+        assertThat(tx.run("pause", "--state", "confirming", "--yes")).as("it already finished").isZero();
         assertThat(tx.out()).contains("for 0 of them");
     }
 
     @Test
     void anOrderSaysWhichItIsAbout() {
         assertThat(tx.run("retry")).isEqualTo(2);
-        assertThat(tx.err()).contains("Give a GID, or a filter");
+        assertThat(tx.err()).contains("Specify a GID, or a filter");
         assertThat(tx.run("retry", "g1", "--paused")).isEqualTo(2);
         assertThat(tx.err()).contains("not both");
         assertThat(tx.run("retry", "g1", "--wait", "41")).isEqualTo(2);

@@ -113,7 +113,7 @@ class TxQueriesTest {
     void aListThatIsSnapshotSaysHowToSeeMore() throws Exception {
         server.coordinator.lists(new Page(List.of(stuck("g1", ""), stuck("g2", ""), stuck("g3", "")), ""));
         assertThat(tx.run("list", "--limit", "2")).isZero();
-        assertThat(tx.out()).contains("g2", "the oldest 2, and there are more").doesNotContain("g3");
+        assertThat(tx.out()).contains("g2", "Showing only the oldest 2.").doesNotContain("g3");
         assertThat(tx.run("list", "--limit", "2", "--json")).isZero();
         assertThat(Json.MAPPER.readTree(tx.out()).path("more").asBoolean()).isTrue();
         assertThat(tx.run("list", "--limit", "3")).isZero();
@@ -165,7 +165,7 @@ class TxQueriesTest {
         assertThat(tx.out()).contains("Transaction g 1 (tcc), business key order-7",
                 "decided to confirm; 1 of 2 branches are confirmed", "needed: confirm of branch money failed 10 times",
                 "Why it is stuck", "is not done after 12 attempts", "If nothing is done", "again in 12 s",
-                "Still held          money", "the only one that waits for pay:8081", "in 12 s",
+                "Still reserved      money", "no other transaction is waiting for pay:8081", "in 12 s",
                 "no connection: refused",
                 "confirm http://pay:8081/confirm", "ann: retry in state CONFIRMING, because: shop is back",
                 "./holdfast tx retry 'g 1' --server " + server.server.url());
@@ -209,7 +209,7 @@ class TxQueriesTest {
         server.coordinator.lists(new Page(List.of(), ""));
         assertThat(tx.run("show", "order-8")).isEqualTo(1);
         assertThat(tx.err()).isEqualToIgnoringNewLines(
-                "no transaction has the gid or the business key order-8: it never began, or its retention is over");
+                "no transaction has the gid or the business key order-8: it was never started, or its retention period has expired");
     }
 
     @Test
@@ -219,7 +219,7 @@ class TxQueriesTest {
         assertThat(tx.run("show", "g1", "--text", file.toString())).as(tx.err()).isZero();
         assertThat(Files.readString(file)).startsWith("As of 20").contains("Transaction g1", "Why it is stuck");
         assertThat(tx.run("show", "g1", "--text", file.toString())).isEqualTo(1);
-        assertThat(tx.err()).contains("exists already");
+        assertThat(tx.err()).contains("already exists");
     }
 
     @Test
@@ -229,7 +229,7 @@ class TxQueriesTest {
             server.coordinator
                     .knows(Transactions.in(state, mode, "g1", Transactions.branch("01", Progress.IDLE, Progress.DONE)));
             assertThat(tx.run("show", "g1")).as(tx.err()).isZero();
-            assertThat(tx.out()).contains("Why it is stuck", state.isFinished() ? "Nothing is left to do." : "Next");
+            assertThat(tx.out()).contains("Why it is stuck", state.isFinished() ? "No action is required." : "Next");
         }
     }
 
@@ -250,7 +250,7 @@ class TxQueriesTest {
         TxRun lost = new TxRun("--server", "http://127.0.0.1:" + nobody);
         assertThat(lost.run("list")).isEqualTo(1);
         assertThat(lost.err().lines()).singleElement().asString()
-                .startsWith("no answer from http://127.0.0.1:" + nobody + ": nothing takes connections there");
+                .startsWith("no response from http://127.0.0.1:" + nobody + ": cannot connect");
 
         server.coordinator.queriesFail(new Overloaded("too many queries are waiting"));
         assertThat(tx.run("show", "g1")).isEqualTo(1);
@@ -276,14 +276,14 @@ class TxQueriesTest {
             TxRun run = new TxRun("--server", guarded.server.url());
             assertThat(run.run("list")).isEqualTo(1);
             assertThat(run.err())
-                    .contains("asks for a token: give it with --token-file FILE or the variable HOLDFAST_TOKEN");
+                    .contains("requires a token: use --token-file FILE or set HOLDFAST_TOKEN");
             Path token = Files.writeString(directory.resolve("token"), "0123456789abcdef\n");
             assertThat(run.run("list", "--token-file", token.toString())).as(run.err()).isZero();
             assertThat(run.run("list", "--token-file", directory.resolve("none").toString())).isEqualTo(1);
             assertThat(run.err()).contains("the token cannot be read from");
             Files.writeString(token, "0123456789abcdeX");
             assertThat(run.run("list", "--token-file", token.toString())).isEqualTo(1);
-            assertThat(run.err()).contains("refuses the token");
+            assertThat(run.err()).contains("rejected the token");
         }
     }
 }

@@ -69,7 +69,7 @@ final class Demo {
                         + stage.evidence().url(service));
             }
             if (stage.evidence().redisPort() != null) {
-                say("hot goods in Redis, port " + stage.evidence().redisPort());
+                say("hot items in Redis, port " + stage.evidence().redisPort());
             }
             try (JournalWriter journal = new JournalWriter(stage.evidence().journal())) {
                 return play(stage, http, coordinator, journal);
@@ -82,7 +82,7 @@ final class Demo {
         while (!client.isReady()) {
             coordinator.requireAlive();
             if (System.nanoTime() - giveUpAtNanos >= 0) {
-                throw new IOException("the coordinator does not answer after " + START_WAIT.toSeconds() + " s");
+                throw new IOException("the coordinator did not respond within " + START_WAIT.toSeconds() + " s");
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
@@ -99,7 +99,7 @@ final class Demo {
                     settings.rate());
             killer = runLoad(stage, coordinator, load, () -> faults.add(stage.gateway().url()));
         }
-        say("waiting until no calls are owed");
+        say("waiting for pending calls to complete");
         int unfinished = Settlement.await(coordinator, SETTLE_WAIT);
         stage.coordinator().requireAlive();
         stage.gateway().requireAlive();
@@ -139,7 +139,7 @@ final class Demo {
                 moving.get();
                 return killer;
             } catch (ExecutionException e) {
-                throw new IOException("the load failed: " + e.getCause(), e);
+                throw new IOException("the load generator failed: " + e.getCause(), e);
             } finally {
                 loading.cancel(true);
             }

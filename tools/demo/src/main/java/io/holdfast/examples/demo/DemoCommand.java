@@ -24,10 +24,8 @@ import picocli.CommandLine.Spec;
 
 /** {@code holdfast demo}: a mall with faults and kills, and an independent judge at the end. */
 @Command(name = "demo", mixinStandardHelpOptions = true, sortOptions = false, description = {
-        "Runs a mall with faults and kills of the coordinator, and checks the result.",
-        "Places orders that need goods, money and coupons of four services, injects faults, kills the coordinator and the gateway, and checks the databases by SQL:"
-                + " was anything lost, duplicated or left behind? Exit code 0: no; 1: yes, or the run"
-                + " failed; 2: wrong options; 3: the machine lacks something."})
+        "Runs an online shop under injected faults and crashes, then verifies its data.",
+        "Places orders across four services while it injects faults and kills the coordinator and the" + " gateway. Then queries the databases for lost, duplicated or incomplete orders. Exit codes: 0" + " passed, 1 verification or the run failed, 2 invalid usage, 3 missing prerequisite."})
 public final class DemoCommand implements Callable<Integer> {
     private static final int EXIT_FAILED = 1;
     private static final int EXIT_LACKING = 3;
@@ -41,43 +39,43 @@ public final class DemoCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--seconds", defaultValue = "60", paramLabel = "N", description = "How long to place orders (${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "60", paramLabel = "N", description = "Duration of the load in seconds (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--rate", defaultValue = "60", paramLabel = "N", description = "Orders per second (${DEFAULT-VALUE}).")
+    @Option(names = "--rate", defaultValue = "60", paramLabel = "N", description = "Orders per second (default: ${DEFAULT-VALUE}).")
     private int rate;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Seed for orders, faults and kills (default: random; it is printed).")
+    @Option(names = "--seed", paramLabel = "N", description = "Seed for orders, faults and kills (default: a random seed, which is printed).")
     private @Nullable Long seed;
 
-    @Option(names = "--faults", defaultValue = "on", paramLabel = "on|off", description = "Injects faults (${DEFAULT-VALUE}).")
+    @Option(names = "--faults", defaultValue = "on", paramLabel = "on|off", description = "Injects faults (default: ${DEFAULT-VALUE}).")
     private String faults = "on";
 
-    @Option(names = "--kills", defaultValue = "3", paramLabel = "N", description = "How often to kill the coordinator (${DEFAULT-VALUE}).")
+    @Option(names = "--kills", defaultValue = "3", paramLabel = "N", description = "Number of times to kill the coordinator (default: ${DEFAULT-VALUE}).")
     private int kills;
 
-    @Option(names = "--nodes", defaultValue = "1", paramLabel = "N", description = "Nodes of the coordinator: 1, 3 or 5 (${DEFAULT-VALUE}).")
+    @Option(names = "--nodes", defaultValue = "1", paramLabel = "N", description = "Number of coordinator nodes: 1, 3 or 5 (default: ${DEFAULT-VALUE}).")
     private int nodes = 1;
 
-    @Option(names = "--workers", defaultValue = "0", paramLabel = "N", description = "Workers that call the participants; 0: the coordinator calls them itself (${DEFAULT-VALUE}).")
+    @Option(names = "--workers", defaultValue = "0", paramLabel = "N", description = "Number of workers. With 0, the coordinator calls participants directly (default: ${DEFAULT-VALUE}).")
     private int workers;
 
-    @Option(names = "--components", defaultValue = "embedded", paramLabel = "embedded|real", description = "embedded: PostgreSQL from the build's own libraries; real: MariaDB, PostgreSQL, Redis and Python of this machine (${DEFAULT-VALUE}).")
+    @Option(names = "--components", defaultValue = "embedded", paramLabel = "embedded|real", description = "'embedded' uses the bundled PostgreSQL; 'real' uses the locally installed MariaDB, PostgreSQL," + " Redis and Python (default: ${DEFAULT-VALUE}).")
     private String components = "embedded";
 
-    @Option(names = "--move", description = "Moves the orders from an old engine to Holdfast meanwhile, step by step. The old engine is a second Holdfast behind dtm's interface.")
+    @Option(names = "--move", description = "Gradually migrates traffic from an old engine during the run. By default, the old engine is a" + " second Holdfast server accessed through dtm's API.")
     private boolean move;
 
-    @Option(names = "--old", paramLabel = "URL", description = "With --move: a running dtm as the old engine.")
+    @Option(names = "--old", paramLabel = "URL", description = "URL of a running dtm server to use as the old engine with --move.")
     private @Nullable URI old;
 
-    @Option(names = "--separate", description = "Runs each service as a separate process, not all in one.")
+    @Option(names = "--separate", description = "Runs each service in its own process.")
     private boolean separate;
 
-    @Option(names = "--report", defaultValue = "./report.json", paramLabel = "FILE", description = "File for the report (${DEFAULT-VALUE}).")
+    @Option(names = "--report", defaultValue = "./report.json", paramLabel = "FILE", description = "Path of the JSON report (default: ${DEFAULT-VALUE}).")
     private Path report = Path.of("report.json");
 
-    @Option(names = "--plant", hidden = true, defaultValue = "none", paramLabel = "BUG", description = "Builds in an intentional bug.")
+    @Option(names = "--plant", hidden = true, defaultValue = "none", paramLabel = "BUG", description = "Injects a deliberate bug.")
     private String plant = "none";
 
     /** The demo of the Holdfast server that is on the class path. */
@@ -153,7 +151,7 @@ public final class DemoCommand implements Callable<Integer> {
         Path parent = report.toAbsolutePath().getParent();
         if (Files.isDirectory(report) || parent == null || !Files.isDirectory(parent) || !Files.isWritable(parent)) {
             throw new ParameterException(commandLine(),
-                    "--report=" + report + ", allowed: a file in a directory that exists and can be written to");
+                    "--report=" + report + ", allowed: a file in an existing, writable directory");
         }
         try {
             return new DemoSettings(seconds, rate, chosenSeed, choose("--faults", faults, "on", "off").equals("on"),

@@ -56,7 +56,7 @@ final class FaultTotals {
                 return;
             }
             if (System.nanoTime() - giveUpAtNanos >= 0) {
-                throw new IOException("calls are still under way at " + process + ": " + response.body());
+                throw new IOException("calls are still in progress at " + process + ": " + response.body());
             }
             Thread.sleep(PAUSE);
         }
@@ -74,7 +74,7 @@ final class FaultTotals {
             } catch (IOException e) {
                 if (System.nanoTime() - giveUpAtNanos >= 0) {
                     throw new IOException(
-                            "no answer from " + request.uri() + " in " + PATIENCE.toSeconds() + " s: " + e,
+                            "no response from " + request.uri() + " within " + PATIENCE.toSeconds() + " s: " + e,
                             e);
                 }
             }

@@ -22,15 +22,15 @@ record MoveResult(String step, int switches, long slowestMillis, int back, long 
     List<String> failures() {
         List<String> failures = new ArrayList<>();
         if (!step.equals("drain")) {
-            failures.add("the move has ended at " + step + ", wanted: drain");
+            failures.add("the migration stopped at " + step + ", expected: drain");
         }
         if (mismatches > 0) {
             failures.add("mismatches=" + mismatches + ", allowed: 0");
         }
-        oldFaults.forEach(fault -> failures.add("the old engine broke its promise, and Holdfast had no part in it: "
+        oldFaults.forEach(fault -> failures.add("the old engine violated its guarantees in transactions that did not involve Holdfast: "
                 + fault));
         if (byOld == 0 || byNew == 0) {
-            failures.add("the old engine has " + byOld + " orders and the new one " + byNew + ", wanted: both some");
+            failures.add("the old engine processed " + byOld + " orders and the new engine " + byNew + ", expected: at least one each");
         }
         return failures;
     }

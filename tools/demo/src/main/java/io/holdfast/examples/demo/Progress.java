@@ -61,7 +61,7 @@ final class Progress implements AutoCloseable {
 
     private void show() {
         String line = String.format(Locale.ROOT,
-                "%4d s  placed %6d  confirmed %6d  rejected %5d  unknown %4d  under way %4d  kills %d",
+                "%4d s  placed %6d  confirmed %6d  rejected %5d  unknown %4d  in flight %4d  kills %d",
                 TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedAtNanos), tally.placedCount(),
                 tally.confirmedCount(), tally.rejectedCount(), tally.unknownCount(), tally.unfinishedCount(),
                 kills.getAsInt());

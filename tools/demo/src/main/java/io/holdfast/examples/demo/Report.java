@@ -72,7 +72,7 @@ final class Report {
         Findings.Safety safety = result.findings().safety();
         long rejected = orders.rejectedByReason().values().stream().mapToLong(Long::longValue).sum();
         line(out, "");
-        line(out, "orders   placed %d, confirmed %d, rejected %d %s, unknown at first %d, of these found out %d",
+        line(out, "orders   placed %d, confirmed %d, rejected %d %s, initially unknown %d, later resolved %d",
                 orders.placed(), orders.confirmed(), rejected, orders.rejectedByReason(), orders.unknown(),
                 orders.unknownResolved());
         line(out, "safety   lost %d, duplicated %d, phantom %d, oversold %d, money drift %d cent, frozen left %d cent,"
@@ -82,7 +82,7 @@ final class Report {
         result.findings().effects().forEach((service, effects) -> line(out, "effects  %-7s%s", service, effects));
         printLatency(out, "tcc", result.tally().latencyMicros(true));
         printLatency(out, "saga", result.tally().latencyMicros(false));
-        result.faults().forEach((kind, count) -> line(out, "fault    %-24s injected %5d, struck %5d", kind.wireName(),
+        result.faults().forEach((kind, count) -> line(out, "fault    %-24s injected %5d, triggered %5d", kind.wireName(),
                 count.injected(), count.hits()));
         line(out,
                 "kills    coordinator %d, with %s transactions unfinished, recovered after %s ms; gateway %d, workers %d",
@@ -91,8 +91,7 @@ final class Report {
         MoveResult move = result.move();
         if (move != null) {
             line(out,
-                    "move     at %s after %d changes of the share, the slowest took %d ms; the guard went back %d times;"
-                            + " orders: old engine %d, new engine %d; mismatches %d",
+                    "move     at %s after %d traffic changes (slowest: %d ms) and %d automatic rollbacks; orders:" + " old engine %d, new engine %d; mismatches %d",
                     move.step(), move.switches(),
                     move.slowestMillis(), move.back(), move.byOld(), move.byNew(), move.mismatches());
         }
@@ -105,12 +104,12 @@ final class Report {
     /** Summarises the run for readers who see only this text. */
     private void printConclusion(PrintWriter out, Findings.Orders orders) {
         line(out, "");
-        line(out, "%d orders were confirmed while the coordinator was killed %d times and %d faults struck.",
+        line(out, "%d orders were confirmed despite %d coordinator kills and %d triggered faults.",
                 orders.confirmed(), result.unfinishedAtKills().size(),
                 result.faults().values().stream().mapToLong(FaultCounts.Count::hits).sum());
         line(out, isOk()
-                ? "SQL on the databases of the services finds no order, item or cent that was lost, duplicated or left behind."
-                : "Something is wrong: see the lines that begin with FAILED.");
+                ? "The service databases show no lost, duplicated or stranded orders, stock or money."
+                : "Verification failed: see the lines that start with FAILED.");
     }
 
     private static ObjectNode latency(Histogram micros) {

@@ -49,7 +49,7 @@ record RunResult(DemoSettings settings, Findings findings, Tally tally, Map<Faul
         List<String> failures = new ArrayList<>(findings.brokenPromises());
         Findings.Orders orders = findings.orders();
         if (orders.placed() != settings.orders()) {
-            failures.add("placed=" + orders.placed() + ", asked for: " + settings.orders());
+            failures.add("placed=" + orders.placed() + ", expected: " + settings.orders());
         }
         long leastConfirmed = settings.orders() >= ORDERS_FOR_A_CONFIRMED_ONE
                 ? Math.clamp(orders.placed() / MOST_PLACED_FOR_ONE_CONFIRMED, 1, ENOUGH_CONFIRMED)
@@ -66,16 +66,15 @@ record RunResult(DemoSettings settings, Findings findings, Tally tally, Map<Faul
             failures.addAll(move.failures());
         }
         if (unfinishedAtKills.size() < settings.kills()) {
-            failures.add("kills=" + unfinishedAtKills.size() + ", asked for: " + settings.kills());
+            failures.add("kills=" + unfinishedAtKills.size() + ", expected: " + settings.kills());
         }
         if (settings.workers() > 0 && workerKills < settings.kills()) {
-            failures.add("workerKills=" + workerKills + ", asked for: " + settings.kills());
+            failures.add("workerKills=" + workerKills + ", expected: " + settings.kills());
         }
         if (settings.faults() && settings.orders() >= ORDERS_FOR_EVERYTHING) {
             faults.forEach((kind, count) -> {
                 if (count.hits() == 0) {
-                    failures.add("the fault " + kind.wireName() + " never occurred, so the run does not show that it is"
-                            + " harmless; place more orders");
+                    failures.add("the fault " + kind.wireName() + " never occurred, so the run does not test it; place more orders");
                 }
             });
             findings.effects().forEach((service, effects) -> requireEveryEffect(service, effects, failures));
@@ -87,8 +86,7 @@ record RunResult(DemoSettings settings, Findings findings, Tally tally, Map<Faul
         if (settings.orders() >= ORDERS_FOR_EVERYTHING) {
             unfinishedAtKills.stream().filter(count -> count < settings.wantedUnfinished())
                     .forEach(count -> failures
-                            .add("only " + count + " transactions were unfinished at a kill, wanted: at least "
-                                    + Killer.WANTED_UNFINISHED + "; place more orders"));
+                            .add("only " + count + " transactions were unfinished at a kill, expected: at least " + Killer.WANTED_UNFINISHED + "; place more orders"));
         }
         return failures;
     }

@@ -71,7 +71,7 @@ final class GatewayServer {
         }
         return desk.place(request).map(outcome -> outcome.thenApply(known -> placed(request.requestId(), known)))
                 .orElseGet(() -> done(error(HttpStatus.SERVICE_UNAVAILABLE, "overloaded",
-                        desk.roomSize() + " orders are in progress; nothing was done")));
+                        desk.roomSize() + " orders are in progress; this order was not accepted")));
     }
 
     private static HttpResponse placed(String requestId, Outcome outcome) {
@@ -91,7 +91,7 @@ final class GatewayServer {
         }
         return desk.lookUp(requestId).thenApply(outcome -> outcome.map(known -> found(requestId, known))
                 .orElseGet(() -> error(HttpStatus.NOT_FOUND, "not_found",
-                        "requestId=" + requestId + " never became an order")));
+                        "no order exists for requestId=" + requestId)));
     }
 
     private static HttpResponse found(String requestId, Outcome outcome) {

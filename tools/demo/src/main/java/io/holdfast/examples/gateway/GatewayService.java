@@ -39,7 +39,7 @@ public final class GatewayService implements Callable<Integer> {
     @Option(names = "--service", required = true, paramLabel = "NAME=URL", description = "URL of a participant.")
     private Map<MallService, URI> services = new TreeMap<>();
 
-    @Option(names = "--journal", description = "JDBC URL of the journal, if orders move from an old engine.")
+    @Option(names = "--journal", description = "JDBC URL of the migration journal.")
     private @Nullable String journal;
 
     @Option(names = "--old", description = "URL of the old engine.")
@@ -54,10 +54,10 @@ public final class GatewayService implements Callable<Integer> {
     @Option(names = "--planned-orders", defaultValue = "1", description = "How many orders the run will place.")
     private int plannedOrders = 1;
 
-    @Option(names = "--plant", defaultValue = "NONE", description = "An intentional bug to build in.")
+    @Option(names = "--plant", defaultValue = "NONE", description = "Injects a deliberate bug.")
     private PlantedBug plant = PlantedBug.NONE;
 
-    @Option(names = "--parent", description = "Process id; the gateway ends when that process has ended.")
+    @Option(names = "--parent", description = "Parent process ID. The gateway exits when that process exits.")
     private @Nullable Long parentPid;
 
     public static void main(String[] args) {

@@ -100,6 +100,6 @@ final class PatientCoordinator {
         if (answer instanceof Reply.State) {
             counts.hit(FaultKind.LOST_COORDINATOR_REPLY);
         }
-        return new Reply.Unknown("answer lost on purpose");
+        return new Reply.Unknown("injected fault: response lost");
     }
 }

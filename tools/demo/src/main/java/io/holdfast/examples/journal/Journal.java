@@ -48,11 +48,11 @@ public final class Journal {
         switch (line.event()) {
             case PLACED -> {
                 if (before != null) {
-                    throw new IOException("the journal has request " + line.requestId() + " twice");
+                    throw new IOException("the journal contains request " + line.requestId() + " twice");
                 }
                 OrderTicket asked = line.asked();
                 if (asked == null) {
-                    throw new IOException("the journal does not say what request " + line.requestId() + " ordered");
+                    throw new IOException("the journal has no order details for request " + line.requestId());
                 }
                 byRequest.put(line.requestId(), new Entry(asked, Told.UNKNOWN, Told.UNKNOWN, ""));
             }

@@ -54,7 +54,7 @@ final class HotGoods {
             case "acted" -> List.of(ACTED);
             case "compensated" -> List.of(ACTED, COMPENSATED);
             case "never_tried", "never_acted" -> List.of();
-            default -> throw new IllegalStateException("Redis has the mark " + mark + ", which no fence writes");
+            default -> throw new IllegalStateException("Redis contains an invalid fence record: " + mark);
         };
     }
 

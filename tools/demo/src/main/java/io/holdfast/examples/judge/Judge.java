@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Checks a finished run by SQL: each promise is one query over copies of all evidence. */
-@Command(name = "judge", description = "Checks a finished run of the demo; exit code 1 if a promise was broken.")
+@Command(name = "judge", description = "Verifies a finished demo run. Exits with code 1 if a guarantee was violated.")
 public final class Judge implements Callable<Integer> {
     private static final String LOST = """
             SELECT count(*) FROM journal j WHERE j.last_told = 'CONFIRMED'
@@ -144,7 +144,7 @@ public final class Judge implements Callable<Integer> {
     @Option(names = "--coupon-url", required = true, description = "JDBC URL of the coupon database.")
     private String couponUrl = "";
 
-    @Option(names = "--redis-port", description = "Port of the Redis on this machine with the hot goods, if there is one.")
+    @Option(names = "--redis-port", description = "Port of the local Redis server that stores the hot items, if any.")
     private @Nullable Integer redisPort;
 
     @Option(names = "--journal", required = true, description = "The clients' journal.")

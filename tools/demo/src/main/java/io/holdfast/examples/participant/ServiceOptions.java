@@ -33,13 +33,13 @@ public final class ServiceOptions {
     @Option(names = "--planned-orders", defaultValue = "1", description = "How many orders the run will place.")
     private int plannedOrders = 1;
 
-    @Option(names = "--plant", defaultValue = "NONE", description = "An intentional bug to build in.")
+    @Option(names = "--plant", defaultValue = "NONE", description = "Injects a deliberate bug.")
     private PlantedBug plant = PlantedBug.NONE;
 
-    @Option(names = "--parent", description = "Process id; the service ends when that process has ended.")
+    @Option(names = "--parent", description = "Parent process ID. The service exits when that process exits.")
     private @Nullable Long parentPid;
 
-    @Option(names = "--clear-up", description = "Directory of the run, deleted when the parent ends unexpectedly.")
+    @Option(names = "--clear-up", description = "Working directory to delete if the parent exits unexpectedly.")
     private @Nullable Path clearUp;
 
     /** The intentional bug; most services ignore it. */

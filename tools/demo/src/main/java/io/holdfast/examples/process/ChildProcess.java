@@ -71,7 +71,7 @@ public final class ChildProcess {
     /** Throws with the end of its output if the process has ended. */
     public void requireAlive() throws IOException {
         if (!process.isAlive()) {
-            throw new IOException(name + " ended by itself with exit code " + process.exitValue() + logTail());
+            throw new IOException(name + " exited unexpectedly with exit code " + process.exitValue() + logTail());
         }
     }
 

@@ -71,9 +71,7 @@ public final class EmbeddedDatabase implements AutoCloseable {
                     .setOutputRedirector(ProcessBuilder.Redirect.appendTo(directory.resolve("postgres.log").toFile()))
                     .start());
         } catch (IOException | IllegalStateException e) {
-            throw new MissingMeansException("PostgreSQL does not start here: " + e.getMessage()
-                    + ". As root it needs 'unshare -U' (package util-linux) to be permitted; otherwise run the demo as an"
-                    + " ordinary user.", e);
+            throw new MissingMeansException("cannot start PostgreSQL: " + e.getMessage() + ". Running as root requires permission to use 'unshare -U' (package util-linux); otherwise run" + " the demo as an ordinary user.", e);
         }
     }
 

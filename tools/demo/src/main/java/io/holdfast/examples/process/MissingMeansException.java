@@ -10,7 +10,6 @@ public final class MissingMeansException extends Exception {
 
     /** @param missing a program that {@code --components real} needs */
     public MissingMeansException(MissingProgramException missing) {
-        this("--components real needs " + missing.what() + ", which is not on this machine; scripts/components.sh gets"
-                + " it, and --components embedded does without.", missing);
+        this("--components real needs " + missing.what() + ", which is not installed. Run scripts/components.sh, or use --components embedded.", missing);
     }
 }

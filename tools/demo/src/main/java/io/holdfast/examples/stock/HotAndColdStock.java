@@ -37,6 +37,6 @@ final class HotAndColdStock implements FencedStore {
         if (delivery.operation() == Operation.TRY || delivery.operation() == Operation.ACTION) {
             throw new RejectedException("insufficient_stock");
         }
-        throw new IllegalStateException("gid=" + delivery.gid() + " holds less than " + delivery.ticket().qty());
+        throw new IllegalStateException("gid=" + delivery.gid() + " reserved less than " + delivery.ticket().qty());
     }
 }

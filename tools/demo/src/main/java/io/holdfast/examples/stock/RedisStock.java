@@ -75,7 +75,7 @@ public final class RedisStock implements AutoCloseable {
             return new RedisStock(client, readScript());
         } catch (RedisException e) {
             client.shutdown();
-            throw new IOException("Redis does not answer at port " + port + ": " + e.getMessage(), e);
+            throw new IOException("Redis is not responding on port " + port + ": " + e.getMessage(), e);
         }
     }
 

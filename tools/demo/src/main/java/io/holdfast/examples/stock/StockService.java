@@ -24,8 +24,7 @@ public final class StockService implements Callable<Integer> {
     @Mixin
     private ServiceOptions options = new ServiceOptions();
 
-    @Option(names = "--redis-port", description = "Port of a Redis on this machine with the stock of the hot goods; without it they are in the"
-            + " database too.")
+    @Option(names = "--redis-port", description = "Port of a local Redis server for the stock of hot items. By default, all stock is in the database.")
     private @Nullable Integer redisPort;
 
     public static void main(String[] args) {

@@ -12,7 +12,7 @@ class MoveResultTest {
         List<String> faults = List.of("old-7-1-x: stopped half way: branch 02 was never compensated");
 
         assertThat(new MoveResult("drain", 6, 1, 0, 0, 10, 10, faults).failures()).singleElement().asString()
-                .startsWith("the old engine broke its promise").endsWith("branch 02 was never compensated");
+                .startsWith("the old engine violated its guarantees").endsWith("branch 02 was never compensated");
         assertThat(new MoveResult("drain", 6, 1, 0, 0, 10, 10, List.of()).failures()).isEmpty();
     }
 }

@@ -50,7 +50,7 @@ class RunResultTest {
 
     @Test
     void aRunWhoseJournalLacksOrdersHasFailed() {
-        assertThat(result(ORDERS - 1, ORDERS - 5).failures()).containsExactly("placed=599, asked for: 600");
+        assertThat(result(ORDERS - 1, ORDERS - 5).failures()).containsExactly("placed=599, expected: 600");
     }
 
     @Test

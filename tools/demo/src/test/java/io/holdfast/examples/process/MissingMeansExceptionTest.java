@@ -9,7 +9,7 @@ class MissingMeansExceptionTest {
     @Test
     void itNamesWhatIsMissingAndBothWaysOut() {
         assertThat(new MissingMeansException(new MissingProgramException("redis-cli")))
-                .hasMessageContaining("redis-cli, which is not on this machine")
+                .hasMessageContaining("redis-cli, which is not installed")
                 .hasMessageContaining("scripts/components.sh").hasMessageContaining("--components embedded");
     }
 }

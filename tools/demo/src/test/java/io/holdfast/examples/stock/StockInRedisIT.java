@@ -123,7 +123,7 @@ class StockInRedisIT {
     @Test
     void aPortWithoutARedisIsSaidToHaveNone() {
         assertThatThrownBy(() -> RedisStock.connect(1)).isInstanceOf(IOException.class)
-                .hasMessageContaining("Redis does not answer at port 1");
+                .hasMessageContaining("Redis is not responding on port 1");
     }
 
     @Test
