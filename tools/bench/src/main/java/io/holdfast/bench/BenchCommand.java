@@ -43,7 +43,8 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: commands, group, saga, slow-participant, dtm-saga, tcc, calls, random-ids, restart, heap, timer.")
     private List<String> only = List.of();
 
-    @Option(names = "--seconds", defaultValue = "15", paramLabel = "N", description = "Measurement time in seconds for each side of a throughput benchmark, baseline and Holdfast" + " (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "15", paramLabel = "N", description = "Measurement time in seconds for each side of a throughput benchmark, baseline and Holdfast"
+            + " (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
     @Option(names = "--transactions", defaultValue = "1000000", paramLabel = "N", description = "Number of open transactions in the restart, heap and timer benchmarks (default: ${DEFAULT-VALUE}).")
@@ -52,10 +53,12 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(names = "--archived", defaultValue = "1000000", paramLabel = "N", description = "Number of archived transactions in the random-ids benchmark (default: ${DEFAULT-VALUE}).")
     private int archived;
 
-    @Option(names = "--peer", paramLabel = "URL", description = "Additional server to measure in the saga benchmark, for example http://127.0.0.1:36789. It must" + " implement dtm's HTTP API and be able to call participants on this machine.")
+    @Option(names = "--peer", paramLabel = "URL", description = "Additional server to measure in the saga benchmark, for example http://127.0.0.1:36789. It must"
+            + " implement dtm's HTTP API and be able to call participants on this machine.")
     private @Nullable URI peer;
 
-    @Option(names = "--compare", paramLabel = "FILE", description = "Fails if a ratio is more than 20 percent worse than in this file, which contains a table" + " written by --markdown.")
+    @Option(names = "--compare", paramLabel = "FILE", description = "Fails if a ratio is more than 20 percent worse than in this file, which contains a table"
+            + " written by --markdown.")
     private @Nullable Path earlier;
 
     @Option(names = "--dir", defaultValue = ".", paramLabel = "DIR", description = "Directory on the disk to measure (default: the working directory).")
@@ -146,7 +149,8 @@ public final class BenchCommand implements Callable<Integer> {
                 Machine.load(), machine.java(), machine.maxHeapBytes() >> 20);
         if (machine.isInMemory()) {
             out.println(
-                    "WARNING: this directory is in memory, so syncs are free and nothing is durable. The results do" + " not represent durable transactions. Use --dir to select a directory on a disk.");
+                    "WARNING: this directory is in memory, so syncs are free and nothing is durable. The results do"
+                            + " not represent durable transactions. Use --dir to select a directory on a disk.");
         }
         out.flush();
     }

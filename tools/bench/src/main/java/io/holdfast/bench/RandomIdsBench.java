@@ -54,7 +54,8 @@ final class RandomIdsBench implements Benchmark {
                     plan -> turn(emptyServer, toEmpty, plan), plan -> turn(fullServer, toFull, plan), run.progress());
             String what = "two-branch TCCs with random ids on one native stream, callers: " + CALLERS;
             return List.of(BenchResult.ofTurns(name(), what + ", starting with an empty archive",
-                    String.format(Locale.ROOT, "the same, starting with %,d archived transactions", run.archived()), turns,
+                    String.format(Locale.ROOT, "the same, starting with %,d archived transactions", run.archived()),
+                    turns,
                     Goal.ratioAtLeast(GOAL, turns.ratio()), conditions.ended()).with("archived", run.archived())
                     .with("commands_on_the_stream", toFull.commands()));
         } finally {

@@ -75,7 +75,8 @@ final class SlowParticipantBench implements Benchmark {
                     beside.add(besideSlow(plan, sagas, slow));
                     places.getFirst().delay(0);
                     run.progress()
-                            .say(String.format(Locale.ROOT, "round %d of %d: p99 %.1f ms, with a slow participant %.1f ms",
+                            .say(String.format(Locale.ROOT,
+                                    "round %d of %d: p99 %.1f ms, with a slow participant %.1f ms",
                                     turn + 1, TURNS, quick.get(turn), beside.get(turn)));
                 }
             }

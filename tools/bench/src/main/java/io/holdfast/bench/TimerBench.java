@@ -83,7 +83,8 @@ final class TimerBench implements Benchmark {
         BenchResult result = BenchResult.ofFigures("timer-cpu",
                 new Figure(told.cancelPercent(), "%",
                         "of one core, used by engine threads while callers cancel at the same rate"),
-                new Figure(busy, "%", load + ": fraction of one core used by engine threads while the deadlines expire"),
+                new Figure(busy, "%",
+                        load + ": fraction of one core used by engine threads while the deadlines expire"),
                 Goal.under("above the baseline", MOST_PERCENT, "%", busy - told.cancelPercent()), conditions)
                 .with("percent_with_all_open_and_none_due", told.idlePercent());
         for (Map.Entry<String, Double> thread : told.busyPercent().entrySet()) {

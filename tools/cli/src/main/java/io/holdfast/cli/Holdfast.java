@@ -108,9 +108,8 @@ public final class Holdfast implements Runnable {
     }
 
     /** Keys, labels and payloads are user data: {@code @name} is not an argument file, and quotes are ordinary characters. */
-    @SuppressWarnings("deprecation") // picocli has no other way to ignore quotes when it splits NAME=VALUE
     private static CommandLine withLiteralValues(CommandLine commandLine) {
-        return commandLine.setExpandAtFiles(false).setTrimQuotes(false).setSplitQuotedStrings(true);
+        return commandLine.setExpandAtFiles(false).setTrimQuotes(false);
     }
 
     /** Checks the command first: picocli would show help even for an unknown command. */

@@ -22,7 +22,8 @@ final class ToolCommands {
         try {
             return new CommandLine(Class.forName(className));
         } catch (ClassNotFoundException e) {
-            return new CommandLine(new NotInstalled()).setCommandName(name).setUnmatchedOptionsArePositionalParams(true);
+            return new CommandLine(new NotInstalled()).setCommandName(name)
+                    .setUnmatchedOptionsArePositionalParams(true);
         }
     }
 

@@ -18,7 +18,8 @@ class CliPageTest {
     void pageMatchesTheCommandModel() throws IOException {
         String page = Files.readString(PAGE);
         assertThat(page).contains(MARKER);
-        String expected = page.substring(0, page.indexOf(MARKER)) + MARKER + CliReference.of(Holdfast.commandLine().getCommandSpec());
+        String expected = page.substring(0, page.indexOf(MARKER)) + MARKER
+                + CliReference.of(Holdfast.commandLine().getCommandSpec());
         if (Boolean.getBoolean("holdfast.updateDocs")) {
             Files.writeString(PAGE, expected);
         }

@@ -43,7 +43,8 @@ final class CliReference {
         if (command.aliases().length > 0) {
             paragraph("Alias: `" + String.join("`, `", command.aliases()) + "`.");
         }
-        Stream<OptionSpec> options = command.options().stream().filter(option -> !option.usageHelp() && !option.versionHelp())
+        Stream<OptionSpec> options = command.options().stream()
+                .filter(option -> !option.usageHelp() && !option.versionHelp())
                 .sorted(Comparator.comparing(OptionSpec::longestName));
         table("Argument", Stream.<ArgSpec>concat(command.positionalParameters().stream(), options)
                 .filter(argument -> !argument.hidden() && !isGlobal(argument)).map(CliReference::argumentRow));
@@ -64,17 +65,20 @@ final class CliReference {
     }
 
     private void exitCodes(CommandSpec command) {
-        table("Exit code", command.usageMessage().exitCodeList().entrySet().stream().map(code -> row(code.getKey(), code.getValue())));
+        table("Exit code", command.usageMessage().exitCodeList().entrySet().stream()
+                .map(code -> row(code.getKey(), code.getValue())));
     }
 
     private static List<String> paragraphs(CommandSpec command) {
         var usage = command.usageMessage();
-        return Stream.of(usage.header(), usage.description(), usage.footer()).flatMap(Stream::of).map(CliReference::markdown)
+        return Stream.of(usage.header(), usage.description(), usage.footer()).flatMap(Stream::of)
+                .map(CliReference::markdown)
                 .filter(text -> !text.isEmpty()).toList();
     }
 
     private static String markdown(String help) {
-        return OPTION_NAME.matcher(help.replace("%n", " ").replace("%%", "%").replace("<", "&lt;").strip()).replaceAll("`$0`");
+        return OPTION_NAME.matcher(help.replace("%n", " ").replace("%%", "%").replace("<", "&lt;").strip())
+                .replaceAll("`$0`");
     }
 
     private void paragraph(String text) {

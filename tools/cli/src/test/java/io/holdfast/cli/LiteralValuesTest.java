@@ -1,6 +1,7 @@
 package io.holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,14 +22,21 @@ class LiteralValuesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"@@ann", "\"ann\"", "'ann'", "5\" disk", "${user.home}", "${env:PATH}", "$${x}", "a\\\"b", "%n", " a, b ", "a=b"})
+    @ValueSource(strings = {"@@ann", "\"ann\"", "'ann'", "5\" disk", "${user.home}", "${env:PATH}", "$${x}", "a\\\"b",
+            "%n", " a, b ", "a=b"})
     void specialCharactersArePreserved(String value) {
         assertLiteral(value);
     }
 
     @Test
-    void quotesDoNotHideTheSeparatorOfALabel() {
-        assertThat(option("--label", "a\"=b\"", "tx", "list")).isEqualTo(Map.of("a\"", "b\""));
+    void labelsAccumulateAndSplitAtTheFirstEqualsSign() {
+        assertThat(option("--label", "a\"=b\"", "tx", "list", "--label=c=")).isEqualTo(Map.of("a\"", "b\"", "c", ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"name", "=value", "--limit=1"})
+    void malformedLabelIsAUsageError(String label) {
+        assertThatThrownBy(() -> parse("tx", "list", "--label", label)).hasMessageContaining("expected NAME=VALUE");
     }
 
     private static void assertLiteral(String value) {
@@ -40,7 +48,8 @@ class LiteralValuesTest {
     }
 
     private static Object option(String name, String value, String... command) {
-        return parse(Stream.concat(Stream.of(command), Stream.of(name, value)).toArray(String[]::new)).matchedOption(name).getValue();
+        return parse(Stream.concat(Stream.of(command), Stream.of(name, value)).toArray(String[]::new))
+                .matchedOption(name).getValue();
     }
 
     private static ParseResult parse(String... arguments) {

@@ -79,7 +79,9 @@ public final class PostgresServer {
             SiteProcess.start(site, name, command).awaitSuccess();
         } catch (IOException e) {
             throw isRoot()
-                    ? new IOException(e.getMessage() + "\nPostgreSQL does not run as root. Permit 'unshare -U', or run this command as an ordinary user.", e)
+                    ? new IOException(e.getMessage()
+                            + "\nPostgreSQL does not run as root. Permit 'unshare -U', or run this command as an ordinary user.",
+                            e)
                     : e;
         }
     }

@@ -23,8 +23,11 @@ import picocli.CommandLine.Spec;
 
 /** {@code holdfast sim}: whole clusters on one thread, faults drawn from a seed. */
 @Command(name = "sim", mixinStandardHelpOptions = true, sortOptions = false, description = {
-        "Runs a deterministic simulation with network faults, disk faults and crashes, and checks the" + " guarantees at every step.",
-        "A seed determines the topology, workload and faults. With --seed, runs that seed and prints its" + " trace. Otherwise, searches for a seed that violates a guarantee, minimizes the failing run and" + " prints the command to reproduce it."})
+        "Runs a deterministic simulation with network faults, disk faults and crashes, and checks the"
+                + " guarantees at every step.",
+        "A seed determines the topology, workload and faults. With --seed, runs that seed and prints its"
+                + " trace. Otherwise, searches for a seed that violates a guarantee, minimizes the failing run and"
+                + " prints the command to reproduce it."})
 public final class SimCommand implements Callable<Integer> {
 
     private static final int EXIT_BROKEN = 1;
@@ -69,7 +72,8 @@ public final class SimCommand implements Callable<Integer> {
     @Option(names = "--nodes", defaultValue = "drawn", paramLabel = "drawn|alone|group", description = "Simulates a single node or a cluster, or lets the seed choose (default: ${DEFAULT-VALUE}).")
     private Topology nodes = Topology.DRAWN;
 
-    @Option(names = "--workers", defaultValue = "drawn", paramLabel = "drawn|none|some", description = "Simulates direct calls or workers, or lets the seed choose. Workers crash, stall and are" + " partitioned like nodes (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--workers", defaultValue = "drawn", paramLabel = "drawn|none|some", description = "Simulates direct calls or workers, or lets the seed choose. Workers crash, stall and are"
+            + " partitioned like nodes (default: ${DEFAULT-VALUE}).")
     private Workers workers = Workers.DRAWN;
 
     @Option(names = "--without", defaultValue = "", paramLabel = "FAULTS", description = "Faults to disable. For example, LOSS,CRASH#0 disables all message loss and the first crash.")
@@ -229,7 +233,8 @@ public final class SimCommand implements Callable<Integer> {
         SimOptions small = shrunk.options();
         out.println("after " + shrunk.runs() + " runs: " + shrunk.violation().getMessage());
         out.printf(Locale.ROOT,
-                "reproduce with%n  ./holdfast sim --seed %d --nodes %s --workers %s --transactions %d" + " --first-transaction %d --spread %d%s%n",
+                "reproduce with%n  ./holdfast sim --seed %d --nodes %s --workers %s --transactions %d"
+                        + " --first-transaction %d --spread %d%s%n",
                 found.seed(), small.topology().name().toLowerCase(Locale.ROOT),
                 small.workers().name().toLowerCase(Locale.ROOT), small.transactions(),
                 small.firstTransaction(), small.spreadMillis(),

@@ -34,13 +34,13 @@ class SimCommandTest {
     void workersMakeTheCallsIfSomeAreWanted() {
         assertThat(run("--seed", "3", "--transactions", "10", "--workers", "some")).isZero();
         assertThat(out.toString()).containsPattern("worker \\d calls")
-                .containsPattern("workers +[1-9]\\d*, given [1-9]");
+                .containsPattern("workers +[1-9]\\d*, assigned [1-9]");
     }
 
     @Test
     void nodesMakeTheCallsThemselvesIfNoWorkersAreWanted() {
         assertThat(run("--seed", "3", "--transactions", "10", "--workers", "none")).isZero();
-        assertThat(out.toString()).containsPattern("node \\d calls").containsPattern("workers +0, given 0 ")
+        assertThat(out.toString()).containsPattern("node \\d calls").containsPattern("workers +0, assigned 0 ")
                 .doesNotContain("worker 0");
     }
 

@@ -80,6 +80,7 @@ public final class OwnerOnly {
         }
         return mode.stream().noneMatch(OTHERS::contains)
                 ? Optional.empty()
-                : Optional.of("other users of this machine can read the directory " + directory + " (" + PosixFilePermissions.toString(mode) + "); restrict access with chmod -R go= " + directory);
+                : Optional.of("other users of this machine can read the directory " + directory + " ("
+                        + PosixFilePermissions.toString(mode) + "); restrict access with chmod -R go= " + directory);
     }
 }

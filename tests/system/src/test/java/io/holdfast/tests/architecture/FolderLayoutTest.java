@@ -22,10 +22,12 @@ import org.junit.jupiter.api.Test;
 class FolderLayoutTest {
 
     /** Main code may depend on its own folder and on earlier ones. */
-    private static final List<String> LAYERS = List.of("api", "coordinator", "sdk", "migration", "tools", "examples", "tests");
+    private static final List<String> LAYERS = List.of("api", "coordinator", "sdk", "migration", "tools", "examples",
+            "tests");
     private static final int MAX_VISIBLE_FOLDERS = 11;
 
-    private static final Pattern DECLARATION = Pattern.compile("(?m)^(?:package |option java_package = \")io\\.holdfast\\.(\\w+)");
+    private static final Pattern DECLARATION = Pattern
+            .compile("(?m)^(?:package |option java_package = \")io\\.holdfast\\.(\\w+)");
     /** Matches comments and literals too, without the group, so that names inside them do not count. */
     private static final Pattern REFERENCE = Pattern.compile(
             "(?s)/\\*.*?\\*/|//[^\n]*|\"\"\".*?\"\"\"|'\\\\?.'|\"(?:[^\"\\\\]++|\\\\.)*+\"|\\bio\\.holdfast\\.(\\w+)");
@@ -36,7 +38,8 @@ class FolderLayoutTest {
     @Test
     void rootHasAtMostElevenVisibleFolders() throws Exception {
         assertThat(Repository.trackedFiles().stream().filter(file -> file.contains("/") && !file.startsWith("."))
-                .map(FolderLayoutTest::folderOf).distinct()).containsAll(LAYERS).hasSizeLessThanOrEqualTo(MAX_VISIBLE_FOLDERS);
+                .map(FolderLayoutTest::folderOf).distinct()).containsAll(LAYERS)
+                .hasSizeLessThanOrEqualTo(MAX_VISIBLE_FOLDERS);
     }
 
     @Test
@@ -50,7 +53,8 @@ class FolderLayoutTest {
         Map<String, Set<String>> modules = new TreeMap<>();
         for (String file : Repository.files()) {
             if (file.endsWith("/pom.xml")) {
-                modules.computeIfAbsent(folderOf(file), folder -> new TreeSet<>()).add(Path.of(file).getName(1).toString());
+                modules.computeIfAbsent(folderOf(file), folder -> new TreeSet<>())
+                        .add(Path.of(file).getName(1).toString());
             }
         }
         assertThat(drawn(BOX, ",(?: |<br>)")).isEqualTo(modules);

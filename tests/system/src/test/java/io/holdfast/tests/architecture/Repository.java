@@ -36,7 +36,8 @@ final class Repository {
         Process git = new ProcessBuilder(command).directory(ROOT.toFile()).redirectErrorStream(true).start();
         String out = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(git.waitFor()).as("git ls-files: %s", out).isZero();
-        List<String> names = Stream.of(out.split("\0")).filter(name -> Files.isRegularFile(ROOT.resolve(name))).toList();
+        List<String> names = Stream.of(out.split("\0")).filter(name -> Files.isRegularFile(ROOT.resolve(name)))
+                .toList();
         assertThat(names).contains("pom.xml");
         return names;
     }

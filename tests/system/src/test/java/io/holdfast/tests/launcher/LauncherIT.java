@@ -97,7 +97,7 @@ class LauncherIT {
         Files.writeString(tree.resolve("tools/cli/src/main/dist/bin/make-startup-cache"), "exit 1\n");
         Result first = run("--version");
         assertThat(first.exitCode()).isZero();
-        assertThat(first.text()).contains("no start-up cache could be made", "[--version]");
+        assertThat(first.text()).contains("no start-up cache was created", "[--version]");
     }
 
     @Test

@@ -151,7 +151,8 @@ class OnCallIT {
             for (String action : List.of("retry", "settle")) {
                 Cli.Outcome dry = tx(action, "--target", target, "--reason", "r", "--dry-run");
                 assertThat(dry.exitCode()).as("%s", dry).isZero();
-                assertThat(dry.out()).contains("2 unfinished transactions match", "order-4713", "No changes were made.");
+                assertThat(dry.out()).contains("2 unfinished transactions match", "order-4713",
+                        "No changes were made.");
                 assertThat(tx(action, "--target", target, "--reason", "r").exitCode()).isEqualTo(USAGE);
                 assertUntouched("order-4713");
             }
@@ -186,7 +187,8 @@ class OnCallIT {
             assertThat(refused.exitCode()).as("%s", refused).isEqualTo(USAGE);
             assertUntouched(GID);
         }
-        assertThat(run("settle")).contains("Its decision, confirm, does not change", "release these reservations", "money",
+        assertThat(run("settle")).contains("Its decision, confirm, does not change", "release these reservations",
+                "money",
                 "No changes were made.", "settled by hand");
         JsonNode settled = api.transaction(GID);
         assertThat(settled.path("state").asText()).isEqualTo("SETTLED_BY_HAND");

@@ -105,6 +105,7 @@ final class GroupTurns {
             }
             LockSupport.parkNanos(LOOK_NANOS);
         }
-        throw new IllegalStateException("the three peers elected no leader within " + TimeUnit.NANOSECONDS.toSeconds(LEADER_LIMIT_NANOS) + " s");
+        throw new IllegalStateException("the three peers elected no leader within "
+                + TimeUnit.NANOSECONDS.toSeconds(LEADER_LIMIT_NANOS) + " s");
     }
 }

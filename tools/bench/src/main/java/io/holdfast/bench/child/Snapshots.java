@@ -31,7 +31,8 @@ final class Snapshots {
         long giveUpAt = System.nanoTime() + LIMIT.toNanos();
         for (long i = 0; node.figures().storage().snapshots() < wanted; i++) {
             if (System.nanoTime() > giveUpAt) {
-                throw new IllegalStateException("no snapshot was taken within " + LIMIT + ", after writing " + i + " commands of " + FILLER_CHARS + " characters");
+                throw new IllegalStateException("no snapshot was taken within " + LIMIT + ", after writing " + i
+                        + " commands of " + FILLER_CHARS + " characters");
             }
             if (i > most) {
                 // Enough entries for the snapshots were written, but a snapshot of a million transactions takes seconds.

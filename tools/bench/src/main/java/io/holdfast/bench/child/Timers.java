@@ -87,7 +87,9 @@ public final class Timers {
                 timeoutMillis[i] - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos)))));
         long firstDueNanos = beginNanos + TimeUnit.MILLISECONDS.toNanos(leadMillis);
         if (System.nanoTime() + IDLE_NANOS > firstDueNanos) {
-            throw new IllegalStateException(String.format(Locale.ROOT, "this machine took longer than %d s to begin %,d transactions; reduce --transactions", leadMillis / 1_000, transactions));
+            throw new IllegalStateException(String.format(Locale.ROOT,
+                    "this machine took longer than %d s to begin %,d transactions; reduce --transactions",
+                    leadMillis / 1_000, transactions));
         }
         parent.say(String.format(Locale.ROOT, "%,d transactions open, the first deadline in %.1f s", transactions,
                 (firstDueNanos - System.nanoTime()) / 1e9));
@@ -138,7 +140,8 @@ public final class Timers {
     private void awaitAll(long giveUpAtNanos) {
         while (ended < transactions) {
             if (System.nanoTime() - giveUpAtNanos > 0) {
-                throw new IllegalStateException(transactions - ended + " transactions are still unfinished " + TimeUnit.NANOSECONDS.toSeconds(LATE_NANOS) + " s after the last deadline");
+                throw new IllegalStateException(transactions - ended + " transactions are still unfinished "
+                        + TimeUnit.NANOSECONDS.toSeconds(LATE_NANOS) + " s after the last deadline");
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }

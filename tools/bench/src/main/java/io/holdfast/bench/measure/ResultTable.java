@@ -41,7 +41,9 @@ public final class ResultTable {
         }
         out.println();
         out.println(
-                "The baseline is measured on this machine in the same run; the ratio is holdfast divided by" + " baseline. Percentiles are the latency of one Holdfast call; cpu_us is the CPU time of all" + " processes per operation.");
+                "The baseline is measured on this machine in the same run; the ratio is holdfast divided by"
+                        + " baseline. Percentiles are the latency of one Holdfast call; cpu_us is the CPU time of all"
+                        + " processes per operation.");
         out.flush();
     }
 
@@ -63,7 +65,8 @@ public final class ResultTable {
                     String.format(Locale.ROOT, "Measured on %s: %d CPUs, %,d MiB, %s, Java %s.%n%n", LocalDate.now(),
                             machine.processors(), machine.memoryBytes() >> 20, machine.fileSystem(), machine.java()));
         }
-        text.append("| Benchmark | Baseline | Holdfast | Ratio | p50 (us) | p99 (us) | CPU (us) | Sync p50/p99 (us) | Load |\n");
+        text.append(
+                "| Benchmark | Baseline | Holdfast | Ratio | p50 (us) | p99 (us) | CPU (us) | Sync p50/p99 (us) | Load |\n");
         text.append("|---|---|---|---|---|---|---|---|---|\n");
         for (BenchResult result : results) {
             Conditions under = result.conditions();

@@ -20,7 +20,8 @@ import picocli.CommandLine.Spec;
 /** {@code holdfast bench soak}: tests whether resource use grows over time. Exit code 1 if it does. */
 @Command(name = "soak", mixinStandardHelpOptions = true, sortOptions = false, description = {
         "Runs a server under sustained load and checks that its disk usage stays bounded.",
-        "Finished transactions are retained for one minute. The run fails if a request fails, if any of" + " 100 unfinished transactions is lost, or if the restart after a final SIGKILL takes 5 s or more."})
+        "Finished transactions are retained for one minute. The run fails if a request fails, if any of"
+                + " 100 unfinished transactions is lost, or if the restart after a final SIGKILL takes 5 s or more."})
 public final class SoakCommand implements Callable<Integer> {
 
     private static final int EXIT_FAILED = 1;

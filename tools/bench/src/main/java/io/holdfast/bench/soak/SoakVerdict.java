@@ -67,7 +67,8 @@ final class SoakVerdict {
         double before = Median.of(early, bytes);
         double after = Median.of(late, bytes);
         say(before > 0 && after <= MOST_GROWTH * before, String.format(Locale.ROOT,
-                "disk usage of the %s: median %,.1f MiB in the third sixth of the run, %,.1f MiB in the last" + " (%+.1f %%, allowed: %+.0f %%)",
+                "disk usage of the %s: median %,.1f MiB in the third sixth of the run, %,.1f MiB in the last"
+                        + " (%+.1f %%, allowed: %+.0f %%)",
                 what, before / (1 << 20), after / (1 << 20), 100 * (after / before - 1), 100 * (MOST_GROWTH - 1)));
     }
 

@@ -44,7 +44,8 @@ final class MessageReader {
                 ? 0
                 : Integer.parseInt(lower.substring(at + LENGTH_HEADER.length(), lower.indexOf('\r', at + 1)).strip());
         if (length > MAX_BODY_BYTES) {
-            throw new IOException("a message of " + length + " bytes exceeds the limit of " + MAX_BODY_BYTES + " bytes");
+            throw new IOException(
+                    "a message of " + length + " bytes exceeds the limit of " + MAX_BODY_BYTES + " bytes");
         }
         while (filled < bodyAt + length) {
             if (!readMore(bodyAt + length)) {

@@ -53,7 +53,8 @@ public final class CheckParticipantCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "--url", paramLabel = "URL", required = true, description = "Participant URL (http, https, grpc or grpcs). {op} is replaced with try, confirm, cancel," + " action or compensate.")
+    @Option(names = "--url", paramLabel = "URL", required = true, description = "Participant URL (http, https, grpc or grpcs). {op} is replaced with try, confirm, cancel,"
+            + " action or compensate.")
     private String url = "";
 
     @Option(names = "--payload", paramLabel = "TEXT", description = "Request body of every call, sent unchanged.")
@@ -71,7 +72,8 @@ public final class CheckParticipantCommand implements Callable<Integer> {
     @Option(names = "--mode", paramLabel = "MODE", defaultValue = "tcc", description = "tcc (try, confirm, cancel) or saga (action, compensate); default: ${DEFAULT-VALUE}.")
     private Mode mode = Mode.TCC;
 
-    @Option(names = "--rejected", paramLabel = "TEXT", description = "Payload that the participant must reject. Use it if a hundred calls with --payload do not" + " exhaust the resource.")
+    @Option(names = "--rejected", paramLabel = "TEXT", description = "Payload that the participant must reject. Use it if a hundred calls with --payload do not"
+            + " exhaust the resource.")
     private @Nullable String rejected;
 
     @Option(names = "--restart", paramLabel = "COMMAND", description = "Shell command that kills the participant and restarts it in the background.")

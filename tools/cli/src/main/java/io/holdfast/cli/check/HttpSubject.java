@@ -161,7 +161,8 @@ final class HttpSubject implements Subject {
                     }
                 }
             } else if (isLate) {
-                throw new NotCheckableException("--restart: the participant did not respond within " + TimeUnit.NANOSECONDS.toSeconds(START_LIMIT_NANOS) + " s: " + reply.detail());
+                throw new NotCheckableException("--restart: the participant did not respond within "
+                        + TimeUnit.NANOSECONDS.toSeconds(START_LIMIT_NANOS) + " s: " + reply.detail());
             }
             TimeUnit.MILLISECONDS.sleep(START_PAUSE_MILLIS);
         }

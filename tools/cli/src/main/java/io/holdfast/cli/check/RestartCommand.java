@@ -22,10 +22,12 @@ record RestartCommand(String text) {
         }
         if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly();
-            throw new NotCheckableException("--restart: the command did not exit within " + LIMIT_SECONDS + " s. It must start the participant in the background");
+            throw new NotCheckableException("--restart: the command did not exit within " + LIMIT_SECONDS
+                    + " s. It must start the participant in the background");
         }
         if (process.exitValue() != 0) {
-            throw new NotCheckableException("--restart: the command exited with code " + process.exitValue() + ". Run it manually to see its output");
+            throw new NotCheckableException("--restart: the command exited with code " + process.exitValue()
+                    + ". Run it manually to see its output");
         }
     }
 }

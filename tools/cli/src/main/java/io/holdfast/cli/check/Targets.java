@@ -38,7 +38,9 @@ final class Targets {
         try {
             for (InetAddress address : InetAddress.getAllByName(host)) {
                 if (!allowed.allowsHost(host) && !allowed.allowsAddress(address)) {
-                    throw new IllegalArgumentException(option + ": " + host + " is not an allowed host. The check modifies data; if this is a test instance, add --allow " + host);
+                    throw new IllegalArgumentException(option + ": " + host
+                            + " is not an allowed host. The check modifies data; if this is a test instance, add --allow "
+                            + host);
                 }
             }
         } catch (UnknownHostException e) {

@@ -52,14 +52,16 @@ abstract class AccessOptions {
         try {
             return Trust.beside(authority);
         } catch (IOException e) {
-            throw usage("--ca " + authority + " must be a readable PEM file with certificates (" + e.getMessage() + ")");
+            throw usage(
+                    "--ca " + authority + " must be a readable PEM file with certificates (" + e.getMessage() + ")");
         }
     }
 
     /** @throws ParameterException if the token would be sent in plain text */
     void requireSafe(ServerAddress address) throws ClientException {
         if (address.isExposed() && !insecure && token() != null) {
-            throw usage("refusing to send the token to " + address + " in plain text; use https or a loopback address, or add --insecure if the network is encrypted");
+            throw usage("refusing to send the token to " + address
+                    + " in plain text; use https or a loopback address, or add --insecure if the network is encrypted");
         }
     }
 

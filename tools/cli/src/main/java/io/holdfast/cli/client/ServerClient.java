@@ -119,14 +119,16 @@ public final class ServerClient implements AutoCloseable {
         }
         String why = String.valueOf(e.getMessage());
         if (e instanceof SSLException && why.contains("PKIX")) {
-            return "the server certificate is not signed by a trusted certificate authority; specify one with --ca FILE (" + e + ")";
+            return "the server certificate is not signed by a trusted certificate authority; specify one with --ca FILE ("
+                    + e + ")";
         }
         if (e instanceof SSLException && why.toLowerCase(Locale.ROOT).contains("unrecognized ssl message")) {
             return "the server does not use TLS; try " + withScheme("http") + " (" + e + ")";
         }
         // The answer of a TLS port to a plain-text request.
         return server.getScheme().equalsIgnoreCase("http") && why.contains("header parser")
-                ? "the server closed the connection without an HTTP response; if it uses TLS, try " + withScheme("https") + " (" + e + ")"
+                ? "the server closed the connection without an HTTP response; if it uses TLS, try "
+                        + withScheme("https") + " (" + e + ")"
                 : e.toString();
     }
 

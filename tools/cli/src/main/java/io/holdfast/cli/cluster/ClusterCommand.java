@@ -46,7 +46,8 @@ public final class ClusterCommand implements Callable<Integer> {
     @Option(names = "--nodes", defaultValue = "3", paramLabel = "N", description = "Number of nodes: 1, 3, 5, 7 or 9 (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
-    @Option(names = "--base-port", defaultValue = "36800", paramLabel = "PORT", description = "API port of the first node. The API ports of the other nodes follow, then one replication port" + " per node (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--base-port", defaultValue = "36800", paramLabel = "PORT", description = "API port of the first node. The API ports of the other nodes follow, then one replication port"
+            + " per node (default: ${DEFAULT-VALUE}).")
     private int basePort;
 
     @Option(names = "--data", defaultValue = "./cluster-data", paramLabel = "DIR", description = "Cluster directory. Each node has a subdirectory with its configuration and output (default: ${DEFAULT-VALUE}).")
@@ -125,7 +126,8 @@ public final class ClusterCommand implements Callable<Integer> {
             for (NodeProcess process : List.copyOf(alive)) {
                 if (!process.isAlive()) {
                     alive.remove(process);
-                    out.println("node " + process.files().id() + " exited with code " + process.exitCode() + "; restart it with: holdfast server --config " + process.files().config());
+                    out.println("node " + process.files().id() + " exited with code " + process.exitCode()
+                            + "; restart it with: holdfast server --config " + process.files().config());
                     out.flush();
                 }
             }

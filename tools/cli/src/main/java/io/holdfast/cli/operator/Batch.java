@@ -77,10 +77,11 @@ final class Batch {
             try {
                 answer = client.post(path, request(page.cursor()).put("dryRun", false));
             } catch (ClientException e) {
-                throw new ClientException((applied == 0 ? "" : applied + " were processed before this error: ") + e.getMessage()
-                        + (e.mayHaveBeenDone()
-                                ? ". The command may have been applied: check with tx list, or run it again"
-                                : ""),
+                throw new ClientException(
+                        (applied == 0 ? "" : applied + " were processed before this error: ") + e.getMessage()
+                                + (e.mayHaveBeenDone()
+                                        ? ". The command may have been applied: check with tx list, or run it again"
+                                        : ""),
                         e);
             }
             applied += answer.path("applied").asInt();

@@ -74,7 +74,8 @@ final class CaseText {
         }
         String whole = Words.span(Duration.ofMillis(millis)) + " for the decision";
         return transaction.has("deadlineInMillis")
-                ? "in " + Words.span(Duration.ofMillis(transaction.path("deadlineInMillis").asLong())) + ", out of " + whole
+                ? "in " + Words.span(Duration.ofMillis(transaction.path("deadlineInMillis").asLong())) + ", out of "
+                        + whole
                 : whole + "; no longer applies because the transaction is decided";
     }
 

@@ -41,7 +41,8 @@ final class Cases {
             }
             JsonNode found = listed(client, id);
             if (found.isMissingNode()) {
-                throw new ClientException("no transaction has the gid or the business key " + Words.clean(id) + ": it was never started, or its retention period has expired");
+                throw new ClientException("no transaction has the gid or the business key " + Words.clean(id)
+                        + ": it was never started, or its retention period has expired");
             }
             return client.get(path(found.path("gid").asText()));
         }
@@ -50,7 +51,8 @@ final class Cases {
     static JsonNode byKey(ServerClient client, String key) throws ClientException, InterruptedException {
         JsonNode found = listed(client, key);
         if (found.isMissingNode()) {
-            throw new ClientException("no transaction has the business key " + Words.clean(key) + ": it was never started, or its retention period has expired");
+            throw new ClientException("no transaction has the business key " + Words.clean(key)
+                    + ": it was never started, or its retention period has expired");
         }
         return client.get(path(found.path("gid").asText()));
     }

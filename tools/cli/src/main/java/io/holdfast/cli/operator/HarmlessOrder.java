@@ -48,7 +48,8 @@ abstract class HarmlessOrder extends OrderCommand {
 
         private static final int MAX_SECONDS = 40;
 
-        @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "5", description = "Seconds to wait for a single transaction to finish, 0 to " + MAX_SECONDS + " (default: ${DEFAULT-VALUE}).")
+        @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "5", description = "Seconds to wait for a single transaction to finish, 0 to "
+                + MAX_SECONDS + " (default: ${DEFAULT-VALUE}).")
         private int waitSeconds = 5;
 
         Calling(Prompt prompt) {

@@ -42,7 +42,7 @@ record Matches(int count, List<JsonNode> shown) {
         if (count == 0) {
             return lines;
         }
-        Table table = new Table("GID", "STATE", "DECISION", "STILL HELD");
+        Table table = new Table("GID", "STATE", "DECISION", "STILL RESERVED");
         for (JsonNode one : shown) {
             table.row(Words.text(one, "gid"), Words.orNothing(Words.text(one, "stateText")),
                     Words.orNothing(decision(one)), Words.orNothing(String.join(", ", held(one))));

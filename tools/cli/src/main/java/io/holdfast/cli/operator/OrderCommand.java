@@ -49,7 +49,8 @@ abstract class OrderCommand implements Callable<Integer> {
     @Option(names = "--target", paramLabel = "HOST:PORT", description = "Selects transactions with a pending call to this participant.")
     private @Nullable String target;
 
-    @Option(names = "--error-contains", paramLabel = "TEXT", description = "Selects transactions whose logged error class contains this text, for example 'no connection'." + " Response bodies are not searched.")
+    @Option(names = "--error-contains", paramLabel = "TEXT", description = "Selects transactions whose logged error class contains this text, for example 'no connection'."
+            + " Response bodies are not searched.")
     private @Nullable String errorContains;
 
     @Option(names = "--reason", paramLabel = "TEXT", description = "Reason to record in the audit trail.")
@@ -209,7 +210,8 @@ abstract class OrderCommand implements Callable<Integer> {
             after(client, found);
             return client.get(Cases.path(found));
         } catch (ClientException e) {
-            throw new ClientException(action() + " of " + Words.clean(found) + ": requested by " + Words.clean(actor) + ", but the resulting state could not be read: " + e.getMessage(), e);
+            throw new ClientException(action() + " of " + Words.clean(found) + ": requested by " + Words.clean(actor)
+                    + ", but the resulting state could not be read: " + e.getMessage(), e);
         }
     }
 

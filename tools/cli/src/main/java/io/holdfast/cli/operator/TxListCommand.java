@@ -46,13 +46,15 @@ final class TxListCommand implements Callable<Integer> {
     @Option(names = "--business-key", paramLabel = "KEY", description = "Finds the transaction with this business key, such as an order number, even if it is finished.")
     private @Nullable String businessKey;
 
-    @Option(names = "--label", paramLabel = "NAME=VALUE", description = "Filters by label. Repeat the option to require several labels.")
+    @Option(names = "--label", paramLabel = "NAME=VALUE", parameterConsumer = LabelConsumer.class, description = "Filters by label. Repeat the option to require several labels.")
     private Map<String, String> labels = Map.of();
 
     @Option(names = "--all", description = "Includes finished transactions.")
     private boolean all;
 
-    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of transactions to list, 1 to " + MAX_LIMIT + " (default: " + DEFAULT_LIMIT + "). With --group, the number to examine (default: " + DEFAULT_GROUP_LIMIT + ").")
+    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of transactions to list, 1 to "
+            + MAX_LIMIT + " (default: " + DEFAULT_LIMIT + "). With --group, the number to examine (default: "
+            + DEFAULT_GROUP_LIMIT + ").")
     private @Nullable Integer limit;
 
     @Option(names = "--group", description = "Groups transactions by target and error, to show how many share a problem.")
@@ -133,7 +135,8 @@ final class TxListCommand implements Callable<Integer> {
         table.lines().forEach(out::println);
         if (summaries.more()) {
             out.println(
-                    "Showing only the oldest " + summaries.found().size() + ". Use --limit N to show more, or --group to count them by problem.");
+                    "Showing only the oldest " + summaries.found().size()
+                            + ". Use --limit N to show more, or --group to count them by problem.");
         }
     }
 

@@ -23,6 +23,7 @@ final class TxPauseCommand extends HarmlessOrder {
         if (transaction.path("finished").asBoolean()) {
             return "The transaction is finished, so the command would be rejected.";
         }
-        return "No participant would be called until an operator resumes the transaction. Reservations would" + " remain, calls in progress could still take effect, and the deadline would still apply.";
+        return "No participant would be called until an operator resumes the transaction. Reservations would"
+                + " remain, calls in progress could still take effect, and the deadline would still apply.";
     }
 }

@@ -13,8 +13,10 @@ import picocli.CommandLine.Option;
 
 /** {@code holdfast tx settle}: the last resort, so it needs a reason and a second confirmation. */
 @Command(name = "settle", description = {
-        "Marks a transaction as manually settled. Calls to participants stop and their reservations" + " remain. This does not change the decision and cannot be undone.",
-        "Requires --reason and a confirmation: --confirm for one transaction, --confirm-count for a" + " filter, or the prompt in a terminal. With a filter, settles exactly the listed transactions, one at a time."}, mixinStandardHelpOptions = true)
+        "Marks a transaction as manually settled. Calls to participants stop and their reservations"
+                + " remain. This does not change the decision and cannot be undone.",
+        "Requires --reason and a confirmation: --confirm for one transaction, --confirm-count for a"
+                + " filter, or the prompt in a terminal. With a filter, settles exactly the listed transactions, one at a time."}, mixinStandardHelpOptions = true)
 final class TxSettleCommand extends OrderCommand {
 
     /** More than one person can check. */
@@ -62,7 +64,8 @@ final class TxSettleCommand extends OrderCommand {
                         : "It remains permanently undecided. ")
                 + (held.isEmpty()
                         ? "No reservations remain."
-                        : "You must confirm or release these reservations at the participants: " + String.join(", ", held) + ".");
+                        : "You must confirm or release these reservations at the participants: "
+                                + String.join(", ", held) + ".");
     }
 
     @Override
@@ -90,7 +93,8 @@ final class TxSettleCommand extends OrderCommand {
     String tooMany(int count) {
         return count <= MAX_AT_ONCE
                 ? ""
-                : count + " match, but at most " + MAX_AT_ONCE + " can be settled at once; narrow the filter, for example with --target or --to";
+                : count + " match, but at most " + MAX_AT_ONCE
+                        + " can be settled at once; narrow the filter, for example with --target or --to";
     }
 
     /** All of them, because operators should not confirm transactions that they have not seen. */
@@ -108,7 +112,8 @@ final class TxSettleCommand extends OrderCommand {
         }
         if (!typed.equals(Integer.toString(count))) {
             err.println(
-                    "holdfast: no changes were made: " + count + " match; to settle them, add --confirm-count " + count);
+                    "holdfast: no changes were made: " + count + " match; to settle them, add --confirm-count "
+                            + count);
             return false;
         }
         return true;

@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
 
 /** {@code holdfast tx show}: one transaction on one screen. */
 @Command(name = "show", description = {
-        "Shows a transaction's state and branches, why it is stuck, what happens without intervention," + " and suggested commands.",
+        "Shows a transaction's state and branches, why it is stuck, what happens without intervention,"
+                + " and suggested commands.",
         "The output is suitable for attaching to a ticket."}, mixinStandardHelpOptions = true)
 final class TxShowCommand implements Callable<Integer> {
 

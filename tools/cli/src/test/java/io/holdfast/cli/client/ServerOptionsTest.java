@@ -72,7 +72,8 @@ class ServerOptionsTest {
     @ValueSource(strings = {"0123456789abcdef\u00fc", "0123456789\r\nabcdef", "0123 456789abcdef", "01234\u202e56789"})
     void whatIsNoTokenIsRefusedAndNotShown(String token) {
         assertThatThrownBy(() -> options(token).open()).isInstanceOf(ClientException.class)
-                .hasMessage("no valid token in the variable HOLDFAST_TOKEN: expected one line of visible ASCII characters")
+                .hasMessage(
+                        "no valid token in the variable HOLDFAST_TOKEN: expected one line of visible ASCII characters")
                 .hasNoCause();
     }
 
@@ -114,7 +115,8 @@ class ServerOptionsTest {
 
     @Test
     void whatIsNoAuthorityIsRefused() {
-        assertThat(usageError(null, "--ca", "/does/not/exist")).contains("--ca /does/not/exist must be a readable PEM file",
+        assertThat(usageError(null, "--ca", "/does/not/exist")).contains(
+                "--ca /does/not/exist must be a readable PEM file",
                 "PEM file");
     }
 

@@ -181,7 +181,7 @@ class TxCommandTest {
     void aDryRunOfManySettledShowsDecisionsAndWhatStaysHeld() {
         server.coordinator.lists(new Page(List.of(confirming("g1")), ""));
         assertThat(tx.run("settle", "--state", "confirming", "--reason", "r", "--dry-run")).as(tx.err()).isZero();
-        assertThat(tx.out()).contains("DECISION", "STILL HELD").containsPattern("g1 .* confirm +money");
+        assertThat(tx.out()).contains("DECISION", "STILL RESERVED").containsPattern("g1 .* confirm +money");
         assertThat(server.coordinator.commands()).isEmpty();
     }
 
@@ -194,7 +194,7 @@ class TxCommandTest {
         assertThat(tx.err()).contains("no changes were made: 1001 match, but at most 1000 can be settled at once");
         assertThat(server.coordinator.commands()).isEmpty();
         assertThat(tx.run("settle", "--state", "confirming", "--reason", "r", "--dry-run")).isZero();
-        assertThat(tx.out()).contains("1000 at most");
+        assertThat(tx.out()).contains("at most 1000");
     }
 
     @Test
@@ -219,7 +219,8 @@ class TxCommandTest {
                     "retry of g1: requested by ann, but the resulting state could not be read: too many wait");
             stub.hangsUp("POST", "/api/v1/transactions/g1/operator/retry");
             assertThat(run.run("retry", "g1")).isEqualTo(1);
-            assertThat(run.err()).contains("no response from", "The command may have been applied: check with tx show g1",
+            assertThat(run.err()).contains("no response from",
+                    "The command may have been applied: check with tx show g1",
                     "or run it again");
         }
     }

@@ -167,7 +167,7 @@ class TxQueriesTest {
                 "Why it is stuck", "is not done after 12 attempts", "If nothing is done", "again in 12 s",
                 "Still reserved      money", "no other transaction is waiting for pay:8081", "in 12 s",
                 "no connection: refused",
-                "confirm http://pay:8081/confirm", "ann: retry in state CONFIRMING, because: shop is back",
+                "confirm http://pay:8081/confirm", "ann: retry in state CONFIRMING, reason: shop is back",
                 "./holdfast tx retry 'g 1' --server " + server.server.url());
     }
 

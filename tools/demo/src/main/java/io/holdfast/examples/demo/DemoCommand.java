@@ -25,7 +25,9 @@ import picocli.CommandLine.Spec;
 /** {@code holdfast demo}: a mall with faults and kills, and an independent judge at the end. */
 @Command(name = "demo", mixinStandardHelpOptions = true, sortOptions = false, description = {
         "Runs an online shop under injected faults and crashes, then verifies its data.",
-        "Places orders across four services while it injects faults and kills the coordinator and the" + " gateway. Then queries the databases for lost, duplicated or incomplete orders. Exit codes: 0" + " passed, 1 verification or the run failed, 2 invalid usage, 3 missing prerequisite."})
+        "Places orders across four services while it injects faults and kills the coordinator and the"
+                + " gateway. Then queries the databases for lost, duplicated or incomplete orders. Exit codes: 0"
+                + " passed, 1 verification or the run failed, 2 invalid usage, 3 missing prerequisite."})
 public final class DemoCommand implements Callable<Integer> {
     private static final int EXIT_FAILED = 1;
     private static final int EXIT_LACKING = 3;
@@ -60,10 +62,12 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(names = "--workers", defaultValue = "0", paramLabel = "N", description = "Number of workers. With 0, the coordinator calls participants directly (default: ${DEFAULT-VALUE}).")
     private int workers;
 
-    @Option(names = "--components", defaultValue = "embedded", paramLabel = "embedded|real", description = "'embedded' uses the bundled PostgreSQL; 'real' uses the locally installed MariaDB, PostgreSQL," + " Redis and Python (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--components", defaultValue = "embedded", paramLabel = "embedded|real", description = "'embedded' uses the bundled PostgreSQL; 'real' uses the locally installed MariaDB, PostgreSQL,"
+            + " Redis and Python (default: ${DEFAULT-VALUE}).")
     private String components = "embedded";
 
-    @Option(names = "--move", description = "Gradually migrates traffic from an old engine during the run. By default, the old engine is a" + " second Holdfast server accessed through dtm's API.")
+    @Option(names = "--move", description = "Gradually migrates traffic from an old engine during the run. By default, the old engine is a"
+            + " second Holdfast server accessed through dtm's API.")
     private boolean move;
 
     @Option(names = "--old", paramLabel = "URL", description = "URL of a running dtm server to use as the old engine with --move.")

@@ -164,7 +164,8 @@ final class Killer {
     private void requireAnswer(long silentNanos) throws IOException {
         stage.coordinator().requireAlive();
         if (silentNanos >= ANSWER_WAIT_NANOS) {
-            throw new IOException("the coordinator has not responded for " + TimeUnit.NANOSECONDS.toSeconds(ANSWER_WAIT_NANOS) + " s");
+            throw new IOException("the coordinator has not responded for "
+                    + TimeUnit.NANOSECONDS.toSeconds(ANSWER_WAIT_NANOS) + " s");
         }
     }
 

@@ -27,10 +27,12 @@ record MoveResult(String step, int switches, long slowestMillis, int back, long 
         if (mismatches > 0) {
             failures.add("mismatches=" + mismatches + ", allowed: 0");
         }
-        oldFaults.forEach(fault -> failures.add("the old engine violated its guarantees in transactions that did not involve Holdfast: "
-                + fault));
+        oldFaults.forEach(fault -> failures
+                .add("the old engine violated its guarantees in transactions that did not involve Holdfast: "
+                        + fault));
         if (byOld == 0 || byNew == 0) {
-            failures.add("the old engine processed " + byOld + " orders and the new engine " + byNew + ", expected: at least one each");
+            failures.add("the old engine processed " + byOld + " orders and the new engine " + byNew
+                    + ", expected: at least one each");
         }
         return failures;
     }

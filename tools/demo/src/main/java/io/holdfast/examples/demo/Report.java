@@ -82,8 +82,9 @@ final class Report {
         result.findings().effects().forEach((service, effects) -> line(out, "effects  %-7s%s", service, effects));
         printLatency(out, "tcc", result.tally().latencyMicros(true));
         printLatency(out, "saga", result.tally().latencyMicros(false));
-        result.faults().forEach((kind, count) -> line(out, "fault    %-24s injected %5d, triggered %5d", kind.wireName(),
-                count.injected(), count.hits()));
+        result.faults()
+                .forEach((kind, count) -> line(out, "fault    %-24s injected %5d, triggered %5d", kind.wireName(),
+                        count.injected(), count.hits()));
         line(out,
                 "kills    coordinator %d, with %s transactions unfinished, recovered after %s ms; gateway %d, workers %d",
                 result.unfinishedAtKills().size(), result.unfinishedAtKills(), result.recoveriesMillis(),
@@ -91,7 +92,8 @@ final class Report {
         MoveResult move = result.move();
         if (move != null) {
             line(out,
-                    "move     at %s after %d traffic changes (slowest: %d ms) and %d automatic rollbacks; orders:" + " old engine %d, new engine %d; mismatches %d",
+                    "move     at %s after %d traffic changes (slowest: %d ms) and %d automatic rollbacks; orders:"
+                            + " old engine %d, new engine %d; mismatches %d",
                     move.step(), move.switches(),
                     move.slowestMillis(), move.back(), move.byOld(), move.byNew(), move.mismatches());
         }

@@ -74,7 +74,8 @@ record RunResult(DemoSettings settings, Findings findings, Tally tally, Map<Faul
         if (settings.faults() && settings.orders() >= ORDERS_FOR_EVERYTHING) {
             faults.forEach((kind, count) -> {
                 if (count.hits() == 0) {
-                    failures.add("the fault " + kind.wireName() + " never occurred, so the run does not test it; place more orders");
+                    failures.add("the fault " + kind.wireName()
+                            + " never occurred, so the run does not test it; place more orders");
                 }
             });
             findings.effects().forEach((service, effects) -> requireEveryEffect(service, effects, failures));
@@ -86,7 +87,8 @@ record RunResult(DemoSettings settings, Findings findings, Tally tally, Map<Faul
         if (settings.orders() >= ORDERS_FOR_EVERYTHING) {
             unfinishedAtKills.stream().filter(count -> count < settings.wantedUnfinished())
                     .forEach(count -> failures
-                            .add("only " + count + " transactions were unfinished at a kill, expected: at least " + Killer.WANTED_UNFINISHED + "; place more orders"));
+                            .add("only " + count + " transactions were unfinished at a kill, expected: at least "
+                                    + Killer.WANTED_UNFINISHED + "; place more orders"));
         }
         return failures;
     }

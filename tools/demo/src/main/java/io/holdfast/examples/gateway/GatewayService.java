@@ -61,7 +61,8 @@ public final class GatewayService implements Callable<Integer> {
     private @Nullable Long parentPid;
 
     public static void main(String[] args) {
-        System.exit(new CommandLine(new GatewayService()).setCaseInsensitiveEnumValuesAllowed(true).setExpandAtFiles(false).execute(args));
+        System.exit(new CommandLine(new GatewayService()).setCaseInsensitiveEnumValuesAllowed(true)
+                .setExpandAtFiles(false).execute(args));
     }
 
     @Override

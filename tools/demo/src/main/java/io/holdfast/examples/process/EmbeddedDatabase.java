@@ -71,7 +71,9 @@ public final class EmbeddedDatabase implements AutoCloseable {
                     .setOutputRedirector(ProcessBuilder.Redirect.appendTo(directory.resolve("postgres.log").toFile()))
                     .start());
         } catch (IOException | IllegalStateException e) {
-            throw new MissingMeansException("cannot start PostgreSQL: " + e.getMessage() + ". Running as root requires permission to use 'unshare -U' (package util-linux); otherwise run" + " the demo as an ordinary user.", e);
+            throw new MissingMeansException("cannot start PostgreSQL: " + e.getMessage()
+                    + ". Running as root requires permission to use 'unshare -U' (package util-linux); otherwise run"
+                    + " the demo as an ordinary user.", e);
         }
     }
 

@@ -10,6 +10,7 @@ public final class MissingMeansException extends Exception {
 
     /** @param missing a program that {@code --components real} needs */
     public MissingMeansException(MissingProgramException missing) {
-        this("--components real needs " + missing.what() + ", which is not installed. Run scripts/components.sh, or use --components embedded.", missing);
+        this("--components real needs " + missing.what()
+                + ", which is not installed. Run scripts/components.sh, or use --components embedded.", missing);
     }
 }

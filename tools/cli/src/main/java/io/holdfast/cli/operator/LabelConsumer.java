@@ -1,0 +1,27 @@
+package io.holdfast.cli.operator;
+
+import java.util.Map;
+import java.util.Stack;
+import java.util.TreeMap;
+import picocli.CommandLine.IParameterConsumer;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+
+/** Splits {@code NAME=VALUE} at the first equals sign. picocli's own map parser would interpret quotes in the value. */
+final class LabelConsumer implements IParameterConsumer {
+
+    @Override
+    public void consumeParameters(Stack<String> arguments, ArgSpec option, CommandSpec command) {
+        String label = arguments.isEmpty() ? "" : arguments.pop();
+        int separator = label.indexOf('=');
+        if (separator < 1 || command.optionsMap().containsKey(label.substring(0, separator))) {
+            throw new ParameterException(command.commandLine(),
+                    "--label: expected NAME=VALUE, got '" + Words.clean(label) + "'");
+        }
+        Map<String, String> earlier = option.getValue();
+        Map<String, String> labels = new TreeMap<>(earlier);
+        labels.put(label.substring(0, separator), label.substring(separator + 1));
+        option.setValue(labels);
+    }
+}
