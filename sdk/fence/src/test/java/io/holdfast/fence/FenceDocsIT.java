@@ -20,12 +20,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** docs/concepts/fence.md and docs/guides/participants.md print what the code does. */
+/** The pages about the fence print what the code does. */
 class FenceDocsIT {
     private static final Path ROOT = ParticipantsPage.ROOT;
 
     private final String page = oneSpaced(
-            Files.readString(ROOT.resolve("docs/concepts/fence.md")) + new ParticipantsPage().text());
+            Files.readString(ROOT.resolve("docs/concepts/fence.md"))
+                    + Files.readString(ROOT.resolve("docs/guides/fence-library.md")) + new ParticipantsPage().text());
 
     FenceDocsIT() throws IOException {
     }

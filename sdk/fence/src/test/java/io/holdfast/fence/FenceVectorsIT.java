@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** docs/fence-vectors.json holds of the library, and of the statements and the script of docs/guides/participants.md as they stand there. */
+/** docs/fence-vectors.json holds of the library, and of the statements and the script of docs/guides/implementing-a-fence.md as they stand there. */
 @ParameterizedClass
 @EnumSource(FenceKind.class)
 class FenceVectorsIT {

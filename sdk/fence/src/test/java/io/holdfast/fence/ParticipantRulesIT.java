@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The library, and the statements and the script of docs/guides/participants.md, keep the rules that {@code check-participant} looks at. */
+/** The library, and the statements and the script of docs/guides/implementing-a-fence.md, keep the rules that {@code check-participant} looks at. */
 @Tag("nightly")
 class ParticipantRulesIT {
 

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What docs/guides/participants.md says: its blocks of code by the names in the comments before them, and its table. */
+/** The transition table of docs/guides/participants.md and the named code blocks of docs/guides/implementing-a-fence.md. */
 final class ParticipantsPage {
     static final Path ROOT = Path.of(Objects.requireNonNull(System.getProperty("holdfast.root")));
     static final String NO_ROW = "no row";
@@ -28,7 +28,8 @@ final class ParticipantsPage {
     private final Map<Question, Line> table = new HashMap<>();
 
     ParticipantsPage() throws IOException {
-        text = Files.readString(ROOT.resolve("docs/guides/participants.md"));
+        text = Files.readString(ROOT.resolve("docs/guides/participants.md"))
+                + Files.readString(ROOT.resolve("docs/guides/implementing-a-fence.md"));
         for (MatchResult line : LINE.matcher(text).results().toList()) {
             table.put(new Question(line.group(1), line.group(2)),
                     new Line(line.group(3), line.group(4), Integer.parseInt(line.group(5))));
@@ -55,7 +56,7 @@ final class ParticipantsPage {
         Matcher block = Pattern.compile("<!-- fence: " + name + " -->\n```\\w+\n(.*?)```", Pattern.DOTALL)
                 .matcher(text);
         if (!block.find()) {
-            throw new AssertionError("docs/guides/participants.md has no block " + name);
+            throw new AssertionError("docs/guides/implementing-a-fence.md has no block " + name);
         }
         return block.group(1);
     }
@@ -70,7 +71,7 @@ final class ParticipantsPage {
         List<String> statements = statements(name);
         if (statements.size() != 1) {
             throw new AssertionError(
-                    "docs/guides/participants.md: block " + name + " has not one statement: " + statements);
+                    "docs/guides/implementing-a-fence.md: block " + name + " has not one statement: " + statements);
         }
         return statements.get(0);
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What only the script of docs/guides/participants.md does. */
+/** What only the script of docs/guides/implementing-a-fence.md does. */
 class RedisScriptIT {
     private final String gid = Participant.newGid();
     private RedisShop shop;

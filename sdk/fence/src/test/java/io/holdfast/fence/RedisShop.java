@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** The article in Redis, behind the script of docs/guides/participants.md. The server starts with the first shop and ends with the JVM. */
+/** The article in Redis, behind the script of docs/guides/implementing-a-fence.md. The server starts with the first shop and ends with the JVM. */
 final class RedisShop implements Shop {
     static final String ARTICLE = "article:{tea}";
     static final int KEEP_SECONDS = 1_000;

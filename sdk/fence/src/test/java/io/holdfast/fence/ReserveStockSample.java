@@ -5,7 +5,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 
-/** The sample of docs/concepts/fence.md: the text between the marks is printed there, and FenceDocsIT compares and runs it. */
+/** The sample of docs/guides/fence-library.md: the text between the marks is printed there, and FenceDocsIT compares and runs it. */
 final class ReserveStockSample {
     private final DataSource dataSource;
     private final JdbcFence fence;
@@ -16,7 +16,7 @@ final class ReserveStockSample {
     }
 
     // sample
-    /** One endpoint for the three phases; {@code rawQuery} is what the coordinator or the caller put after the question mark. */
+    /** Handles Try, Confirm and Cancel. {@code rawQuery} is the query string of the request. */
     Answer reserveStock(String rawQuery, long sku, int pieces) throws SQLException {
         try {
             BranchCall call = BranchCall.fromQuery(rawQuery);
@@ -42,7 +42,7 @@ final class ReserveStockSample {
         } catch (IllegalArgumentException e) {
             return new Answer(400, "{\"message\":\"malformed call\"}");
         } catch (OutOfStock e) {
-            // A business "no" is definite for Try alone. A Confirm or Cancel that cannot do its work is retried.
+            // Only Try can reject. A failed Confirm or Cancel is retried.
             return e.whileTrying
                     ? new Answer(409, "{\"dtm_result\":\"FAILURE\",\"message\":\"out of stock\"}")
                     : new Answer(500, "{\"message\":\"nothing is held\"}");

@@ -56,7 +56,7 @@ class ChecksPageTest {
 
             | Code | Problem |
             |---|---|
-            | P13 | An operation reads and writes [under a lock](../start/spring-boot.md#rules) that is released before the fence commits. |
+            | P13 | An operation reads and writes [under a lock](../guides/java-participants.md#concurrency) that is released before the fence commits. |
             | P14 | An operation generates an id in its payload, which Confirm, Cancel and Compensate never receive. |
             | P15 | A table uses a non-transactional storage engine. |
             | P16 | An operation continues after one of its transactions was marked rollback-only. |

@@ -36,7 +36,7 @@ import org.springframework.retry.annotation.EnableRetry;
 import org.springframework.retry.annotation.Retryable;
 import org.springframework.retry.support.RetryTemplate;
 
-/** The table of outcomes in docs/start/spring-boot.md, as the caller of an annotated method sees it. */
+/** The table of outcomes in docs/guides/outcomes.md, as the caller of an annotated method sees it. */
 class GlobalTransactionTest {
 
     private static @Nullable String silent;

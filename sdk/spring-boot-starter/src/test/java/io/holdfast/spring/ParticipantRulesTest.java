@@ -18,7 +18,7 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
-/** The test of docs/start/spring-boot.md: a participant that is a bean, with the fence and the transactions that Spring gives it. */
+/** The test of docs/guides/testing.md: a participant that is a bean, with the fence and the transactions that Spring gives it. */
 @HoldfastTest
 @SpringJUnitConfig(classes = ParticipantRulesTest.Application.class, initializers = ParticipantRulesTest.WithoutBuild.class)
 class ParticipantRulesTest {

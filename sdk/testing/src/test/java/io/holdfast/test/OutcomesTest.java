@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
-/** The table of outcomes in docs/start/spring-boot.md: each row, however a caller asks. The starter has the same for its annotation. */
+/** The table of outcomes in docs/guides/outcomes.md: each row, however a caller asks. The starter has the same for its annotation. */
 @HoldfastTest
 class OutcomesTest {
 

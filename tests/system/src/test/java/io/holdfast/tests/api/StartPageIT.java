@@ -67,7 +67,7 @@ class StartPageIT {
 
         Process caller = run("caller", "exec sh -e");
         String transaction = block(blocks, "first-transaction");
-        int decision = transaction.indexOf("# Both holds are there");
+        int decision = transaction.indexOf("# Submit the decision");
         assertThat(decision).as("where the page decides").isPositive();
         type(caller, transaction.substring(0, decision) + "echo held\n");
         Eventually.holds("both holds are there", LIMIT, () -> said("caller").contains("held\n") || !caller.isAlive());
@@ -77,18 +77,18 @@ class StartPageIT {
         type(caller, transaction.substring(decision) + "exit\n");
         assertThat(caller.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(caller.exitValue()).as("%s", said("caller")).isZero();
-        assertThat(said("caller").lines().filter(line -> line.equals("{\"dtm_result\":\"SUCCESS\"}")))
-                .as("begin, two branches, two Trys, the decision: %s", said("caller")).hasSize(6);
-        assertThat(said("caller")).contains("\"status\":\"submitted\"");
+        assertThat(said("caller").lines().filter(line -> line.equals("{\"ok\":true}")))
+                .as("responses to the Try calls: %s", said("caller")).hasSize(2);
+        assertThat(said("caller")).contains("\"state\":\"TRYING\"", "\"state\":\"CONFIRMING\"");
         DocumentShell.end(coordinator);
 
-        // First the participant: a coordinator that finds it down asks again ten seconds later.
+        // First the participant: a coordinator that finds it down backs off before it retries.
         awaitPort(shopPort, run("participant", blocks));
         awaitReady(run("server", blocks));
         Eventually.holds("both Confirms arrive", LIMIT,
                 () -> said("participant").contains("/stock/confirm?")
                         && said("participant").contains("/money/confirm?"));
-        Eventually.holds("the status is succeed", LIMIT, () -> statusNow(transaction).equals("succeed"));
+        Eventually.holds("the state is CONFIRMED", LIMIT, () -> statusNow(transaction).equals("CONFIRMED"));
     }
 
     @Test
@@ -129,11 +129,11 @@ class StartPageIT {
     /** Asks with the last line of the block, as a reader would. */
     private String statusNow(String transaction) throws Exception {
         String gid = said("participant").replaceFirst("(?s).*[?&]gid=([^&]*)&.*", "$1");
-        String definitions = transaction.substring(0, transaction.indexOf("# An id first"));
+        String definitions = transaction.substring(0, transaction.indexOf("# Get a transaction id"));
         String question = transaction.strip().lines().reduce("", (before, line) -> line);
         Process asked = run("status", definitions + "gid=" + gid + "\n" + question);
         assertThat(asked.waitFor()).isZero();
-        Matcher status = Pattern.compile("\"status\":\"([a-z]+)\"").matcher(said("status"));
+        Matcher status = Pattern.compile("\"state\":\"([A-Z_]+)\"").matcher(said("status"));
         return status.find() ? status.group(1) : "";
     }
 

@@ -188,7 +188,7 @@ class CouponServiceInPythonIT {
 
     @Test
     void itsFenceIsThatOfThePage() throws IOException {
-        String page = Files.readString(PythonCouponService.ROOT.resolve("docs/guides/participants.md"));
+        String page = Files.readString(PythonCouponService.ROOT.resolve("docs/guides/implementing-a-fence.md"));
         String script = Files.readString(PythonCouponService.SCRIPT);
         for (String block : List.of("python -->\n```python\n", "postgresql-create -->\n```sql\n")) {
             int start = page.indexOf(block) + block.length();

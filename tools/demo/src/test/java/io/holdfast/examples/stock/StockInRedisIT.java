@@ -128,7 +128,7 @@ class StockInRedisIT {
 
     @Test
     void itsScriptIsThatOfThePage() throws Exception {
-        String page = Files.readString(ROOT.resolve("docs/guides/participants.md"));
+        String page = Files.readString(ROOT.resolve("docs/guides/implementing-a-fence.md"));
         int start = page.indexOf("<!-- fence: redis -->\n```lua\n") + "<!-- fence: redis -->\n```lua\n".length();
 
         assertThat(StockInRedisIT.class.getResourceAsStream("fence.lua"))
