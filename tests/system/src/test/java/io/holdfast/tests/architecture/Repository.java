@@ -29,6 +29,15 @@ final class Repository {
         return list("--cached", "--others", "--exclude-standard");
     }
 
+    static List<String> filesEndingWith(String suffix) throws IOException, InterruptedException {
+        return files().stream().filter(name -> name.endsWith(suffix)).toList();
+    }
+
+    /** Reads a file as UTF-8. Malformed bytes are replaced, so binary files can be searched too. */
+    static String read(String name) throws IOException {
+        return new String(Files.readAllBytes(ROOT.resolve(name)), StandardCharsets.UTF_8);
+    }
+
     private static List<String> list(String... options) throws IOException, InterruptedException {
         assumeTrue(Files.exists(ROOT.resolve(".git")), "requires a git checkout");
         List<String> command = new ArrayList<>(List.of("git", "-c", "safe.directory=*", "ls-files", "-z"));
