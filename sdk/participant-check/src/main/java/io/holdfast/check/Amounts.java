@@ -1,5 +1,6 @@
 package io.holdfast.check;
 
+import io.holdfast.check.internal.ReportText;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -14,10 +15,17 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers with names. One that is missing counts as 0. Immutable. */
+/**
+ * A snapshot of a participant's state as named numbers. A missing amount counts as zero. Immutable.
+ *
+ * <pre>{@code
+ * Amounts amounts = Amounts.of(Map.of("free", 5, "held", 0, "sold", 0));
+ * }</pre>
+ */
 public final class Amounts {
 
-    static final Amounts NONE = new Amounts(Map.of());
+    /** All amounts are zero. */
+    public static final Amounts NONE = new Amounts(Map.of());
 
     private static final int MAX_NAMES = 1_000;
     private static final int MAX_DIGITS = 100;
@@ -29,10 +37,10 @@ public final class Amounts {
     }
 
     /**
-     * Finds the numbers in a value. Those inside another one get its name and a dot before theirs.
+     * Extracts all numbers from a value. Nested numbers get dotted names, such as {@code tea.free}.
      *
-     * @param value a map, list, record or number; numbers may be texts too
-     * @throws IllegalArgumentException if there is none, or too many; the message says what is allowed
+     * @param value a map, list, record or number; numeric strings count as numbers
+     * @throws IllegalArgumentException if the value contains no numbers, or more than 1,000
      */
     public static Amounts of(@Nullable Object value) {
         Map<String, BigDecimal> found = new LinkedHashMap<>();
@@ -91,19 +99,23 @@ public final class Amounts {
         }
     }
 
+    /** Returns the names of all amounts. */
     Set<String> names() {
         return byName.keySet();
     }
 
-    BigDecimal get(String name) {
+    /** Returns an amount, or zero if it is missing. */
+    public BigDecimal get(String name) {
         return byName.getOrDefault(name, BigDecimal.ZERO);
     }
 
-    Amounts plus(Amounts other) {
+    /** Adds amounts with the same name. */
+    public Amounts plus(Amounts other) {
         return with(other, BigDecimal::add);
     }
 
-    Amounts minus(Amounts other) {
+    /** Subtracts amounts with the same name. */
+    public Amounts minus(Amounts other) {
         return with(other, BigDecimal::subtract);
     }
 
@@ -122,27 +134,23 @@ public final class Amounts {
     }
 
     /** The names whose amounts differ. */
-    Set<String> differing(Amounts other) {
+    public Set<String> differing(Amounts other) {
         return allNames(other).stream().filter(name -> get(name).compareTo(other.get(name)) != 0)
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     /** The names whose amounts are not 0. */
-    Set<String> moved() {
+    public Set<String> moved() {
         return differing(NONE);
     }
 
     /** For the report, for example {@code free 5  held 0}. */
     String words(Predicate<String> isShown, String between) {
-        return byName.keySet().stream().filter(isShown).map(name -> name + " " + word(get(name)))
+        return byName.keySet().stream().filter(isShown).map(name -> name + " " + ReportText.amount(get(name)))
                 .collect(Collectors.joining(between));
     }
 
-    static String word(BigDecimal amount) {
-        return amount.signum() == 0 ? "0" : amount.stripTrailingZeros().toPlainString();
-    }
-
-    /** The amounts by their names. */
+    /** Returns the amounts as an unmodifiable map. */
     public Map<String, BigDecimal> toMap() {
         return Collections.unmodifiableMap(byName);
     }

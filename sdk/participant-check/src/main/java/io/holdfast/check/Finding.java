@@ -2,7 +2,7 @@ package io.holdfast.check;
 
 import java.util.List;
 
-/** A rule that is broken, with the calls that show it. */
+/** A violated rule and the calls that reproduce the violation. */
 public record Finding(Rule rule, List<Line> lines) {
 
     public Finding {
@@ -12,10 +12,10 @@ public record Finding(Rule rule, List<Line> lines) {
     /**
      * One step.
      *
-     * @param call     what was done
-     * @param reply    what the participant answered; may be empty
-     * @param amounts  as they were after it
-     * @param expected what has to be different; empty if nothing has
+     * @param call     a description of the call
+     * @param reply    the response; may be empty
+     * @param amounts  the amounts after the call
+     * @param expected the expected response or amounts; empty if the step was correct
      */
     public record Line(String call, String reply, Amounts amounts, String expected) {}
 }

@@ -7,8 +7,12 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
 /**
- * What always holds of the amounts, for example {@code free + held + sold = 5}: two sums with a comparison between them. Knows numbers, the
- * names of amounts, {@code + - * /}, parentheses and {@code = != < <= > >=}. Immutable.
+ * A comparison that must hold for the amounts after every call. Supports numbers, amount names, {@code + - * /}, parentheses and
+ * {@code = != < <= > >=}. Immutable.
+ *
+ * <pre>{@code
+ * Invariant invariant = Invariant.parse("free + held + sold = 5");
+ * }</pre>
  */
 public final class Invariant {
 
@@ -40,17 +44,21 @@ public final class Invariant {
         }
     }
 
-    /** @throws IllegalArgumentException if the text is none; the message says where and what is allowed */
+    /**
+     * Parses an invariant.
+     *
+     * @throws IllegalArgumentException if the text is malformed; the message gives the position and the expected input
+     */
     public static Invariant parse(String text) {
         return new Invariant(text);
     }
 
     /**
-     * Whether it holds.
+     * Evaluates the invariant.
      *
-     * @throws IllegalArgumentException if it names an amount that is not among these, or divides by 0
+     * @throws IllegalArgumentException if it refers to an unknown amount, or divides by 0
      */
-    boolean holds(Amounts amounts) {
+    public boolean holds(Amounts amounts) {
         for (String name : names) {
             if (!amounts.names().contains(name)) {
                 throw new IllegalArgumentException("the invariant refers to " + name + ", which is not watched;"

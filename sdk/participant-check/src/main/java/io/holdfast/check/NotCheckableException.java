@@ -1,6 +1,6 @@
 package io.holdfast.check;
 
-/** The participant cannot be checked as it stands. The message is one line that says what to change. */
+/** Thrown if a precondition of the check is not met. The one-line message explains what to change. */
 public final class NotCheckableException extends Exception {
 
     private static final long serialVersionUID = 1L;

@@ -1,7 +1,16 @@
 package io.holdfast.check;
 
 import io.holdfast.api.Mode;
-import io.holdfast.check.Courier.Key;
+import io.holdfast.check.internal.Courier;
+import io.holdfast.check.internal.Courier.Key;
+import io.holdfast.check.internal.Lesson;
+import io.holdfast.check.internal.Move;
+import io.holdfast.check.internal.Replies;
+import io.holdfast.check.internal.ReportText;
+import io.holdfast.check.internal.Sequence;
+import io.holdfast.check.internal.Sequences;
+import io.holdfast.check.internal.Step;
+import io.holdfast.check.internal.Trial;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -18,8 +27,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether a participant keeps its {@linkplain Rule rules}. The first runs are plain and teach which amounts a branch moves. Then
- * every sequence of calls has to leave what the plain run with the same end has left. For one thread, and one run.
+ * Verifies that a participant follows the {@linkplain Rule rules}. Fault-free runs first establish how a branch changes the amounts. Every
+ * other call sequence must then have the same effect as the fault-free run with the same outcome. Single-use and not thread-safe.
+ *
+ * <pre>{@code
+ * Report report = new ParticipantCheck(subject, Mode.TCC, Invariant.parse("free + held + sold = 5")).run();
+ * if (!report.isKept()) {
+ *     throw new AssertionError(report);
+ * }
+ * }</pre>
  */
 public final class ParticipantCheck {
 
@@ -58,9 +74,9 @@ public final class ParticipantCheck {
     }
 
     /**
-     * Moves what the participant has, and gives back what is not confirmed.
+     * Runs the check. This changes the participant's data: confirmed branches consume resources, and all others are cancelled.
      *
-     * @throws NotCheckableException if the participant is not ready for it; nothing is known of it then
+     * @throws NotCheckableException if a precondition is not met; this says nothing about the participant's correctness
      */
     public Report run() throws NotCheckableException, InterruptedException {
         try {
@@ -209,7 +225,7 @@ public final class ParticipantCheck {
         transactions++;
         // An id that no other branch has: the participant may look at it alone.
         Key key = new Key(gids + transactions, "supply-" + transactions);
-        boolean isTaken = courier.heard(key, Move.TRY).status() == Reply.DONE;
+        boolean isTaken = courier.heard(key, Move.TRY).status() == Replies.DONE;
         Reply unused = courier.heard(key, Move.CANCEL);
         return isTaken;
     }
@@ -290,7 +306,8 @@ public final class ParticipantCheck {
             Key key = new Key(gids + ++transactions, "01");
             branches++;
             Reply tried = courier.once(key, Move.TRY, Manner.HEARD);
-            if (tried.status() != Reply.DONE || courier.once(key, Move.CANCEL, Manner.HEARD).status() != Reply.DONE) {
+            if (tried.status() != Replies.DONE
+                    || courier.once(key, Move.CANCEL, Manner.HEARD).status() != Replies.DONE) {
                 open.add(key);
                 TimeUnit.MILLISECONDS.sleep(PAUSE_WITHOUT_ANSWER_MILLIS);
             }
@@ -309,7 +326,7 @@ public final class ParticipantCheck {
         played++;
         Amounts after = courier.amounts();
         List<String> expected = after.differing(before).stream().filter(name -> !lesson.isCounter(name))
-                .map(name -> name + " " + Amounts.word(before.get(name))).toList();
+                .map(name -> name + " " + ReportText.amount(before.get(name))).toList();
         if (!expected.isEmpty()) {
             note(new Finding(Rule.R10, List.of(new Finding.Line(branches + " branches, a crash, and a "
                     + Move.CANCEL.word(mode) + " of each", "", after, String.join(", ", expected)))));

@@ -6,13 +6,13 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * What a check has found. Its text is for people.
+ * The result of a check. {@link #toString()} returns a human-readable report.
  *
  * @param subject   the name of the participant
- * @param findings  one for each broken rule, in their order
- * @param notes     what was not checked, and how it can be
- * @param sequences how many were played
- * @param moved     the names of the amounts that calls move
+ * @param findings  one for each violated rule, in rule order
+ * @param notes     the checks that were skipped, and why
+ * @param sequences the number of call sequences that were run
+ * @param moved     the names of the amounts that the calls changed
  */
 public record Report(String subject, Mode mode, List<Finding> findings, List<String> notes, int sequences,
         Set<String> moved) {
@@ -26,7 +26,7 @@ public record Report(String subject, Mode mode, List<Finding> findings, List<Str
         moved = Set.copyOf(moved);
     }
 
-    /** Whether no rule is broken. */
+    /** Returns true if no rule was violated. */
     public boolean isKept() {
         return findings.isEmpty();
     }

@@ -1,10 +1,11 @@
 package io.holdfast.check;
 
 import io.holdfast.api.Mode;
+import io.holdfast.check.internal.Move;
 import java.util.Arrays;
 import java.util.List;
 
-/** What a participant has to keep. */
+/** The rules that every participant must follow. */
 public enum Rule {
     R1("%2$s commits the reservation made by %1$s",
             "An uncommitted reservation blocks the resource, and a released one can be sold twice: #the-calls"),
@@ -41,12 +42,12 @@ public enum Rule {
         return Arrays.stream(values()).filter(rule -> mode == Mode.TCC || rule != R1 && rule != R4).toList();
     }
 
-    /** What it says. */
+    /** Returns the rule as one line, using the operation names of the given mode. */
     public String title(Mode mode) {
         return inWordsOf(mode, title);
     }
 
-    /** Why it matters, what to do, and where to read about it. */
+    /** Returns the rationale, the suggested fix and a link to the manual. */
     public String advice(Mode mode) {
         return inWordsOf(mode, advice).replace(": #", ": docs/guides/participants.md#");
     }

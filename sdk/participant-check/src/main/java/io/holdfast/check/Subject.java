@@ -2,36 +2,36 @@ package io.holdfast.check;
 
 import java.util.Set;
 
-/** The participant that is checked, and what can be done to it. Thread-safe. */
+/** Adapter for the participant under test. Implementations must be thread-safe. */
 public interface Subject {
 
-    /** Its name in the report. */
+    /** Returns the name shown in the report. */
     String name();
 
-    /** Delivers one call, once. Returns also if there was no answer. */
+    /** Delivers one call without retries. Returns status 0 if there is no response. */
     Reply deliver(Delivery delivery) throws InterruptedException;
 
-    /** Reads the amounts that calls move. */
+    /** Reads the amounts that the calls change. */
     Amounts amounts() throws NotCheckableException, InterruptedException;
 
-    /** What can happen to a call besides {@link Manner#HEARD}. */
+    /** Returns the faults that this adapter can inject, not counting {@link Manner#HEARD}. */
     Set<Manner> manners();
 
-    /** Gives calls whose callers have gone the time to do what they should not. */
+    /** Waits for calls that may still be running after their caller disconnected. */
     default void settle() throws InterruptedException {
     }
 
-    /** Whether it has a payload that a Try has to reject. */
+    /** Whether a payload is available that Try must reject. */
     default boolean canBeRejected() {
         return false;
     }
 
-    /** Whether {@link #restart} works. */
+    /** Whether {@link #restart} is supported. */
     default boolean canRestart() {
         return false;
     }
 
-    /** Ends the participant as a crash would, and returns when it answers again. */
+    /** Kills and restarts the participant, and returns when it responds again. */
     default void restart() throws NotCheckableException, InterruptedException {
         throw new UnsupportedOperationException("this participant cannot be restarted");
     }

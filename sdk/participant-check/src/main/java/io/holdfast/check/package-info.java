@@ -1,6 +1,6 @@
 /**
- * Checks of a participant: {@link io.holdfast.check.ParticipantCheck} delivers calls in every legal order, repeated, late, lost and at once.
- * For the command {@code check-participant} and for the test kit.
+ * Conformance tests for participants. {@link io.holdfast.check.ParticipantCheck} delivers calls in every legal order, including duplicate,
+ * late, lost and concurrent calls. Used by the {@code check-participant} command and the test library.
  */
 @NullMarked
 package io.holdfast.check;

@@ -1,10 +1,18 @@
 package io.holdfast.processor;
 
-import java.util.ArrayList;
+import io.holdfast.processor.internal.BodyReader;
+import io.holdfast.processor.internal.BranchRule;
+import io.holdfast.processor.internal.ChecksOption;
+import io.holdfast.processor.internal.Guard;
+import io.holdfast.processor.internal.IntendedWritesRule;
+import io.holdfast.processor.internal.ParticipantRule;
+import io.holdfast.processor.internal.Payloads;
+import io.holdfast.processor.internal.Report;
+import io.holdfast.processor.internal.TransactionRule;
+import io.holdfast.processor.internal.TypeRule;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import javax.annotation.processing.AbstractProcessor;
 import javax.annotation.processing.Messager;
 import javax.annotation.processing.ProcessingEnvironment;
@@ -19,20 +27,24 @@ import javax.tools.Diagnostic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds mistakes in the use of Holdfast at compile time. It finds its own way into a compiler, which has to allow annotation processing.
- * <p>
- * The option {@code -Aholdfast.checks=off} switches it off; a list of codes, such as {@code T13,K04}, switches these off.
+ * Annotation processor that reports incorrect use of Holdfast at compile time. The compiler discovers it automatically if annotation
+ * processing is enabled.
+ *
+ * <pre>{@code
+ * javac -cp holdfast-api.jar -processorpath holdfast-processor.jar -Aholdfast.checks=T13,K04 Stock.java
+ * }</pre>
+ *
+ * The option {@code holdfast.checks} lists the codes to disable; {@code off} disables all checks. To disable one for a single declaration, use
+ * {@code @SuppressWarnings("holdfast:T13")}.
  */
 public class HoldfastProcessor extends AbstractProcessor {
-
-    private static final String OPTION = "holdfast.checks";
 
     /** Types are looked up again after the last round: what other processors have generated is there only then. */
     private final Set<String> compiled = new LinkedHashSet<>();
     private List<TypeRule> rules = List.of();
     private @Nullable Guard guard;
 
-    /** For the compiler, which finds this class by its name. */
+    /** Called by the compiler through the service loader. */
     public HoldfastProcessor() {
     }
 
@@ -43,7 +55,7 @@ public class HoldfastProcessor extends AbstractProcessor {
 
     @Override
     public Set<String> getSupportedOptions() {
-        return Set.of(OPTION);
+        return Set.of(ChecksOption.NAME);
     }
 
     @Override
@@ -54,7 +66,7 @@ public class HoldfastProcessor extends AbstractProcessor {
     @Override
     public synchronized void init(ProcessingEnvironment environment) {
         super.init(environment);
-        String option = environment.getOptions().getOrDefault(OPTION, "");
+        String option = environment.getOptions().getOrDefault(ChecksOption.NAME, "");
         if (!option.equals("off")) {
             Messager messager = environment.getMessager();
             Report report = new Report(messager, codes(option, messager));
@@ -65,7 +77,7 @@ public class HoldfastProcessor extends AbstractProcessor {
         }
     }
 
-    /** Always false: other processors may want the same annotations. */
+    /** Returns false, so that other processors also see the annotations. */
     @Override
     public boolean process(Set<? extends TypeElement> annotations, RoundEnvironment round) {
         Guard guarded = guard;
@@ -112,22 +124,10 @@ public class HoldfastProcessor extends AbstractProcessor {
     /** A mistake in the option does not keep a build from being checked. */
     private static Set<String> codes(String option, Messager messager) {
         try {
-            return codes(option);
+            return ChecksOption.codes(option);
         } catch (IllegalArgumentException e) {
             messager.printMessage(Diagnostic.Kind.ERROR, "[holdfast] -A" + e.getMessage());
             return Set.of();
         }
-    }
-
-    /** @throws IllegalArgumentException if a code is unknown */
-    static Set<String> codes(String option) {
-        Set<String> codes = new TreeSet<>(option.isBlank() ? List.of() : List.of(option.trim().split("\\s*,\\s*", -1)));
-        List<String> unknown = new ArrayList<>(codes);
-        unknown.removeAll(Message.codes());
-        if (!unknown.isEmpty()) {
-            throw new IllegalArgumentException(OPTION + "=" + option + ": unknown code \"" + unknown.get(0)
-                    + "\"; allowed: off, or the codes to disable, such as T13,K04");
-        }
-        return codes;
     }
 }

@@ -3,6 +3,8 @@ package io.holdfast.processor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.processor.Javac.Finding;
+import io.holdfast.processor.internal.Report;
+import io.holdfast.processor.internal.TypeRule;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

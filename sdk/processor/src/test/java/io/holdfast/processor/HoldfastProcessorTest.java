@@ -3,6 +3,7 @@ package io.holdfast.processor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.processor.Javac.Finding;
+import io.holdfast.processor.internal.Message;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Loads the wrong and correct programs after a compilation without checks. */
+@SuppressWarnings("deprecation")
 class LoadedClassesTest {
 
     static List<Program> wrong() {

@@ -1,6 +1,8 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.Holdfast;
+import io.holdfast.spring.internal.diagnostics.CoordinatorHealth;
+import io.holdfast.spring.internal.participant.ClientBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -9,8 +11,12 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * The health {@code holdfast}: DOWN while no node of the coordinator takes requests. Spring Boot 4 has moved the types of health, so there is
- * one indicator for each, and only that whose types are there is loaded.
+ * Auto-configuration for the {@code holdfast} health indicator, which is DOWN while no coordinator node accepts requests. Supports the health
+ * APIs of both Spring Boot 3 and 4. To disable it:
+ *
+ * <pre>{@code
+ * management.health.holdfast.enabled=false
+ * }</pre>
  */
 @AutoConfiguration(after = HoldfastAutoConfiguration.class)
 public class HealthAutoConfiguration {
@@ -24,7 +30,7 @@ public class HealthAutoConfiguration {
         org.springframework.boot.actuate.health.HealthIndicator holdfastHealthIndicator(
                 ObjectProvider<Holdfast> client) {
             return () -> {
-                CoordinatorHealth now = CoordinatorHealth.of(HoldfastAutoConfiguration.client(client));
+                CoordinatorHealth now = CoordinatorHealth.of(ClientBean.resolve(client));
                 return new org.springframework.boot.actuate.health.Health.Builder(now.isUp()
                         ? org.springframework.boot.actuate.health.Status.UP
                         : org.springframework.boot.actuate.health.Status.DOWN, now.nodes()).build();
@@ -41,7 +47,7 @@ public class HealthAutoConfiguration {
         org.springframework.boot.health.contributor.HealthIndicator holdfastHealthContributor(
                 ObjectProvider<Holdfast> client) {
             return () -> {
-                CoordinatorHealth now = CoordinatorHealth.of(HoldfastAutoConfiguration.client(client));
+                CoordinatorHealth now = CoordinatorHealth.of(ClientBean.resolve(client));
                 return new org.springframework.boot.health.contributor.Health.Builder(now.isUp()
                         ? org.springframework.boot.health.contributor.Status.UP
                         : org.springframework.boot.health.contributor.Status.DOWN, now.nodes()).build();

@@ -6,8 +6,34 @@ import io.holdfast.client.Messages;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.Surroundings;
+import io.holdfast.spring.internal.caller.EagerMessages;
+import io.holdfast.spring.internal.caller.GlobalTransactions;
+import io.holdfast.spring.internal.caller.SpringSurroundings;
+import io.holdfast.spring.internal.caller.TenantSurroundings;
+import io.holdfast.spring.internal.check.DeclarationChecks;
+import io.holdfast.spring.internal.instrumentation.BodyWritesOfJdbc;
+import io.holdfast.spring.internal.instrumentation.BodyWritesOfJooq;
+import io.holdfast.spring.internal.instrumentation.BodyWritesOfMyBatis;
+import io.holdfast.spring.internal.instrumentation.EntityChecks;
+import io.holdfast.spring.internal.instrumentation.StatementsOfHibernate;
+import io.holdfast.spring.internal.jdbc.BodyWrites;
+import io.holdfast.spring.internal.participant.ClientBean;
+import io.holdfast.spring.internal.participant.EagerParticipants;
+import io.holdfast.spring.internal.participant.FinalParticipants;
+import io.holdfast.spring.internal.participant.ParticipantBeans;
+import io.holdfast.spring.internal.participant.ParticipantCalls;
+import io.holdfast.spring.internal.participant.ParticipantFences;
+import io.holdfast.spring.internal.settings.CheckSwitches;
+import io.holdfast.spring.internal.settings.ConnectionPools;
+import io.holdfast.spring.internal.settings.HoldfastSettings;
+import io.holdfast.spring.internal.settings.Library;
+import io.holdfast.spring.internal.transaction.CalledTransactions;
+import io.holdfast.spring.internal.transaction.JoiningIsolationCheck;
+import io.holdfast.spring.internal.transaction.SpringCaches;
+import io.holdfast.spring.internal.transaction.TransactionGuard;
+import io.holdfast.spring.internal.transaction.TransactionalListeners;
+import io.holdfast.spring.internal.workflow.RepositoriesBetweenSteps;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -32,7 +58,28 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
 
-/** Connects the application with its coordinator, and its participants with both. */
+/**
+ * Auto-configuration for the {@link Holdfast} client. Registers beans that implement a {@code @Branch} interface as participants, and runs
+ * {@code @GlobalTransaction} methods in a global transaction. Set {@code holdfast.server} to the coordinator's URL, or to {@code embedded}.
+ *
+ * <pre>
+ * &#64;Service
+ * class Orders {
+ *     private final Stock stock;
+ *
+ *     Orders(Stock stock) {
+ *         this.stock = stock;
+ *     }
+ *
+ *     &#64;GlobalTransaction
+ *     public void order(String item) {
+ *         stock.reserve(item);
+ *     }
+ * }
+ * </pre>
+ *
+ * An application can declare its own {@link Holdfast} bean, provided that it is created with {@code Holdfast.connect}.
+ */
 @AutoConfiguration(afterName = {
         "org.springframework.boot.autoconfigure.jdbc.DataSourceTransactionManagerAutoConfiguration",
         "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration",
@@ -45,27 +92,7 @@ public class HoldfastAutoConfiguration {
             ConfigurableListableBeanFactory beans) {
         return Library.TRANSACTIONS.isPresent()
                 ? new SpringSurroundings(tenants, beans)
-                : new Surroundings() {
-                    @Override
-                    public @Nullable String tenant() {
-                        return tenantOf(tenants);
-                    }
-                };
-    }
-
-    static @Nullable String tenantOf(ObjectProvider<TenantSource> tenants) {
-        TenantSource source = tenants.getIfAvailable();
-        return source == null ? null : source.tenant();
-    }
-
-    /** The client behind the bean of type {@link Holdfast}, which may be one of the application. */
-    static ClientRuntime client(ObjectProvider<Holdfast> holdfast) {
-        Holdfast found = holdfast.getObject();
-        if (found instanceof ClientRuntime client) {
-            return client;
-        }
-        throw new IllegalStateException("the Holdfast bean has the unsupported type " + found.getClass().getName()
-                + ". Create it with Holdfast.connect, or remove it");
+                : new TenantSurroundings(tenants);
     }
 
     @Bean(destroyMethod = "close")
@@ -109,7 +136,7 @@ public class HoldfastAutoConfiguration {
     /** Does nothing where it cannot. */
     @Bean
     static InstantiationAwareBeanPostProcessor holdfastChecks(Environment environment) {
-        String setting = environment.getProperty(DeclarationChecks.SETTING, "").strip();
+        String setting = environment.getProperty(CheckSwitches.SETTING, "").strip();
         return DeclarationChecks.arePossible(setting)
                 ? new DeclarationChecks(setting)
                 : new InstantiationAwareBeanPostProcessor() {
@@ -124,7 +151,7 @@ public class HoldfastAutoConfiguration {
     @Bean
     ParticipantCalls holdfastCalls(ObjectProvider<Holdfast> client, ParticipantFences fences, HoldfastSettings settings,
             ListableBeanFactory beans) {
-        return new ParticipantCalls(client(client), fences, settings, beans);
+        return new ParticipantCalls(ClientBean.resolve(client), fences, settings, beans);
     }
 
     /** Where the application has database transactions. */
@@ -180,7 +207,7 @@ public class HoldfastAutoConfiguration {
 
         @Bean
         static EntityChecks holdfastEntityChecks(BeanFactory beans) {
-            return new EntityChecks(code -> DeclarationChecks.isOn(beans, code));
+            return new EntityChecks(code -> CheckSwitches.isOn(beans, code));
         }
     }
 
@@ -215,7 +242,7 @@ public class HoldfastAutoConfiguration {
         }
 
         static boolean isOn(Environment environment) {
-            String off = environment.getProperty(DeclarationChecks.SETTING, "").strip();
+            String off = environment.getProperty(CheckSwitches.SETTING, "").strip();
             return !off.equals("off") && !off.contains(BodyWrites.CODE);
         }
     }
@@ -231,7 +258,7 @@ public class HoldfastAutoConfiguration {
         @Lazy
         @ConditionalOnMissingBean
         Messages holdfastMessages(ObjectProvider<Holdfast> client, ParticipantFences fences) {
-            return fences.messages(client(client));
+            return fences.messages(ClientBean.resolve(client));
         }
 
         @Bean

@@ -3,6 +3,24 @@ package io.holdfast.spring;
 import io.grpc.ClientInterceptor;
 import io.grpc.ServerInterceptor;
 import io.holdfast.client.Holdfast;
+import io.holdfast.spring.internal.check.BodyCheck;
+import io.holdfast.spring.internal.participant.ClientBean;
+import io.holdfast.spring.internal.propagation.JoinedAsyncMethods;
+import io.holdfast.spring.internal.propagation.JoinedCircuitBreakers;
+import io.holdfast.spring.internal.propagation.JoinedCoroutines;
+import io.holdfast.spring.internal.propagation.JoinedRetries;
+import io.holdfast.spring.internal.propagation.JoinedRetryOperations;
+import io.holdfast.spring.internal.propagation.JoinedRetryTemplates;
+import io.holdfast.spring.internal.propagation.JoinedTasks;
+import io.holdfast.spring.internal.web.AsyncHandlers;
+import io.holdfast.spring.internal.web.HandledExceptions;
+import io.holdfast.spring.internal.web.HttpClientCustomizers;
+import io.holdfast.spring.internal.web.JoinedCalls;
+import io.holdfast.spring.internal.web.JoinedClients;
+import io.holdfast.spring.internal.web.JoinedExchanges;
+import io.holdfast.spring.internal.web.JoinedRequests;
+import io.holdfast.spring.internal.web.OutgoingCalls;
+import io.holdfast.spring.internal.web.SwallowedFailures;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import org.springframework.beans.factory.ObjectProvider;
@@ -23,7 +41,16 @@ import org.springframework.grpc.server.GlobalServerInterceptor;
 import org.springframework.web.reactive.HandlerResultHandler;
 import org.springframework.web.server.WebFilter;
 
-/** Carries transactions to other threads, and with requests to other services. */
+/**
+ * Auto-configuration that propagates the global transaction to other threads and, over HTTP and gRPC, to other services. Build HTTP clients
+ * from the builder that Spring injects:
+ *
+ * <pre>{@code
+ * Orders(RestClient.Builder builder) {
+ *     this.stock = builder.baseUrl("http://stock").build();
+ * }
+ * }</pre>
+ */
 @AutoConfiguration(after = HoldfastAutoConfiguration.class)
 public class JoiningAutoConfiguration {
 
@@ -125,7 +152,7 @@ public class JoiningAutoConfiguration {
         FilterRegistrationBean<Filter> holdfastJoinedRequests(ObjectProvider<Holdfast> client,
                 ConfigurableListableBeanFactory beans) {
             FilterRegistrationBean<Filter> filter = new FilterRegistrationBean<>(
-                    new JoinedRequests(() -> HoldfastAutoConfiguration.client(client), new AsyncHandlers(beans)));
+                    new JoinedRequests(() -> ClientBean.resolve(client), new AsyncHandlers(beans)));
             filter.setOrder(ORDER);
             filter.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
             return filter;
@@ -147,7 +174,7 @@ public class JoiningAutoConfiguration {
         @Bean
         @Order(ORDER)
         WebFilter holdfastJoinedExchanges(ObjectProvider<Holdfast> client) {
-            return new JoinedExchanges(() -> HoldfastAutoConfiguration.client(client));
+            return new JoinedExchanges(() -> ClientBean.resolve(client));
         }
 
         @Bean
@@ -171,7 +198,7 @@ public class JoiningAutoConfiguration {
         @GlobalServerInterceptor
         @Order(ORDER)
         ServerInterceptor holdfastJoinedCalls(ObjectProvider<Holdfast> client) {
-            return new JoinedCalls(() -> HoldfastAutoConfiguration.client(client));
+            return new JoinedCalls(() -> ClientBean.resolve(client));
         }
     }
 }

@@ -5,20 +5,28 @@ import feign.Client;
 import feign.Request;
 import feign.Response;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
+import io.holdfast.spring.internal.web.WatchedStream;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Lets the services that a body calls with Feign join its transaction. Public, because Feign calls it by reflection. */
+/**
+ * Feign capability that propagates the global transaction to the called service. The starter registers it as a bean. Add it explicitly to a
+ * client that you build yourself. Thread-safe.
+ *
+ * <pre>{@code
+ * StockApi stock = Feign.builder().addCapability(new OutgoingFeignRequests()).target(StockApi.class, url);
+ * }</pre>
+ */
 public final class OutgoingFeignRequests implements Capability {
 
-    /** Created by the starter. A Feign client that is built by hand takes it with {@code addCapability}. */
+    /** Creates the capability. */
     public OutgoingFeignRequests() {
     }
 
-    /** Feign sends each attempt of a request through its client. */
+    /** Wraps the client, so that every attempt of a request joins the transaction. */
     @Override
     public Client enrich(Client client) {
         return (request, options) -> {

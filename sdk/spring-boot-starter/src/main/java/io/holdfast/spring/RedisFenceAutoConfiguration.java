@@ -2,6 +2,9 @@ package io.holdfast.spring;
 
 import io.holdfast.api.internal.Durations;
 import io.holdfast.redis.RedisFence;
+import io.holdfast.spring.internal.participant.ParticipantFences;
+import io.holdfast.spring.internal.settings.HoldfastSettings;
+import io.holdfast.spring.internal.settings.WrongSetupException;
 import io.lettuce.core.AbstractRedisClient;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +21,13 @@ import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfigu
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.util.ClassUtils;
 
-/** The fence in Redis, for participants to inject, where the module holdfast-redis is there. */
+/**
+ * Auto-configuration for a {@link RedisFence} bean that participants can inject. Requires {@code holdfast-redis}. To select it for a branch:
+ *
+ * <pre>{@code
+ * holdfast.branches.stock.fence=redis
+ * }</pre>
+ */
 @AutoConfiguration(after = HoldfastAutoConfiguration.class)
 @ConditionalOnClass({RedisFence.class, AbstractRedisClient.class})
 public class RedisFenceAutoConfiguration {

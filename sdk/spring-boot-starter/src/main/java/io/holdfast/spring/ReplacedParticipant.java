@@ -1,4 +1,9 @@
 package io.holdfast.spring;
 
-/** Marks a participant that callers get a stand-in for. Public, because the class loader of devtools makes the proxies that have it. */
+/**
+ * Marks the proxy that replaces a participant bean.
+ *
+ * @deprecated An implementation detail. Inject the branch interface instead.
+ */
+@Deprecated
 public interface ReplacedParticipant {}

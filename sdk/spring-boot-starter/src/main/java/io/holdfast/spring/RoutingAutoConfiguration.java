@@ -3,6 +3,14 @@ package io.holdfast.spring;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.internal.propagation.CallerState;
+import io.holdfast.spring.internal.instrumentation.MyBatisPlugins;
+import io.holdfast.spring.internal.instrumentation.ObservedTemplates;
+import io.holdfast.spring.internal.participant.ClientBean;
+import io.holdfast.spring.internal.routing.CachedQueryCheck;
+import io.holdfast.spring.internal.routing.MyBatisPlusState;
+import io.holdfast.spring.internal.routing.RoutingDataSources;
+import io.holdfast.spring.internal.routing.ShardingHints;
+import io.holdfast.spring.internal.settings.HoldfastSettings;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -13,19 +21,19 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Takes the calls of a branch to the tenant and the database on which it began. */
+/** Auto-configuration that routes every call of a branch to the tenant and the database on which the branch started. */
 @AutoConfiguration(after = HoldfastAutoConfiguration.class)
 public class RoutingAutoConfiguration {
 
     @Bean
     SmartInitializingSingleton holdfastTenants(ObjectProvider<Holdfast> client, ObjectProvider<TenantSource> tenants) {
-        return () -> tenants.ifAvailable(source -> HoldfastAutoConfiguration.client(client).useTenants(source));
+        return () -> tenants.ifAvailable(source -> ClientBean.resolve(client).useTenants(source));
     }
 
     @Bean
     @ConditionalOnClass(name = ShardingHints.MANAGER)
     SmartInitializingSingleton holdfastShardingHints(ObjectProvider<Holdfast> client, HoldfastSettings settings) {
-        return () -> HoldfastAutoConfiguration.client(client).verify(new CallerState("the ShardingSphere hint",
+        return () -> ClientBean.resolve(client).verify(new CallerState("the ShardingSphere hint",
                 new ShardingHints(), settings::verifiesThreadLocals));
     }
 
@@ -57,7 +65,7 @@ public class RoutingAutoConfiguration {
             return () -> {
                 Supplier<String> state = MyBatisPlusState.of(beans);
                 if (state != null) {
-                    HoldfastAutoConfiguration.client(client).verify(new CallerState(
+                    ClientBean.resolve(client).verify(new CallerState(
                             "the MyBatis-Plus tenant or table name", state, settings::verifiesThreadLocals));
                 }
             };

@@ -1,17 +1,21 @@
 package io.holdfast.spring;
 
 import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.spring.internal.propagation.ReactorScope;
 import io.micrometer.context.ThreadLocalAccessor;
 import org.jspecify.annotations.Nullable;
 
-/** Carries the transaction of a thread where Micrometer carries values: with Reactor, and with decorated tasks. */
+/**
+ * Registers the current transaction with Micrometer context propagation, for Reactor and decorated tasks.
+ *
+ * @deprecated Registered automatically through the service loader. Applications do not need to refer to it.
+ */
+@Deprecated
 public final class ScopeAccessor implements ThreadLocalAccessor<Object> {
-
-    static final String KEY = "holdfast.transaction";
 
     @Override
     public Object key() {
-        return KEY;
+        return ReactorScope.KEY;
     }
 
     @Override

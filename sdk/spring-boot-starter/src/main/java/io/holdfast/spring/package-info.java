@@ -1,4 +1,4 @@
-/** Transactions in Spring Boot applications. */
+/** Spring Boot integration. Start with {@link io.holdfast.spring.HoldfastAutoConfiguration}. */
 @NullMarked
 package io.holdfast.spring;
 

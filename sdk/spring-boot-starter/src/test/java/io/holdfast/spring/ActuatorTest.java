@@ -10,6 +10,7 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.rpc.v1.CoordinatorGrpc.CoordinatorImplBase;
 import io.holdfast.rpc.v1.TryReply;
 import io.holdfast.rpc.v1.TryRequest;
+import io.holdfast.spring.internal.diagnostics.HoldfastEndpoint;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.InetAddress;

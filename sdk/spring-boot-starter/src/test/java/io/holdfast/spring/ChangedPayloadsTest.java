@@ -17,6 +17,7 @@ import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.spring.internal.instrumentation.MyBatisPlugins;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -15,6 +15,7 @@ import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.Surroundings;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.NoAnswerException;
+import io.holdfast.spring.internal.check.CaughtSelfCallCheck;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.spring.internal.jpa.LoadedEntity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

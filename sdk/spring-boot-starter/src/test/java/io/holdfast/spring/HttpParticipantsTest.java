@@ -10,6 +10,7 @@ import io.holdfast.api.Confirm;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.RejectedException;
 import io.holdfast.api.Try;
+import io.holdfast.spring.internal.web.HttpAccess;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;

@@ -9,6 +9,7 @@ import feign.RequestLine;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.spring.internal.analysis.HeldObjects;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

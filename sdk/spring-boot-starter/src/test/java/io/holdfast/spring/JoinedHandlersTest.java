@@ -7,6 +7,7 @@ import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.spring.internal.propagation.JoinedExecutorService;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

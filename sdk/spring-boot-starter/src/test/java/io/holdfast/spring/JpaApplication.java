@@ -13,6 +13,8 @@ import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.spring.MessagePhasesTest.Sender;
 import io.holdfast.spring.MessagesTest.Post;
+import io.holdfast.spring.internal.instrumentation.EntityChecks;
+import io.holdfast.spring.internal.instrumentation.StatementsOfHibernate;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.Embedded;

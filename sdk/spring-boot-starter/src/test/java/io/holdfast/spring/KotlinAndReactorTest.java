@@ -11,7 +11,8 @@ import io.holdfast.api.Try;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
-import io.holdfast.processor.LoadedClasses;
+import io.holdfast.processor.internal.LoadedClassChecker;
+import io.holdfast.spring.internal.propagation.JoinedRetryOperations;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -164,7 +165,7 @@ class KotlinAndReactorTest {
 
     @Test
     void wildcardsDoNotChangeAPayload() {
-        assertThat(new LoadedClasses("").check(Wildcards.class)).isEmpty();
+        assertThat(new LoadedClassChecker("").check(Wildcards.class)).isEmpty();
         assertThat(CONTEXT.getBean(Holdfast.class).branch(Wildcards.class)).isNotNull();
     }
 

@@ -15,6 +15,8 @@ import io.holdfast.client.Saga;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Participant;
+import io.holdfast.spring.internal.check.DroppedPlanCheck;
+import io.holdfast.spring.internal.check.KotlinFunctionCheck;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

@@ -10,6 +10,7 @@ import io.holdfast.client.Message;
 import io.holdfast.client.Messages;
 import io.holdfast.spring.MessagesTest.Mail;
 import io.holdfast.spring.MessagesTest.Post;
+import io.holdfast.spring.internal.transaction.TransactionalListeners;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;

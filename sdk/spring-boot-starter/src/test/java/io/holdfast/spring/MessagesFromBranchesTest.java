@@ -20,6 +20,7 @@ import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.fence.Fence;
+import io.holdfast.spring.internal.web.OutgoingRequests;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.sql.Connection;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.client.Holdfast;
+import io.holdfast.spring.internal.settings.CheckSwitches;
+import io.holdfast.spring.internal.settings.HoldfastSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
@@ -21,7 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
 class MetadataTest {
 
     private static final Set<String> ONLY_IN_SPRING = Set.of(HoldfastSettings.HTTP_PATH, HoldfastSettings.HTTP_TOKEN,
-            DeclarationChecks.SETTING);
+            CheckSwitches.SETTING);
 
     @Test
     void eachPropertyIsExplainedOnce() throws IOException {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.Holdfast;
+import io.holdfast.spring.internal.instrumentation.MyBatisPlugins;
+import io.holdfast.spring.internal.routing.MappedTables;
+import io.holdfast.spring.internal.transaction.MyBatisCaches;
 import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;

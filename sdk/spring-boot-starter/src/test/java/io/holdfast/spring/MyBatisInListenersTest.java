@@ -11,6 +11,8 @@ import com.baomidou.mybatisplus.extension.plugins.inner.OptimisticLockerInnerInt
 import io.holdfast.client.Messages;
 import io.holdfast.spring.VersionConflictsTest.Purse;
 import io.holdfast.spring.VersionConflictsTest.Purses;
+import io.holdfast.spring.internal.instrumentation.MyBatisPlugins;
+import io.holdfast.spring.internal.instrumentation.ObservedTemplates;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

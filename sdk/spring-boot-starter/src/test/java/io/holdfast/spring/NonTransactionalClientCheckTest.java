@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import feign.RequestLine;
 import io.holdfast.redis.RedisFence;
 import io.holdfast.spring.Banks.Bank;
+import io.holdfast.spring.internal.check.NonTransactionalClientCheck;
 import java.net.http.HttpClient;
 import java.util.List;
 import java.util.Map;

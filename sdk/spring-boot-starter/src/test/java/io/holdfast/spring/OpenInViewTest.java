@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.spring.internal.jpa.SuspendedSessions;
+import io.holdfast.spring.internal.transaction.TransactionGuard;
 import jakarta.persistence.CollectionTable;
 import jakarta.persistence.Column;
 import jakarta.persistence.ElementCollection;

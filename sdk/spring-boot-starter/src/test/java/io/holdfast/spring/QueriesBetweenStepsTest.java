@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.OngoingException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.internal.link.Answer;
+import io.holdfast.spring.internal.instrumentation.MyBatisPlugins;
+import io.holdfast.spring.internal.workflow.RepositoriesBetweenSteps;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import java.util.List;

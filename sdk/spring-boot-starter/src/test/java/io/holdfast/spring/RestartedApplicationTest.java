@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.spring.internal.participant.ProxiedParticipant;
 import java.io.IOException;
 import java.io.InputStream;
 import org.junit.jupiter.api.Test;
@@ -54,7 +55,7 @@ class RestartedApplicationTest {
                 .withPropertyValues("holdfast.server=embedded", "holdfast.branches.tea.fence=none")
                 .withUserConfiguration(loader.loadClass(Restarted.class.getName())).run(context -> {
                     assertThat(context).hasNotFailed();
-                    assertThat(context.getBean(contract)).isInstanceOf(ReplacedParticipant.class);
+                    assertThat(context.getBean(contract)).isInstanceOf(ProxiedParticipant.class);
                 });
     }
 }

@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.spring.internal.analysis.ResultUse;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.spring.internal.settings.HoldfastSettings;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.env.StandardEnvironment;
@@ -16,6 +17,6 @@ class SettingsFromVariablesTest {
         environment.getPropertySources().replace(variables,
                 new SystemEnvironmentPropertySource(variables,
                         Map.of("HOLDFAST_BRANCHES_CARDPAYMENT_FENCE", "intent")));
-        assertThat(HoldfastSettings.of(environment).get(ParticipantFences.key("card-payment"))).isEqualTo("intent");
+        assertThat(HoldfastSettings.of(environment).get(HoldfastSettings.fenceKey("card-payment"))).isEqualTo("intent");
     }
 }

@@ -9,6 +9,7 @@ import io.holdfast.api.RejectedException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Saga;
 import io.holdfast.client.internal.link.Answer;
+import io.holdfast.spring.internal.analysis.AdviceChain;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;

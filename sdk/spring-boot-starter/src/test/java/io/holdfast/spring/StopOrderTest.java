@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.spring.internal.participant.ParticipantCalls;
 import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;

@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.post;
 import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
 
+import io.holdfast.spring.internal.web.SwallowedFailures;
 import java.io.EOFException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;

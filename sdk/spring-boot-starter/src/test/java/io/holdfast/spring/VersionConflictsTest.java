@@ -15,6 +15,7 @@ import com.baomidou.mybatisplus.extension.plugins.MybatisPlusInterceptor;
 import com.baomidou.mybatisplus.extension.plugins.inner.OptimisticLockerInnerInterceptor;
 import io.holdfast.api.OngoingException;
 import io.holdfast.client.Messages;
+import io.holdfast.spring.internal.instrumentation.MyBatisPlugins;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntConsumer;

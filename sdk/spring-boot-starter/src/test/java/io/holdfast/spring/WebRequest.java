@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
+import io.holdfast.spring.internal.instrumentation.EntityChecks;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.Map;

@@ -13,6 +13,7 @@ import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.spring.Banks.Till;
+import io.holdfast.spring.internal.analysis.AdviceChain;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.AbstractCollection;

@@ -50,6 +50,11 @@ class ModuleRulesTest {
             .ignoreDependency(resideInAPackage(Production.ROOT + ".engine.dispatch"),
                     resideInAPackage(Production.ROOT + ".engine"))
             .ignoreDependency(clientRuntime(), clientRuntime())
+            // These implementations use types of the API package that creates them.
+            .ignoreDependency(resideInAPackage(Production.ROOT + ".check.internal"),
+                    resideInAPackage(Production.ROOT + ".check"))
+            .ignoreDependency(Production.ROOT + ".spring.internal.participant.ProxiedParticipant",
+                    Production.ROOT + ".spring.ReplacedParticipant")
             .ignoreDependency(resideInAPackage(Production.packagesOf("fence")),
                     resideInAPackage(Production.packagesOf("fence")));
 

@@ -27,8 +27,9 @@ public final class Strays {
     private static final String LAMBDA_METHOD = "lambda$";
     /** These stand between a method and the task that it submits. */
     private static final List<String> EXECUTORS = List.of("java.", "io.holdfast.client.",
-            "io.holdfast.spring.JoinedTasks",
-            "io.holdfast.spring.JoinedThreadPool", "io.holdfast.spring.JoinedExecutorService",
+            "io.holdfast.spring.internal.propagation.JoinedTasks",
+            "io.holdfast.spring.internal.propagation.JoinedThreadPool",
+            "io.holdfast.spring.internal.propagation.JoinedExecutorService",
             "org.springframework.scheduling.", "org.springframework.core.task.", "org.springframework.security.");
     /** A task may start before its caller has begun to wait. */
     private static final int SAMPLES = 10;

@@ -1,0 +1,70 @@
+package io.holdfast.processor.internal;
+
+import java.util.Arrays;
+import javax.lang.model.element.AnnotationMirror;
+import javax.lang.model.element.AnnotationValue;
+import javax.lang.model.element.Element;
+import javax.lang.model.element.ExecutableElement;
+import javax.lang.model.element.TypeElement;
+import org.jspecify.annotations.Nullable;
+
+/** Annotations by name. Those of Spring and Jakarta need not be there. */
+final class Annotations {
+
+    static final String BRANCH = "io.holdfast.api.Branch";
+    static final String TRY = "io.holdfast.api.Try";
+    static final String GLOBAL_TRANSACTION = "io.holdfast.api.GlobalTransaction";
+    static final String ASYNC = "org.springframework.scheduling.annotation.Async";
+
+    private static final String SPRING_TRANSACTIONAL = "org.springframework.transaction.annotation.Transactional";
+    private static final String[] OTHER_TRANSACTIONAL = {"jakarta.transaction.Transactional",
+            "javax.transaction.Transactional"};
+
+    private Annotations() {
+    }
+
+    static String nameOf(AnnotationMirror annotation) {
+        return ((TypeElement) annotation.getAnnotationType().asElement()).getQualifiedName().toString();
+    }
+
+    /** The first of these annotations that the element has. */
+    static @Nullable AnnotationMirror find(Element element, String... names) {
+        for (AnnotationMirror annotation : element.getAnnotationMirrors()) {
+            if (Arrays.asList(names).contains(nameOf(annotation))) {
+                return annotation;
+            }
+        }
+        return null;
+    }
+
+    static boolean has(Element element, String... names) {
+        return find(element, names) != null;
+    }
+
+    /** A member that the source gives, as text; an enum constant by its name. */
+    static @Nullable String member(AnnotationMirror annotation, String name) {
+        for (var member : annotation.getElementValues().entrySet()) {
+            ExecutableElement key = member.getKey();
+            AnnotationValue value = member.getValue();
+            if (key.getSimpleName().contentEquals(name)) {
+                return String.valueOf(value.getValue());
+            }
+        }
+        return null;
+    }
+
+    /** How {@code @Transactional} treats an open transaction, for example {@code REQUIRES_NEW}; null without that annotation. */
+    static @Nullable String propagation(Element element) {
+        AnnotationMirror spring = find(element, SPRING_TRANSACTIONAL);
+        AnnotationMirror other = find(element, OTHER_TRANSACTIONAL);
+        String given;
+        if (spring != null) {
+            given = member(spring, "propagation");
+        } else if (other != null) {
+            given = member(other, "value");
+        } else {
+            return null;
+        }
+        return given == null ? "REQUIRED" : given;
+    }
+}

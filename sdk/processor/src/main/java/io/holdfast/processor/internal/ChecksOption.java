@@ -1,0 +1,27 @@
+package io.holdfast.processor.internal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Parses the option that disables checks. */
+public final class ChecksOption {
+
+    public static final String NAME = "holdfast.checks";
+
+    private ChecksOption() {
+    }
+
+    /** @throws IllegalArgumentException if a code is unknown */
+    public static Set<String> codes(String option) {
+        Set<String> codes = new TreeSet<>(option.isBlank() ? List.of() : List.of(option.trim().split("\\s*,\\s*", -1)));
+        List<String> unknown = new ArrayList<>(codes);
+        unknown.removeAll(Message.codes());
+        if (!unknown.isEmpty()) {
+            throw new IllegalArgumentException(NAME + "=" + option + ": unknown code \"" + unknown.get(0)
+                    + "\"; allowed: off, or the codes to disable, such as T13,K04");
+        }
+        return codes;
+    }
+}

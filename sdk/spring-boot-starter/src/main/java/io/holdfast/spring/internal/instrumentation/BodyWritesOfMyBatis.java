@@ -1,0 +1,41 @@
+package io.holdfast.spring.internal.instrumentation;
+
+import io.holdfast.spring.internal.jdbc.StatementChecks;
+import java.sql.Statement;
+import org.apache.ibatis.executor.statement.StatementHandler;
+import org.apache.ibatis.plugin.Interceptor;
+import org.apache.ibatis.plugin.Intercepts;
+import org.apache.ibatis.plugin.Invocation;
+import org.apache.ibatis.plugin.Signature;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+
+/** Applies {@link StatementChecks} to the mappers of every {@code SqlSessionFactory} bean. */
+public final class BodyWritesOfMyBatis implements BeanPostProcessor {
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        // A mock has no configuration.
+        if (bean instanceof SqlSessionFactory sessions && sessions.getConfiguration() != null) {
+            sessions.getConfiguration().addInterceptor(new Check());
+        }
+        return bean;
+    }
+
+    /** Unlike {@code prepare}, {@code parameterize} is also called for a statement that is reused. */
+    @Intercepts(@Signature(type = StatementHandler.class, method = "parameterize", args = Statement.class))
+    private static final class Check implements Interceptor {
+
+        @Override
+        public Object plugin(Object target) {
+            return StatementChecks.areNeeded() ? Interceptor.super.plugin(target) : target;
+        }
+
+        @Override
+        public @Nullable Object intercept(Invocation invocation) throws Throwable {
+            StatementChecks.run(((StatementHandler) invocation.getTarget()).getBoundSql().getSql());
+            return invocation.proceed();
+        }
+    }
+}

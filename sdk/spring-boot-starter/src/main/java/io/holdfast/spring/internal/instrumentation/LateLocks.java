@@ -1,0 +1,84 @@
+package io.holdfast.spring.internal.instrumentation;
+
+import io.holdfast.spring.internal.jpa.EntityState;
+import io.holdfast.spring.internal.jpa.StoredCopies;
+import io.holdfast.spring.internal.transaction.VerifiedTransactions;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Optional;
+import java.util.Set;
+import org.hibernate.LockMode;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.service.spi.EventListenerRegistry;
+import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.FlushEntityEvent;
+import org.hibernate.event.spi.FlushEntityEventListener;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Fails an operation that has locked a stale entity. The transaction of a fence gives all calls of an operation one session, and Hibernate
+ * answers a locking query with the entity that an earlier query has loaded. It compares only a {@code @Version}.
+ */
+final class LateLocks implements FlushEntityEventListener {
+
+    private static final Set<LockMode> LOCKS = Set.of(LockMode.PESSIMISTIC_READ, LockMode.PESSIMISTIC_WRITE,
+            LockMode.UPGRADE_NOWAIT, LockMode.UPGRADE_SKIPLOCKED);
+
+    /** The entities of a transaction that were loaded under their lock, or compared since. */
+    private static final class Current implements TransactionSynchronization {
+        private final Set<Object> entities = Collections.newSetFromMap(new IdentityHashMap<>());
+    }
+
+    static void watch(EventListenerRegistry events) {
+        events.prependListeners(EventType.FLUSH_ENTITY, new LateLocks());
+    }
+
+    static void onLoad(Object entity, SharedSessionContractImplementor session) {
+        if (VerifiedTransactions.isRunning() && session.isEventSource()
+                && isLocked(session.getPersistenceContextInternal().getEntry(entity))) {
+            current().add(entity);
+        }
+    }
+
+    @Override
+    public void onFlushEntity(FlushEntityEvent event) {
+        EntityEntry entry = event.getEntityEntry();
+        if (VerifiedTransactions.isRunning() && isLocked(entry) && EntityState.isLoaded(entry)
+                && current().add(event.getEntity())) {
+            requireCurrent(entry, event.getSession());
+        }
+    }
+
+    private static boolean isLocked(@Nullable EntityEntry entry) {
+        return entry != null && !entry.getPersister().isVersioned()
+                && LOCKS.contains(entry.getLockMode())
+                && TransactionSynchronizationManager.isSynchronizationActive();
+    }
+
+    private static Set<Object> current() {
+        for (TransactionSynchronization callback : TransactionSynchronizationManager.getSynchronizations()) {
+            if (callback instanceof Current current) {
+                return current.entities;
+            }
+        }
+        Current current = new Current();
+        TransactionSynchronizationManager.registerSynchronization(current);
+        return current.entities;
+    }
+
+    private static void requireCurrent(EntityEntry entry, SharedSessionContractImplementor session) {
+        try (StoredCopies copies = new StoredCopies(session)) {
+            Optional.ofNullable(copies.of(entry)).flatMap(copy -> EntityState.staleAttribute(entry, copy, session))
+                    .ifPresent(attribute -> {
+                        throw new OptimisticLockingFailureException("the operation loaded " + entry.getEntityName()
+                                + " " + entry.getId() + " before locking it, and " + attribute
+                                + " has changed in between. A locking query does not reload an entity: take the lock"
+                                + " in the first query, or refresh the entity with the lock");
+                    });
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.holdfast.spring.internal.instrumentation;
+
+import io.holdfast.fence.internal.workflow.RecordedSteps;
+import io.holdfast.spring.internal.jdbc.BetweenSteps;
+import io.holdfast.spring.internal.jdbc.BodyWrites;
+import io.holdfast.spring.internal.jdbc.SqlText;
+import io.holdfast.spring.internal.jdbc.UncommittedTables;
+import io.holdfast.spring.internal.transaction.CalledTransactions;
+import java.util.Map;
+import org.hibernate.cfg.AvailableSettings;
+import org.hibernate.resource.jdbc.spi.StatementInspector;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
+import org.springframework.util.ClassUtils;
+
+/** Checks the statements of Hibernate, whose native queries can write without a transaction, as {@code update ... returning} does. */
+public final class StatementsOfHibernate implements BeanPostProcessor {
+
+    private final boolean checksWrites;
+
+    /** @param checksWrites whether {@link BodyWrites} is switched on */
+    public StatementsOfHibernate(boolean checksWrites) {
+        this.checksWrites = checksWrites;
+    }
+
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (bean instanceof AbstractEntityManagerFactoryBean factory) {
+            Map<String, Object> properties = factory.getJpaPropertyMap();
+            StatementInspector own = inspector(properties.get(AvailableSettings.STATEMENT_INSPECTOR),
+                    factory.getBeanClassLoader());
+            properties.put(AvailableSettings.STATEMENT_INSPECTOR, (StatementInspector) sql -> {
+                if (checksWrites) {
+                    checkWrite(sql);
+                }
+                UncommittedTables.check(sql);
+                CalledTransactions.beforeStatementOfHibernate(sql);
+                return own == null ? sql : own.inspect(sql);
+            });
+        }
+        return bean;
+    }
+
+    private static void checkWrite(String sql) {
+        BodyWrites.check(sql);
+        if (RecordedSteps.isBetweenSteps() && SqlText.mayChangeData(sql)) {
+            throw BetweenSteps.refusal();
+        }
+    }
+
+    /** Hibernate accepts an instance, a class or its name. */
+    private static @Nullable StatementInspector inspector(@Nullable Object setting, @Nullable ClassLoader loader) {
+        if (setting == null || setting instanceof StatementInspector) {
+            return (StatementInspector) setting;
+        }
+        Class<?> type = setting instanceof Class<?> given
+                ? given
+                : ClassUtils.resolveClassName(setting.toString().strip(), loader);
+        return BeanUtils.instantiateClass(type, StatementInspector.class);
+    }
+}

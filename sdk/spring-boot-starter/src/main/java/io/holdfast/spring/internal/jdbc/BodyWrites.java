@@ -1,0 +1,46 @@
+package io.holdfast.spring.internal.jdbc;
+
+import io.holdfast.client.internal.propagation.StrayWrite;
+import io.holdfast.processor.internal.IntendedWrites;
+import io.holdfast.spring.internal.settings.CheckSwitches;
+import java.lang.reflect.Method;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.util.ClassUtils;
+
+/** Refuses a {@link StrayWrite} that is a single statement, without a writing database transaction around it. */
+public final class BodyWrites {
+
+    /** The code of the compiler's warning about the same mistake. */
+    public static final String CODE = "T13";
+
+    private static final StackWalker WALKER = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+    private static final boolean HAS_PROCESSOR = ClassUtils.isPresent("io.holdfast.processor.internal.IntendedWrites",
+            BodyWrites.class.getClassLoader());
+
+    private BodyWrites() {
+    }
+
+    /** @throws IllegalStateException before a statement that is refused */
+    public static void check(String sql) {
+        StrayWrite stray = StrayWrite.isPossible() && SqlText.mayChangeData(sql) && !isIntended()
+                ? StrayWrite.ofCurrentThread()
+                : null;
+        if (stray != null) {
+            throw stray.refusal("[holdfast " + CODE + "] a statement writes " + stray.explanation());
+        }
+    }
+
+    /** Whether a method of the body has suppressed the warning. */
+    private static boolean isIntended() {
+        return HAS_PROCESSOR && WALKER
+                .walk(frames -> frames.anyMatch(frame -> isIntended(frame.getDeclaringClass(), frame.getMethodName())));
+    }
+
+    public static boolean areRefused(ListableBeanFactory beans, Class<?> type, Method body) {
+        return CheckSwitches.isOn(beans, CODE) && !isIntended(type, body.getName());
+    }
+
+    private static boolean isIntended(Class<?> type, String method) {
+        return HAS_PROCESSOR && IntendedWrites.includes(type, method);
+    }
+}

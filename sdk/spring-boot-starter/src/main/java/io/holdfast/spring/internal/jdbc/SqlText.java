@@ -1,0 +1,80 @@
+package io.holdfast.spring.internal.jdbc;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Classifies each statement by its first keyword. A query that calls a writing function counts as a query. */
+public final class SqlText {
+
+    private static final String START = "(?is)(?:\\s++|\\(|--[^\\n]*+\\n|/\\*.*?\\*/)*+";
+    private static final Pattern READS = Pattern.compile(START + "(?:(?:select|values|show|explain|describe|table)\\b.*"
+            + "|with\\b(?!.*\\b(?:insert|update|delete|merge)\\b).*)");
+    private static final Pattern SETTINGS = Pattern.compile(START + "(?:set|use|reset)\\b[^;]*+;?\\s*+");
+    private static final Pattern LOCKS = Pattern.compile("(?i)\\b(?:for\\s++(?:no\\s++key\\s++)?(?:update|share)\\b"
+            + "|lock\\s++in\\s++share\\s++mode|pg_(?:try_)?advisory_|get_lock\\b)");
+    private static final Pattern CHANGES_ROWS = Pattern.compile("(?i)\\b(?:update|delete|merge|replace|call)\\b");
+    private static final Pattern TARGET = Pattern.compile(
+            "(?i)\\b(?:into|update(?:\\s++(?:only|ignore|low_priority))*|delete\\s++from(?:\\s++only)?)\\s++([`\"]?(?:\\w++[`\"]?\\.[`\"]?)?\\w++)");
+    private static final Pattern QUALIFIERS = Pattern.compile(".*\\.|\\W");
+    private static final String OTHER_QUOTED = "|\"[^\"]*+\"|`[^`]*+`|--[^\\n]*+|/\\*.*?\\*/|(\\$\\w*+\\$).*?\\1";
+    /** Literals, quoted names and comments: as in the standard, and with the backslash as an escape, as in MySQL. */
+    private static final List<Pattern> QUOTED = List.of(Pattern.compile("(?s)'[^']*+'" + OTHER_QUOTED),
+            Pattern.compile("(?s)'(?:[^'\\\\]++|\\\\.)*+'" + OTHER_QUOTED));
+
+    private SqlText() {
+    }
+
+    static boolean onlyReads(String sql) {
+        return statements(sql).allMatch(statement -> READS.matcher(statement).matches());
+    }
+
+    /** A driver may accept several in one text. The dialect is unknown, so each reading counts that closes every literal. */
+    private static Stream<String> statements(String sql) {
+        if (sql.indexOf(';') < 0) {
+            return Stream.of(sql);
+        }
+        List<String> readings = QUOTED.stream().map(quoted -> quoted.matcher(sql).replaceAll(" "))
+                .filter(rest -> rest.indexOf('\'') < 0).toList();
+        return (readings.isEmpty() ? Stream.of(sql) : readings.stream()).flatMap(rest -> Stream.of(rest.split(";")))
+                .filter(part -> !part.isBlank());
+    }
+
+    /** Whether a query, or a part of one, takes a lock. */
+    public static boolean locks(String sql) {
+        return LOCKS.matcher(sql).find();
+    }
+
+    /** False for queries and for settings of the session. */
+    public static boolean mayChangeData(String sql) {
+        return statements(sql).anyMatch(one -> !READS.matcher(one).matches() && !SETTINGS.matcher(one).matches());
+    }
+
+    /** As {@link #mayChangeData}, and false for a plain insert. */
+    public static boolean mayChangeExistingRows(String sql) {
+        return CHANGES_ROWS.matcher(sql).find() && mayChangeData(sql);
+    }
+
+    /** The table that a statement writes, with its schema if it names one, and without quotes. */
+    public static Optional<String> target(String sql) {
+        return TARGET.matcher(sql).results().findFirst().map(found -> found.group(1).replaceAll("[`\"]", ""));
+    }
+
+    /** The same as a {@link #tableName}. */
+    public static Stream<String> writtenTables(String sql) {
+        return target(sql).map(SqlText::tableName).stream();
+    }
+
+    /** In lower case. They include the names of its tables. */
+    public static Set<String> words(String sql) {
+        return Set.copyOf(List.of(sql.toLowerCase(Locale.ROOT).split("\\W+", 0)));
+    }
+
+    /** In lower case, without its schema and quotes. */
+    public static String tableName(String qualified) {
+        return QUALIFIERS.matcher(qualified).replaceAll("").toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,21 @@
+package io.holdfast.spring.internal.jdbc;
+
+import io.holdfast.client.internal.propagation.StrayWrite;
+
+/** The checks of a statement that a data access library may run outside the transaction of a fence. */
+public final class StatementChecks {
+
+    private StatementChecks() {
+    }
+
+    /** Cheap. */
+    public static boolean areNeeded() {
+        return StrayWrite.isPossible() || UncommittedTables.areHidden();
+    }
+
+    /** @throws IllegalStateException before a statement that is refused */
+    public static void run(String sql) {
+        BodyWrites.check(sql);
+        UncommittedTables.check(sql);
+    }
+}

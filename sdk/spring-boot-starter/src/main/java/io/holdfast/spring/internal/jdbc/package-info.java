@@ -1,0 +1,5 @@
+/** Classifies SQL statements and observes JDBC connections. Not part of the public API. */
+@NullMarked
+package io.holdfast.spring.internal.jdbc;
+
+import org.jspecify.annotations.NullMarked;

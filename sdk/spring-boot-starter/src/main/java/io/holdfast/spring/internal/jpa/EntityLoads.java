@@ -1,0 +1,47 @@
+package io.holdfast.spring.internal.jpa;
+
+import java.lang.reflect.Method;
+import java.util.Objects;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.service.spi.EventListenerRegistry;
+import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.PostInsertEvent;
+import org.hibernate.event.spi.PostInsertEventListener;
+import org.hibernate.event.spi.PostLoadEvent;
+import org.hibernate.event.spi.PostLoadEventListener;
+import org.hibernate.persister.entity.EntityPersister;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Shows an observer each entity that a session has loaded or inserted. */
+public record EntityLoads(Observer observer) implements PostLoadEventListener, PostInsertEventListener {
+
+    /** Its return type differs between Hibernate 6 and 7. */
+    private static final Method SESSION_OF_INSERT = ClassUtils.getMethod(PostInsertEvent.class, "getSession");
+
+    public interface Observer {
+        void see(Object entity, EntityPersister persister, SharedSessionContractImplementor session);
+    }
+
+    /** Hibernate accepts one listener of each class. */
+    public void watch(EventListenerRegistry events) {
+        events.appendListeners(EventType.POST_LOAD, this);
+        events.appendListeners(EventType.POST_INSERT, this);
+    }
+
+    @Override
+    public void onPostLoad(PostLoadEvent event) {
+        observer.see(event.getEntity(), event.getPersister(), event.getSession());
+    }
+
+    @Override
+    public void onPostInsert(PostInsertEvent event) {
+        observer.see(event.getEntity(), event.getPersister(), (SharedSessionContractImplementor) Objects
+                .requireNonNull(ReflectionUtils.invokeMethod(SESSION_OF_INSERT, event)));
+    }
+
+    @Override
+    public boolean requiresPostCommitHandling(EntityPersister persister) {
+        return false;
+    }
+}

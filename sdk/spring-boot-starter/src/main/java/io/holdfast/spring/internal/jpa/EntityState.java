@@ -1,0 +1,186 @@
+package io.holdfast.spring.internal.jpa;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.temporal.ChronoUnit;
+import java.time.temporal.Temporal;
+import java.util.Date;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.hibernate.Hibernate;
+import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.spi.Status;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
+import org.hibernate.type.CompositeType;
+import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
+
+/** Compares and merges the three states of a managed entity: as it is, as its session has loaded it, and as a {@link StoredCopies copy} has it. */
+public final class EntityState {
+
+    private EntityState() {
+    }
+
+    /** Whether the entity is writable and has a row. */
+    public static boolean isLoaded(EntityEntry entry) {
+        return entry.getStatus() == Status.MANAGED && entry.isExistsInDatabase() && entry.getLoadedState() != null;
+    }
+
+    public static boolean isChanged(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
+        Object[] values = entry.getPersister().getValues(entity);
+        Type[] types = entry.getPersister().getPropertyTypes();
+        for (int i = 0; i < values.length; i++) {
+            if (types[i].isCollectionType() && values[i] != null
+                    && !(values[i] instanceof PersistentCollection<?> collection
+                            && !isChanged(collection, types[i], session))) {
+                return true;
+            }
+        }
+        int[] dirty = entry.getPersister().findDirty(values, entry.getLoadedState(), entity, session);
+        return dirty != null && IntStream.of(dirty).anyMatch(
+                i -> !isPlain(types[i]) || !hasSameContent(types[i], values[i], entry.getLoadedState()[i], session));
+    }
+
+    /** A change to an element in place does not mark its collection. */
+    private static boolean isChanged(PersistentCollection<?> collection, Type type,
+            SharedSessionContractImplementor session) {
+        if (collection.isDirty()) {
+            return true;
+        }
+        Object snapshot = collection.wasInitialized() && collection.getRole() != null
+                ? AttributeContent.snapshotOf(collection)
+                : null;
+        return snapshot != null
+                && !collection.equalsSnapshot(
+                        session.getFactory().getMappingMetamodel().getCollectionDescriptor(collection.getRole()))
+                && !hasSameContent(type, collection, snapshot, session);
+    }
+
+    public static boolean isSame(Object entity, Object copy, EntityPersister persister,
+            SharedSessionContractImplementor session) {
+        return isSame(entity, copy, persister, session, type -> true);
+    }
+
+    public static boolean hasSameAssociations(Object entity, Object copy, EntityPersister persister,
+            SharedSessionContractImplementor session) {
+        return isSame(entity, copy, persister, session, Type::isAssociationType);
+    }
+
+    private static boolean isSame(Object entity, Object copy, EntityPersister persister,
+            SharedSessionContractImplementor session, Predicate<Type> isCompared) {
+        Object[] values = persister.getValues(entity);
+        Object[] stored = persister.getValues(copy);
+        Type[] types = persister.getPropertyTypes();
+        for (int i = 0; i < types.length; i++) {
+            if (types[i].isCollectionType()) {
+                if (!Hibernate.isInitialized(values[i])) {
+                    continue;
+                }
+                Hibernate.initialize(stored[i]);
+            }
+            if (isCompared.test(types[i]) && !hasSameContent(types[i], values[i], stored[i], session)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    static boolean hasOtherVersion(EntityEntry entry, Object copy) {
+        EntityPersister persister = entry.getPersister();
+        return persister.isVersioned()
+                && !persister.getVersionType().isEqual(entry.getVersion(), persister.getVersion(copy));
+    }
+
+    /** The name of an updatable attribute, other than a collection, that has changed in the database since the entity was loaded. */
+    public static Optional<String> staleAttribute(EntityEntry entry, Object copy,
+            SharedSessionContractImplementor session) {
+        EntityPersister persister = entry.getPersister();
+        Object[] stored = persister.getValues(copy);
+        return IntStream.range(0, stored.length)
+                .filter(i -> isStale(entry, i, stored, session) && wouldOverwrite(entry, i, stored))
+                .mapToObj(i -> persister.getPropertyNames()[i]).findFirst();
+    }
+
+    /** As {@link #staleAttribute}, except for a version and what the database may have generated: a time or a default. */
+    static boolean wouldRestoreValue(EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
+        EntityPersister persister = entry.getPersister();
+        Object[] stored = persister.getValues(copy);
+        return IntStream.range(0, stored.length)
+                .filter(i -> !(stored[i] instanceof Temporal || stored[i] instanceof Date)
+                        && persister.getPropertyInsertability()[i]
+                        && !(persister.isVersioned() && i == versionIndex(persister)))
+                .anyMatch(i -> isStale(entry, i, stored, session) && wouldOverwrite(entry, i, stored));
+    }
+
+    /**
+     * Takes over the stored attributes that the application has not changed; a refresh would discard unsaved changes, also by cascade. Returns
+     * false if an update of the entity would still overwrite a stored value. The session keeps the version that it has loaded.
+     */
+    static boolean merge(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
+        EntityPersister persister = entry.getPersister();
+        @Nullable
+        Object[] loaded = entry.getLoadedState();
+        Object[] values = persister.getValues(entity);
+        Object[] stored = persister.getValues(copy);
+        Type[] types = persister.getPropertyTypes();
+        boolean isComplete = true;
+        for (int i = 0; i < types.length; i++) {
+            if (!isStale(entry, i, stored, session) || persister.isVersioned() && i == versionIndex(persister)) {
+                continue;
+            }
+            if (isPlain(types[i]) && hasSameContent(types[i], loaded[i], values[i], session)) {
+                persister.setValue(entity, i, stored[i]);
+                loaded[i] = types[i].deepCopy(stored[i], session.getFactory());
+            } else {
+                isComplete &= !wouldOverwrite(entry, i, stored);
+            }
+        }
+        return isComplete;
+    }
+
+    private static int versionIndex(EntityPersister persister) {
+        return persister.getVersionMapping().getVersionAttribute().getStateArrayPosition();
+    }
+
+    private static boolean isStale(EntityEntry entry, int attribute, Object[] stored,
+            SharedSessionContractImplementor session) {
+        Type type = entry.getPersister().getPropertyTypes()[attribute];
+        return !type.isCollectionType() && !entry.getPersister().getPropertyLaziness()[attribute]
+                && !hasSameContent(type, entry.getLoadedState()[attribute], stored[attribute], session);
+    }
+
+    private static boolean wouldOverwrite(EntityEntry entry, int staleAttribute, Object[] stored) {
+        return entry.getPersister().getPropertyUpdateability()[staleAttribute]
+                && !isRounded(entry.getLoadedState()[staleAttribute], stored[staleAttribute]);
+    }
+
+    /** Whether the database may have made the stored value of the one that the session has written. */
+    private static boolean isRounded(@Nullable Object written, @Nullable Object stored) {
+        if (written instanceof BigDecimal exact && stored instanceof BigDecimal rounded) {
+            return exact.setScale(rounded.scale(), RoundingMode.HALF_UP).equals(rounded);
+        }
+        if (written instanceof Date exact && stored instanceof Date rounded) {
+            return Math.abs(exact.getTime() - rounded.getTime()) < 1000;
+        }
+        return written instanceof Temporal exact && stored instanceof Temporal rounded
+                && exact.isSupported(ChronoUnit.SECONDS) && exact.until(rounded, ChronoUnit.SECONDS) == 0;
+    }
+
+    /** Hibernate takes a value without {@code equals} for changed, even if it was only read. */
+    private static boolean hasSameContent(Type type, @Nullable Object value, @Nullable Object other,
+            SharedSessionContractImplementor session) {
+        return AttributeContent.of(type, value, session).equals(AttributeContent.of(type, other, session));
+    }
+
+    /** Without associations. */
+    private static boolean isPlain(Type type) {
+        return type instanceof BasicType
+                || type instanceof CompositeType embedded
+                        && Stream.of(embedded.getSubtypes()).allMatch(EntityState::isPlain);
+    }
+}

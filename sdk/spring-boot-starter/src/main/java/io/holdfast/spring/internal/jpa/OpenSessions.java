@@ -1,0 +1,55 @@
+package io.holdfast.spring.internal.jpa;
+
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.PersistenceException;
+import java.util.Collection;
+import java.util.List;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
+import org.hibernate.resource.jdbc.spi.PhysicalConnectionHandlingMode;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * The sessions of Hibernate that web requests have open, as {@code spring.jpa.open-in-view} does. After its first query such a session keeps
+ * a connection. Callers that wait for participants would hold the whole pool, and the participants would wait for a connection.
+ */
+public final class OpenSessions {
+
+    private OpenSessions() {
+    }
+
+    /** @param resources what Spring has bound to the thread, which has no database transaction */
+    public static void giveBackConnections(Collection<Object> resources) {
+        for (Object resource : resources) {
+            if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().isOpen()) {
+                giveBackConnection(holder.getEntityManager());
+            }
+        }
+    }
+
+    private static void giveBackConnection(EntityManager manager) {
+        SharedSessionContractImplementor session;
+        try {
+            session = manager.unwrap(SharedSessionContractImplementor.class);
+        } catch (PersistenceException e) {
+            // This manager is not one of Hibernate.
+            return;
+        }
+        LogicalConnectionImplementor connection = session.getJdbcCoordinator().getLogicalConnection();
+        // The next query takes a connection again. A result that is still read needs the present one.
+        if (connection.getConnectionHandlingMode() == PhysicalConnectionHandlingMode.DELAYED_ACQUISITION_AND_HOLD
+                && connection.isPhysicallyConnected() && !connection.getResourceRegistry().hasRegisteredResources()) {
+            connection.manualDisconnect();
+        }
+    }
+
+    /** The sessions of Hibernate that Spring has bound to this thread. */
+    static List<SharedSessionContractImplementor> ofThread() {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .filter(EntityManagerHolder.class::isInstance)
+                .map(holder -> ((EntityManagerHolder) holder).getEntityManager()).filter(EntityManager::isOpen)
+                .map(EntityManager::getDelegate).filter(SharedSessionContractImplementor.class::isInstance)
+                .map(SharedSessionContractImplementor.class::cast).toList();
+    }
+}

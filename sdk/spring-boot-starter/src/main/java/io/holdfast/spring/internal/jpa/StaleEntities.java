@@ -1,0 +1,168 @@
+package io.holdfast.spring.internal.jpa;
+
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityNotFoundException;
+import jakarta.persistence.PersistenceException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.hibernate.Session;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.spi.Status;
+import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.orm.jpa.EntityManagerHolder;
+
+/**
+ * Reloads the entities of a session that outlives a global transaction, as that of {@code spring.jpa.open-in-view} does. Branches write through
+ * sessions of their own. Hibernate updates all columns of an entity, so a later write of a stale one would erase what they have committed.
+ */
+public final class StaleEntities {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StaleEntities.class);
+
+    private record Loaded(Object entity, EntityEntry entry) {}
+
+    private StaleEntities() {
+    }
+
+    /** @param resources what Spring has bound to the thread, which has no database transaction */
+    public static void reload(Collection<Object> resources) {
+        sessions(resources).forEach(manager -> reload(manager, true));
+    }
+
+    /** As {@link #reload}, but a session with unsaved changes is cleared, as Spring does after a rollback. */
+    public static void discardChanges(Collection<Object> resources) {
+        sessions(resources).forEach(manager -> reload(manager, false));
+    }
+
+    /** Whether a session has loaded entities. */
+    public static boolean arePossible(Collection<Object> resources) {
+        return sessions(resources).stream().anyMatch(manager -> manager.getDelegate() instanceof Session session
+                && session.getStatistics().getEntityCount() > 0);
+    }
+
+    public static boolean haveChanges(Collection<Object> resources) {
+        return sessions(resources).stream().map(EntityManager::getDelegate)
+                .anyMatch(delegate -> delegate instanceof SharedSessionContractImplementor session
+                        && hasChanges(session));
+    }
+
+    private static boolean hasChanges(SharedSessionContractImplementor session) {
+        return loadedBy(session).entrySet().stream()
+                .anyMatch(one -> EntityState.isChanged(one.getKey(), one.getValue(), session));
+    }
+
+    /** The entities of a session that have a row. */
+    static Map<Object, EntityEntry> loadedBy(SharedSessionContractImplementor session) {
+        Map<Object, EntityEntry> entities = new IdentityHashMap<>();
+        Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries())
+                .filter(one -> EntityState.isLoaded(one.getValue()))
+                .forEach(one -> entities.put(one.getKey(), one.getValue()));
+        return entities;
+    }
+
+    private static List<EntityManager> sessions(Collection<Object> resources) {
+        return resources.stream().filter(EntityManagerHolder.class::isInstance)
+                .map(holder -> ((EntityManagerHolder) holder).getEntityManager()).filter(EntityManager::isOpen)
+                .toList();
+    }
+
+    private static void reload(EntityManager manager, boolean keepsChanges) {
+        SharedSessionContractImplementor session;
+        try {
+            session = manager.unwrap(SharedSessionContractImplementor.class);
+        } catch (PersistenceException notOfHibernate) {
+            return;
+        }
+        try {
+            List<Loaded> loaded = new ArrayList<>();
+            boolean hasChanges = false;
+            for (Map.Entry<Object, EntityEntry> one : session.getPersistenceContextInternal()
+                    .reentrantSafeEntityEntries()) {
+                EntityEntry entry = one.getValue();
+                if (EntityState.isLoaded(entry)) {
+                    loaded.add(new Loaded(one.getKey(), entry));
+                    hasChanges |= EntityState.isChanged(one.getKey(), entry, session);
+                } else {
+                    hasChanges |= entry.getStatus() != Status.READ_ONLY;
+                }
+            }
+            try (StoredCopies other = new StoredCopies(session)) {
+                reload(loaded, manager, session, other,
+                        !hasChanges ? null : keepsChanges ? UnsavedChanges.watch(session) : new UnsavedChanges());
+            }
+            if (hasChanges && !keepsChanges) {
+                // After the reload, because the request may still merge these entities.
+                manager.clear();
+                LOG.error(
+                        "A global transaction was cancelled while this request had unsaved entity changes. Its"
+                                + " entities are detached, as after a rollback: save those and any later changes"
+                                + " explicitly");
+            }
+        } catch (RuntimeException e) {
+            // The outcome is final, and has to reach the caller.
+            LOG.warn("The entities of this request could not be reloaded after a transaction, and are detached", e);
+            manager.clear();
+        }
+    }
+
+    /** @param changes null if the session has none */
+    private static void reload(List<Loaded> loaded, EntityManager manager, SharedSessionContractImplementor session,
+            StoredCopies other, @Nullable UnsavedChanges changes) {
+        ReplacedAttributes replaced = new ReplacedAttributes(session, "a global transaction");
+        List<Object> stale = new ArrayList<>();
+        for (Loaded one : loaded) {
+            EntityPersister persister = one.entry().getPersister();
+            Object copy = other.of(one.entry());
+            if (changes == null
+                    || !persister.hasCascades() && !EntityState.isChanged(one.entity(), one.entry(), session)) {
+                if (copy == null || !EntityState.isSame(one.entity(), copy, persister, session)) {
+                    stale.add(one.entity());
+                }
+            } else if (copy == null || !merge(one.entity(), one.entry(), copy, session, changes)) {
+                changes.refuseFlushIf(one.entry().getEntityName(),
+                        () -> manager.contains(one.entity())
+                                && EntityState.isChanged(one.entity(), one.entry(), session));
+            }
+        }
+        if (!stale.isEmpty()) {
+            loaded.forEach(one -> replaced.note(one.entity(), one.entry().getPersister()));
+            stale.forEach(entity -> refresh(entity, manager, session));
+            replaced.watch();
+        }
+    }
+
+    private static void refresh(Object entity, EntityManager manager, SharedSessionContractImplementor session) {
+        try {
+            if (manager.contains(entity)) {
+                manager.refresh(entity);
+            }
+        } catch (EntityNotFoundException deleted) {
+            HiddenEntities.detaching(entity, session);
+            manager.detach(entity);
+        }
+    }
+
+    /**
+     * Takes over the stored attributes that the request has not changed; a refresh would discard unsaved changes, also by cascade. Returns false
+     * if an update of the entity would still overwrite a stored value. An entity with a newer version is left to its optimistic lock;
+     * an update query does not increment the version.
+     */
+    private static boolean merge(Object entity, EntityEntry entry, Object copy,
+            SharedSessionContractImplementor session,
+            UnsavedChanges changes) {
+        EntityPersister persister = entry.getPersister();
+        if (EntityState.hasOtherVersion(entry, copy)) {
+            return true;
+        }
+        StaleLists.watch(entity, entry, persister.getValues(copy), session, changes);
+        return EntityState.merge(entity, entry, copy, session);
+    }
+}

@@ -1,0 +1,95 @@
+package io.holdfast.spring.internal.propagation;
+
+import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import java.lang.reflect.Modifier;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.ConfigurablePropertyAccessor;
+import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.task.TaskDecorator;
+import org.springframework.core.task.TaskExecutor;
+import org.springframework.core.task.support.TaskExecutorAdapter;
+import org.springframework.scheduling.TaskScheduler;
+
+/**
+ * Lets the executors of the application run tasks in the transaction of their caller, for {@code @Async} too. The bean of a decorator stays
+ * as it is, because others may ask for it by its class; the executor gets a decorator around it.
+ */
+public final class JoinedTasks implements BeanPostProcessor {
+
+    private static final String DECORATOR = "taskDecorator";
+    private static final String DELEGATE = "delegate";
+    private static final Set<String> OF_SPRING_SECURITY = Set.of(
+            "org.springframework.security.concurrent.DelegatingSecurityContextExecutor",
+            "org.springframework.security.concurrent.DelegatingSecurityContextExecutorService",
+            "org.springframework.security.task.DelegatingSecurityContextTaskExecutor",
+            "org.springframework.security.task.DelegatingSecurityContextAsyncTaskExecutor");
+
+    /** Before it is initialized, because a pool takes its decorator then. */
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        // What a scheduler runs later belongs to no transaction of now.
+        if (bean instanceof TaskExecutor && !(bean instanceof TaskScheduler)) {
+            // No executor of Spring has a getter for it.
+            ConfigurablePropertyAccessor fields = PropertyAccessorFactory.forDirectFieldAccess(bean);
+            if (fields.isReadableProperty(DECORATOR)
+                    && PropertyAccessorFactory.forBeanPropertyAccess(bean).isWritableProperty(DECORATOR)) {
+                TaskDecorator joining = around((TaskDecorator) fields.getPropertyValue(DECORATOR));
+                PropertyAccessorFactory.forBeanPropertyAccess(bean).setPropertyValue(DECORATOR, joining);
+            }
+        }
+        return bean;
+    }
+
+    /** The executors of the JDK have no decorator. Other classes are left alone, because a wrapper could not be injected in their place. */
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        Class<?> type = bean.getClass();
+        if (OF_SPRING_SECURITY.contains(type.getName())) {
+            joinDelegate(bean);
+        }
+        if (type == ThreadPoolExecutor.class) {
+            return new JoinedThreadPool((ThreadPoolExecutor) bean);
+        }
+        boolean isHiddenClassOfJdk = type.getPackageName().equals(ExecutorService.class.getPackageName())
+                && !Modifier.isPublic(type.getModifiers());
+        return isHiddenClassOfJdk && bean instanceof ExecutorService pool && !(bean instanceof ScheduledExecutorService)
+                ? new JoinedExecutorService(pool)
+                : bean;
+    }
+
+    /** False for what is certainly not an executor that this class has changed. */
+    public static boolean mayCarry(@Nullable Object executor) {
+        return executor instanceof TaskExecutor && !(executor instanceof TaskScheduler)
+                || executor instanceof JoinedThreadPool || executor instanceof JoinedExecutorService
+                || executor != null && OF_SPRING_SECURITY.contains(executor.getClass().getName());
+    }
+
+    /** The methods of Spring Security's executors are final, so the executor behind them is wrapped. */
+    private static void joinDelegate(Object bean) {
+        ConfigurablePropertyAccessor fields = PropertyAccessorFactory.forDirectFieldAccess(bean);
+        if (fields.getPropertyValue(DELEGATE) instanceof Executor delegate) {
+            fields.setPropertyValue(DELEGATE, bean instanceof ExecutorService
+                    ? new JoinedExecutorService((ExecutorService) delegate)
+                    : new TaskExecutorAdapter(task -> delegate.execute(inTransaction(task))));
+        }
+    }
+
+    /** Outside a transaction it stays the same object, which a priority queue or a rejection handler may rely on. */
+    static Runnable inTransaction(Runnable task) {
+        // A coroutine of a transaction may be resumed from any thread.
+        return CurrentScope.isActive() || task.getClass().getName().startsWith("kotlinx.coroutines.")
+                ? TransactionContext.propagating(task)
+                : task;
+    }
+
+    private static TaskDecorator around(@Nullable TaskDecorator own) {
+        return own == null ? JoinedTasks::inTransaction : task -> own.decorate(inTransaction(task));
+    }
+}

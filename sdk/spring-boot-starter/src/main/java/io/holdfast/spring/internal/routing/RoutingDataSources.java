@@ -1,0 +1,47 @@
+package io.holdfast.spring.internal.routing;
+
+import io.holdfast.fence.internal.routing.RoutingDataSource;
+import io.holdfast.spring.internal.jdbc.TargetRouter;
+import java.lang.reflect.Modifier;
+import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultIntroductionAdvisor;
+import org.springframework.aop.support.DelegatingIntroductionInterceptor;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+
+/**
+ * Lets Holdfast select the target of a routing data source, so that a Confirm reaches the database of its Try although the application's
+ * thread-local is gone. Outside a branch the proxy only delegates.
+ */
+public final class RoutingDataSources implements BeanPostProcessor {
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        TargetRouter router = bean instanceof DataSource && !(bean instanceof RoutingDataSource)
+                && !AopUtils.isJdkDynamicProxy(bean) && !Modifier.isFinal(bean.getClass().getModifiers())
+                        ? TargetRouter.of(bean)
+                        : null;
+        if (router == null || !router.listsItsTargets()) {
+            return bean;
+        }
+        ProxyFactory factory = new ProxyFactory(bean);
+        factory.setProxyTargetClass(true);
+        factory.addAdvisor(new DefaultIntroductionAdvisor(new DelegatingIntroductionInterceptor(router),
+                RoutingDataSource.class));
+        factory.addAdvice((MethodInterceptor) invocation -> {
+            if (!invocation.getMethod().getName().equals("getConnection") || invocation.getArguments().length > 0) {
+                return invocation.proceed();
+            }
+            // A router is asked once for each connection, because its choice may rotate. Other beans do more than choose.
+            DataSource announced = bean instanceof AbstractRoutingDataSource && !AopUtils.isAopProxy(bean)
+                    ? router.announcedTarget()
+                    : null;
+            DataSource selected = announced == null ? router.selected() : announced;
+            return selected == null ? invocation.proceed() : selected.getConnection();
+        });
+        return factory.getProxy(bean.getClass().getClassLoader());
+    }
+}

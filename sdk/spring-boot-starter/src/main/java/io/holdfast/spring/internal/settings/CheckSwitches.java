@@ -1,0 +1,21 @@
+package io.holdfast.spring.internal.settings;
+
+import org.springframework.beans.factory.BeanFactory;
+
+/** Reads the property that disables checks. */
+public final class CheckSwitches {
+
+    public static final String SETTING = "holdfast.checks";
+
+    private CheckSwitches() {
+    }
+
+    /** Whether the application has switched off all checks. */
+    public static boolean areOff(BeanFactory beans) {
+        return beans.getBean(HoldfastSettings.class).get(SETTING).equals("off");
+    }
+
+    public static boolean isOn(BeanFactory beans, String code) {
+        return !areOff(beans) && !beans.getBean(HoldfastSettings.class).get(SETTING).contains(code);
+    }
+}

@@ -1,0 +1,62 @@
+package io.holdfast.spring.internal.transaction;
+
+import io.holdfast.spring.internal.jdbc.UncommittedTables;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.event.TransactionalApplicationListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ReflectionUtils;
+
+/** Tells the transaction synchronizations of the application from those that only manage resources. Thread-safe. */
+final class ApplicationCallbacks {
+
+    private static final List<String> DATA_ACCESS = List.of("org.mybatis.", "com.baomidou.",
+            "org.springframework.jdbc.",
+            "org.springframework.orm.", "org.springframework.transaction.support.");
+    private static final Set<Class<?>> OWN = Set.of(SpringCommits.class, SpringTransactions.class,
+            MyBatisBatches.class, MyBatisCaches.class, SpringCaches.class, CalledTransactions.class,
+            FailedCommits.class, UncommittedTables.class, ListenerWrites.class,
+            OtherDatabases.class, VerifiedTransactions.class, VersionConflicts.class);
+
+    private ApplicationCallbacks() {
+    }
+
+    /** Whether it belongs to the application and overrides a method. */
+    static boolean overrides(TransactionSynchronization callback, String name, Class<?>... parameters) {
+        Class<?> type = callback.getClass();
+        if (OWN.contains(type.getNestHost()) || DATA_ACCESS.stream().anyMatch(type.getName()::startsWith)) {
+            return false;
+        }
+        Method method = ReflectionUtils.findMethod(type, name, parameters);
+        return method != null && method.getDeclaringClass() != TransactionSynchronization.class;
+    }
+
+    /** Listeners of any phase count. */
+    static boolean hasAnyBeforeCommit() {
+        return TransactionSynchronizationManager.getSynchronizations().stream().anyMatch(
+                callback -> overrides(callback, "beforeCommit", boolean.class)
+                        || overrides(callback, "beforeCompletion"));
+    }
+
+    /** Describes one that runs when the transaction of this thread has ended; null if there is none. */
+    static @Nullable String firstAfterCommit() {
+        for (TransactionSynchronization callback : TransactionSynchronizationManager.getSynchronizations()) {
+            Class<?> type = callback.getClass();
+            if (type.getName().startsWith("org.springframework.transaction.event.")) {
+                if (new DirectFieldAccessor(callback)
+                        .getPropertyValue("listener") instanceof TransactionalApplicationListener<?> listener
+                        && listener.getTransactionPhase() != TransactionPhase.BEFORE_COMMIT) {
+                    return "the " + listener.getTransactionPhase() + " listener " + listener.getListenerId();
+                }
+            } else if (overrides(callback, "afterCommit") || overrides(callback, "afterCompletion", int.class)) {
+                return "the synchronization " + type.getName();
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,139 @@
+package io.holdfast.spring.internal.transaction;
+
+import io.holdfast.client.internal.propagation.StrayWrite;
+import io.holdfast.fence.internal.workflow.RecordedSteps;
+import io.holdfast.spring.internal.check.GeneratedIdCheck;
+import io.holdfast.spring.internal.check.SilentRollbacks;
+import io.holdfast.spring.internal.jpa.HiddenEntities;
+import io.holdfast.spring.internal.jpa.SuspendedSessions;
+import io.holdfast.spring.internal.routing.ShardingHints;
+import io.holdfast.spring.internal.settings.Library;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.AbstractTransactionStatus;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Refuses database transactions whose writes would stay when a global transaction is cancelled, or be repeated by a workflow. It looks at every manager: Spring Boot gives
+ * listeners only to the one that it makes itself.
+ */
+public final class TransactionGuard implements BeanPostProcessor {
+
+    private static final boolean HAS_SHARDS = Library.JDBC.isPresent()
+            && ClassUtils.isPresent(ShardingHints.MANAGER, TransactionGuard.class.getClassLoader());
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof ConfigurableTransactionManager manager) {
+            manager.addListener(new Listener(manager));
+        }
+        return bean;
+    }
+
+    private record Listener(TransactionManager manager) implements TransactionExecutionListener {
+
+        @Override
+        public void beforeBegin(TransactionExecution transaction) {
+            if (transaction.isReadOnly()) {
+                return;
+            }
+            StrayWrite stray = StrayWrite.ofCurrentThread();
+            if (stray != null) {
+                throw stray.refusal(nameOf(transaction) + " writes " + stray.explanation()
+                        + ". If it only reads, use @Transactional(readOnly = true)");
+            }
+            if (RecordedSteps.isBetweenSteps()) {
+                throw RecordedSteps.refusal(nameOf(transaction)
+                        + " writes between the steps of a workflow, so each replay would repeat the write. Move it"
+                        + " into a step, or use @Transactional(readOnly = true)");
+            }
+            if (Library.JDBC.isPresent()) {
+                OtherDatabases.requireFenced(manager);
+            }
+        }
+
+        @Override
+        public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (failure == null && transaction.isNewTransaction() && transaction instanceof TransactionStatus status
+                    && manager instanceof PlatformTransactionManager platform) {
+                UnfinishedTransactions.begun(platform, status);
+            }
+            if (Library.JPA.isPresent() && failure == null && transaction.isNewTransaction()) {
+                SuspendedSessions.begun(transaction);
+            }
+            if (Library.JDBC.isPresent() && failure == null && transaction.isNewTransaction()
+                    && !transaction.isReadOnly()) {
+                SeparateTransactions.observe(manager);
+            } else if (Library.JDBC.isPresent() && failure == null && transaction.isNewTransaction()) {
+                SeparateTransactions.observeReads(manager);
+            }
+        }
+
+        @Override
+        public void beforeCommit(TransactionExecution transaction) {
+            if (HAS_SHARDS && transaction.isNewTransaction() && transaction instanceof TransactionStatus status) {
+                SpringCommits.requireAtomic(status);
+            }
+            if (Library.JDBC.isPresent() && transaction.isNewTransaction() && !transaction.isReadOnly()) {
+                SpringCommits.requireNotRollbackOnly(transaction);
+                SeparateTransactions.requireCommittable(manager);
+            }
+            if (transaction.isNewTransaction()) {
+                GeneratedIdCheck.beforeCommit();
+            }
+            if (Library.HIBERNATE.isPresent() && transaction.isNewTransaction() && !transaction.isReadOnly()) {
+                HiddenEntities.requireUnchanged();
+            }
+            // The transactions of templates have no name, and cannot be told apart.
+            if (!transaction.getTransactionName().isEmpty()) {
+                SilentRollbacks.committed(transaction.getTransactionName());
+            }
+        }
+
+        @Override
+        public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (Library.JPA.isPresent()) {
+                SuspendedSessions.ended(transaction);
+            }
+        }
+
+        @Override
+        public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+            afterCommit(transaction, failure);
+        }
+
+        @Override
+        public void beforeRollback(TransactionExecution transaction) {
+            if (Library.JDBC.isPresent() && transaction.isNewTransaction()) {
+                SeparateTransactions.beforeRollback(manager);
+            }
+            if (transaction.isNewTransaction() && !transaction.isReadOnly()
+                    && transaction instanceof AbstractTransactionStatus status && status.isLocalRollbackOnly()) {
+                SilentRollbacks.rolledBack(transaction.getTransactionName());
+            }
+        }
+    }
+
+    private static String nameOf(TransactionExecution transaction) {
+        return transaction.getTransactionName().isEmpty()
+                ? "a programmatic transaction"
+                : transaction.getTransactionName();
+    }
+
+    /** The database that a manager opens transactions on; null if it has none. */
+    static @Nullable DataSource databaseOf(TransactionManager manager) {
+        BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(manager);
+        return properties.isReadableProperty("dataSource")
+                ? (DataSource) properties.getPropertyValue("dataSource")
+                : null;
+    }
+}

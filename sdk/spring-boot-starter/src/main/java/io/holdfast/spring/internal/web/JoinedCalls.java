@@ -1,0 +1,103 @@
+package io.holdfast.spring.internal.web;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.holdfast.api.UnavailableException;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.IncomingRequest;
+import java.util.function.Supplier;
+
+/** As {@link JoinedRequests}, for gRPC. */
+public final class JoinedCalls implements ServerInterceptor {
+
+    private final Supplier<ClientRuntime> client;
+
+    public JoinedCalls(Supplier<ClientRuntime> client) {
+        this.client = client;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+            ServerCallHandler<Q, A> next) {
+        String header = headers.get(OutgoingCalls.HEADER);
+        if (header == null) {
+            return next.startCall(call, headers);
+        }
+        IncomingRequest incoming;
+        try {
+            incoming = IncomingRequest.of(client.get(), header, call.getMethodDescriptor().getFullMethodName());
+        } catch (IllegalArgumentException | UnavailableException e) {
+            Status status = e instanceof UnavailableException ? Status.UNAVAILABLE : Status.INVALID_ARGUMENT;
+            call.close(status.withDescription(e.getMessage()), new Metadata());
+            return new ServerCall.Listener<>() {
+            };
+        }
+        Object before = CurrentScope.replace(incoming.scope());
+        try {
+            return new JoinedListener<>(next.startCall(new JoinedCall<>(call, incoming), headers), incoming);
+        } catch (RuntimeException e) {
+            incoming.fail();
+            throw e;
+        } finally {
+            CurrentScope.set(before);
+        }
+    }
+
+    /** The status tells the caller that the call is complete, so it is sent after the reservations are recorded. */
+    private static final class JoinedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+        private final IncomingRequest incoming;
+
+        JoinedCall(ServerCall<Q, A> call, IncomingRequest incoming) {
+            super(call);
+            this.incoming = incoming;
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            incoming.complete(status.isOk(), () -> super.close(status, trailers));
+        }
+    }
+
+    /** Runs each part of a call in its transaction: gRPC may take another thread for each. */
+    private static final class JoinedListener<Q> extends ServerCall.Listener<Q> {
+        private final ServerCall.Listener<Q> next;
+        private final IncomingRequest incoming;
+
+        JoinedListener(ServerCall.Listener<Q> next, IncomingRequest incoming) {
+            this.next = next;
+            this.incoming = incoming;
+        }
+
+        @Override
+        public void onMessage(Q message) {
+            incoming.callback(() -> next.onMessage(message));
+        }
+
+        @Override
+        public void onHalfClose() {
+            incoming.callback(next::onHalfClose);
+        }
+
+        @Override
+        public void onReady() {
+            incoming.callback(next::onReady);
+        }
+
+        @Override
+        public void onCancel() {
+            incoming.disconnect();
+            incoming.callback(next::onCancel);
+        }
+
+        @Override
+        public void onComplete() {
+            incoming.disconnect();
+            next.onComplete();
+        }
+    }
+}

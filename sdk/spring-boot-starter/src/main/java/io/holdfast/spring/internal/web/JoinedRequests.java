@@ -1,0 +1,83 @@
+package io.holdfast.spring.internal.web;
+
+import io.holdfast.api.UnavailableException;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.IncomingRequest;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Lets the requests of other services take part in the transaction that they name, in async dispatches too. */
+public final class JoinedRequests implements Filter {
+
+    private static final String ATTRIBUTE = JoinedRequests.class.getName();
+    private static final Set<String> COMMANDS = Set.of("POST", "PUT", "PATCH", "DELETE");
+
+    private final Supplier<ClientRuntime> client;
+    private final AsyncHandlers handlers;
+
+    public JoinedRequests(Supplier<ClientRuntime> client, AsyncHandlers handlers) {
+        this.handlers = handlers;
+        this.client = client;
+    }
+
+    @Override
+    public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+            throws IOException, ServletException {
+        if (request.getAttribute(ATTRIBUTE) instanceof JoinedRequest joined) {
+            dispatch(joined, () -> chain.doFilter(request, response));
+            return;
+        }
+        HttpServletRequest http = (HttpServletRequest) request;
+        String header = http.getHeader(OutgoingRequest.headerName());
+        if (header == null || request.getDispatcherType() != DispatcherType.REQUEST) {
+            chain.doFilter(request, response);
+            return;
+        }
+        IncomingRequest incoming;
+        try {
+            incoming = IncomingRequest.of(client.get(), header,
+                    http.getMethod() + " " + http.getRequestURI() + "?" + http.getQueryString());
+        } catch (IllegalArgumentException e) {
+            ((HttpServletResponse) response).sendError(HttpServletResponse.SC_BAD_REQUEST, e.getMessage());
+            return;
+        } catch (UnavailableException e) {
+            ((HttpServletResponse) response).sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE, e.getMessage());
+            return;
+        }
+        if (COMMANDS.contains(http.getMethod())) {
+            incoming.markAsCommand();
+        }
+        JoinedRequest joined = new JoinedRequest(http, new JoinedResponse((HttpServletResponse) response, incoming),
+                incoming, handlers);
+        request.setAttribute(ATTRIBUTE, joined);
+        dispatch(joined, () -> chain.doFilter(joined, joined.response()));
+    }
+
+    private static void dispatch(JoinedRequest request, IncomingRequest.Handler<Exception> chain)
+            throws IOException, ServletException {
+        int asyncStarts = request.asyncStarts();
+        try {
+            request.incoming().handle(chain);
+        } catch (IOException | ServletException | RuntimeException | Error e) {
+            request.response().fail();
+            throw e;
+        } catch (Throwable e) {
+            // Kotlin and Lombok throw checked exceptions that are not declared.
+            request.response().fail();
+            throw new ServletException(e);
+        }
+        if (request.asyncStarts() == asyncStarts) {
+            request.response().end();
+        }
+    }
+}

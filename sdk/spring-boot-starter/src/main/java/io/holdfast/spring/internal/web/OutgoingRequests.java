@@ -1,0 +1,42 @@
+package io.holdfast.spring.internal.web;
+
+import io.holdfast.client.internal.propagation.OutgoingRequest;
+import java.io.IOException;
+import java.util.List;
+import org.springframework.http.HttpRequest;
+import org.springframework.http.client.ClientHttpRequestExecution;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.http.client.ClientHttpResponse;
+
+/** Lets the services that a body calls with RestClient or RestTemplate join its transaction. */
+public final class OutgoingRequests implements ClientHttpRequestInterceptor {
+
+    /**
+     * Adds one if there is none.
+     *
+     * @return whether there was none
+     */
+    static boolean addTo(List<ClientHttpRequestInterceptor> interceptors) {
+        return interceptors.stream().noneMatch(OutgoingRequests.class::isInstance)
+                && interceptors.add(new OutgoingRequests());
+    }
+
+    @Override
+    public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
+            throws IOException {
+        OutgoingRequest.requireNoPlan(request.getMethod().name());
+        OutgoingRequest outgoing = OutgoingRequest.begin();
+        if (outgoing == null) {
+            return execution.execute(request, body);
+        }
+        request.getHeaders().set(OutgoingRequest.headerName(), outgoing.header());
+        try {
+            ClientHttpResponse response = execution.execute(request, body);
+            outgoing.answered(response.getStatusCode().value());
+            return new WatchedResponse(response, outgoing);
+        } catch (IOException | RuntimeException e) {
+            outgoing.lost();
+            throw e;
+        }
+    }
+}
