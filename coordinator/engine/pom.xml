@@ -14,6 +14,7 @@
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-api</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-core</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-wire</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId></dependency>
   </dependencies>
 </project>

@@ -28,9 +28,10 @@
               <execution>
                 <phase>package</phase><goals><goal>shade</goal></goals>
                 <configuration>
-                  <artifactSet><includes><include>io.holdfast:holdfast-core</include><include>io.holdfast:holdfast-engine</include><include>io.holdfast:holdfast-wire</include><include>com.google.protobuf:*</include><include>org.jctools:*</include></includes></artifactSet>
+                  <artifactSet><includes><include>io.holdfast:holdfast-core</include><include>io.holdfast:holdfast-engine</include><include>io.holdfast:holdfast-wire</include><include>com.google.protobuf:*</include><include>org.jctools:*</include><include>com.fasterxml.jackson.core:jackson-core</include></includes></artifactSet>
                   <relocations>
                     <relocation><pattern>com.google.protobuf</pattern><shadedPattern>io.holdfast.embedded.shaded.protobuf</shadedPattern></relocation>
+                    <relocation><pattern>com.fasterxml.jackson.core</pattern><shadedPattern>io.holdfast.embedded.shaded.jackson</shadedPattern></relocation>
                     <relocation><pattern>org.jctools</pattern><shadedPattern>io.holdfast.embedded.shaded.jctools</shadedPattern></relocation>
                   </relocations>
                   <transformers>

@@ -12,11 +12,18 @@ public final class ArchiveAnswers {
     /** The answer to {@code command} about a transaction that has finished. */
     public static Reply to(Command command, Transaction finished) {
         Check.that(finished.state().isFinished(), "the archive holds unfinished %s", finished.gid());
+        Reply refusal = command instanceof Command.OfKind ofKind ? KindCheck.refusal(ofKind, finished) : null;
+        if (refusal != null) {
+            return refusal;
+        }
         return switch (command) {
             case Command.Begin begin -> CallerCommands.begunBefore(finished, begin);
             case Command.Register register -> CallerCommands.tooLateToRegister(finished);
             case Command.Bind bind -> Bindings.tooLate(finished);
-            case Command.Decide decide -> CallerCommands.decidedBefore(finished, decide);
+            case Command.Decide decide -> CallerCommands.decidedBefore(finished, decide.decision());
+            case Command.Prepare prepare -> OwnerCommands.preparedBefore(finished, prepare);
+            case Command.Resolve resolve -> CallerCommands.decidedBefore(finished, resolve.decision());
+            case Command.RecordStep record -> CallerCommands.tooLateToRegister(finished);
             case Command.Operate operate -> OperatorCommands.finished(finished);
             case Command.Answered answered -> new Reply.Done(finished, false);
             case Command.AttemptFailed failed -> new Reply.Done(finished, false);

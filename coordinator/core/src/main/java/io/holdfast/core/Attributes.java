@@ -17,13 +17,13 @@ import java.util.List;
 public record Attributes(String wire, String traceparent, String businessKey, String customData, List<Header> headers,
         boolean waitResult, List<Label> labels) {
 
-    /** The wire of two-phase messages. The core runs them as TCC: the decision to confirm sends them. */
+    /** The protocol of dtm's messages. Like the next two, it selects the conventions for calls; {@link KindTerms} has the kind. */
     public static final String MESSAGE = "dtm-msg";
 
-    /** The wire of XA transactions, whose branches prepare in their databases. The core runs them as TCC. */
+    /** The protocol of dtm's XA transactions. */
     public static final String XA = "dtm-xa";
 
-    /** The wire of workflows, which run in their client. The core runs them as TCC whose branches are recorded steps. */
+    /** The protocol of dtm's workflows. */
     public static final String WORKFLOW = "dtm-workflow";
 
     public static final Attributes NONE = new Attributes("native", "", "", "", List.of(), false);
@@ -51,16 +51,6 @@ public record Attributes(String wire, String traceparent, String businessKey, St
     /** These attributes on another wire. */
     public Attributes over(String otherWire) {
         return new Attributes(otherWire, traceparent, businessKey, customData, headers, waitResult, labels);
-    }
-
-    /** Whether this is a two-phase message. */
-    public boolean isMessage() {
-        return wire.equals(MESSAGE);
-    }
-
-    /** Whether this is a workflow. */
-    public boolean isWorkflow() {
-        return wire.equals(WORKFLOW);
     }
 
     /** The value of a label; empty if there is none. */

@@ -19,11 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @param lastError          the kind of the last error, as text; empty for none
  * @param forwardDoneWallMillis  wall time of the definite answer; 0 for none
  * @param backwardDoneWallMillis wall time of the definite answer; 0 for none
+ * @param step                   the workflow step that this branch records; null in other kinds
  */
 public record Branch(String branchId, String forwardUrl, String backwardUrl, int payloadBytes, int payloadCrc32c,
         int tryResultBytes,
         Progress forward, Progress backward, boolean alreadyDone, String lastError, long forwardDoneWallMillis,
-        long backwardDoneWallMillis) {
+        long backwardDoneWallMillis, @Nullable WorkflowStep step) {
 
     /** Try has returned nothing, or its result was not given. */
     public static final int NO_RESULT = -1;
@@ -44,6 +45,14 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
         ABANDONED
     }
 
+    /** A branch that is not a workflow step. */
+    public Branch(String branchId, String forwardUrl, String backwardUrl, int payloadBytes, int payloadCrc32c,
+            int tryResultBytes, Progress forward, Progress backward, boolean alreadyDone, String lastError,
+            long forwardDoneWallMillis, long backwardDoneWallMillis) {
+        this(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward, backward,
+                alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, null);
+    }
+
     static Branch of(BranchSpec spec, boolean awaitsTry, SharedTexts texts) {
         return new Branch(texts.shared(spec.branchId()), texts.shared(spec.forwardUrl()),
                 texts.shared(spec.backwardUrl()), spec.payload().sizeBytes(),
@@ -57,8 +66,12 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
      */
     public boolean sameAs(BranchSpec spec) {
         return branchId.equals(spec.branchId()) && includes(forwardUrl, spec.forwardUrl())
-                && includes(backwardUrl, spec.backwardUrl()) && payloadBytes == spec.payload().sizeBytes()
-                && payloadCrc32c == spec.payload().crc32c();
+                && includes(backwardUrl, spec.backwardUrl()) && hasPayload(spec.payload());
+    }
+
+    /** Compares size and checksum. */
+    public boolean hasPayload(Payload payload) {
+        return payloadBytes == payload.sizeBytes() && payloadCrc32c == payload.crc32c();
     }
 
     private static boolean includes(String recordedUrl, String givenUrl) {
@@ -92,13 +105,13 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
     Branch withForward(Progress progress, long doneWallMillis) {
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, progress,
                 backward,
-                alreadyDone, lastError, doneWallMillis, backwardDoneWallMillis);
+                alreadyDone, lastError, doneWallMillis, backwardDoneWallMillis, step);
     }
 
     Branch withBackward(Progress progress, long doneWallMillis) {
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
                 progress,
-                alreadyDone, lastError, forwardDoneWallMillis, doneWallMillis);
+                alreadyDone, lastError, forwardDoneWallMillis, doneWallMillis, step);
     }
 
     Branch with(Operation operation, Progress progress, long doneWallMillis) {
@@ -107,18 +120,23 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
 
     Branch withUrls(String newForwardUrl, String newBackwardUrl) {
         return new Branch(branchId, newForwardUrl, newBackwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
-                backward, alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis);
+                backward, alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, step);
     }
 
     Branch withTryResultBytes(int bytes) {
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, bytes, forward, backward,
                 alreadyDone,
-                lastError, forwardDoneWallMillis, backwardDoneWallMillis);
+                lastError, forwardDoneWallMillis, backwardDoneWallMillis, step);
     }
 
     Branch withOutcomeNote(boolean nowAlreadyDone, String error) {
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
                 backward,
-                nowAlreadyDone, error, forwardDoneWallMillis, backwardDoneWallMillis);
+                nowAlreadyDone, error, forwardDoneWallMillis, backwardDoneWallMillis, step);
+    }
+
+    Branch withStep(WorkflowStep recorded) {
+        return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
+                backward, alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, recorded);
     }
 }

@@ -24,7 +24,7 @@ final class CallCommands {
             return new Reply.Done(transaction, false);
         }
         if (!answered.success() && answered.operation() != Operation.ACTION) {
-            return Reply.refused(ErrorCode.INVALID, "only an action can fail for good", transaction);
+            return Reply.refused(ErrorCode.INVALID, "only an action can be rejected", transaction);
         }
         Draft draft = ledger.draft(live);
         draft.answer(answered.branchIndex(), answered.operation(), answered.success() ? Progress.DONE : Progress.FAILED,

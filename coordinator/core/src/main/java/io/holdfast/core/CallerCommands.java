@@ -4,6 +4,7 @@ import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Outcome.PayloadKind;
 import io.holdfast.core.Outcome.StoredPayload;
 import java.util.ArrayList;
@@ -40,6 +41,11 @@ final class CallerCommands {
     Reply begin(Command.Begin begin) {
         Live known = ledger.live(begin.gid());
         if (known != null) {
+            if (known.now.isPrepared() && known.now.kind() == TransactionKind.WORKFLOW
+                    && begin.kindTerms() instanceof KindTerms.Workflow) {
+                // Its owner is running it again, which postpones the callback.
+                ledger.changes.rebound(known);
+            }
             return begunBefore(known.now, begin);
         }
         Live ofKey = ledger.liveOfKey(begin.attributes().businessKey());
@@ -55,7 +61,7 @@ final class CallerCommands {
         }
         if (begin.mode() == Mode.TCC && begin.order().concurrent() && activeVersion < ORDERED_CONFIRMS) {
             return Reply.refused(ErrorCode.INVALID,
-                    "messages and workflows run once every node of the group has this version: upgrade the others",
+                    "messages and workflows require this version on every node of the cluster: upgrade the others",
                     null);
         }
         problem = shapeProblem(begin);
@@ -64,19 +70,19 @@ final class CallerCommands {
         }
         if (ledger.unfinished() >= ledger.limits().maxUnfinished()) {
             return Reply.refused(ErrorCode.OVERLOADED,
-                    "there are " + ledger.unfinished() + " unfinished transactions, the bound is "
-                            + ledger.limits().maxUnfinished() + ": begin later",
+                    "there are " + ledger.unfinished() + " unfinished transactions, and the limit is "
+                            + ledger.limits().maxUnfinished() + ": retry later",
                     null);
         }
         if (ledger.liveBytes() >= ledger.limits().maxLiveBytes()) {
             return Reply.refused(ErrorCode.OVERLOADED,
-                    "unfinished transactions take " + ledger.liveBytes() + " bytes, the bound is "
-                            + ledger.limits().maxLiveBytes() + ": begin later",
+                    "unfinished transactions take " + ledger.liveBytes() + " bytes, and the limit is "
+                            + ledger.limits().maxLiveBytes() + ": retry later",
                     null);
         }
         Draft draft = new Draft(new TransactionSpec(begin.gid(), begin.mode(), ledger.sequence(), ledger.wallMillis(),
                 begin.deadlineMillis(), deadlineAt(begin.deadlineMillis()), shared(begin.policy()), begin.order(),
-                begin.attributes()), ledger.nowMillis(), ledger.wallMillis());
+                begin.attributes(), begin.kindTerms()), ledger.nowMillis(), ledger.wallMillis());
         addBranches(draft, begin.branches(), false);
         Protocol.of(begin.mode()).advance(draft);
         return new Reply.Done(ledger.create(draft).now, true);
@@ -95,6 +101,10 @@ final class CallerCommands {
             return Reply.refused(ErrorCode.MODE_CONFLICT,
                     "gid " + known.gid() + " is a transaction of mode " + known.mode(), known);
         }
+        // The kind of a Saga is only descriptive, and earlier clients do not declare it.
+        if (known.mode() == Mode.TCC && known.kind() != begin.kindTerms().kind()) {
+            return KindCheck.conflict(known);
+        }
         String key = begin.attributes().businessKey();
         return key.isEmpty() || key.equals(known.terms().attributes().businessKey())
                 ? new Reply.Done(known, false)
@@ -108,7 +118,8 @@ final class CallerCommands {
         List<String> ignored = new ArrayList<>();
         for (String gid : beat.gids()) {
             Live live = ledger.live(gid);
-            if (live == null || live.now.state() != State.TRYING) {
+            if (live == null || live.now.state() != State.TRYING
+                    || live.now.isPrepared() && activeVersion >= KindTerms.SINCE_VERSION) {
                 ignored.add(gid);
             } else {
                 Draft draft = ledger.draft(live);
@@ -157,11 +168,9 @@ final class CallerCommands {
         if (!problem.isEmpty()) {
             return Reply.refused(ErrorCode.TOO_LARGE, problem, transaction);
         }
-        // Registration may exceed the bound of begin by a quarter, so that transactions begun before the bound was
-        // reached can add branches.
-        if (ledger.liveBytes() - ledger.limits().maxLiveBytes() >= ledger.limits().maxLiveBytes() / 4) {
+        if (ledger.isFullForBranches()) {
             return Reply.refused(ErrorCode.OVERLOADED,
-                    "unfinished transactions take " + ledger.liveBytes() + " bytes: cancel, and begin later",
+                    "unfinished transactions take " + ledger.liveBytes() + " bytes: cancel, and retry later",
                     transaction);
         }
         Draft draft = ledger.draft(live);
@@ -169,6 +178,9 @@ final class CallerCommands {
         addBranches(draft, fresh.values(), register.joined());
         draft.progress();
         ledger.commit(live, draft);
+        if (live.now.isPrepared()) {
+            ledger.changes.rebound(live);
+        }
         return new Reply.Done(live.now, true);
     }
 
@@ -202,18 +214,19 @@ final class CallerCommands {
 
     static Reply tooLateToRegister(Transaction transaction) {
         return Reply.refused(ErrorCode.WRONG_STATE,
-                "branches can be registered while the state is TRYING, it is " + transaction.state(), transaction);
+                "branches can be registered only in the state TRYING; the state is " + transaction.state(),
+                transaction);
     }
 
     /** The reply to a decision about a transaction that is already decided. */
-    static Reply decidedBefore(Transaction transaction, Command.Decide decide) {
+    static Reply decidedBefore(Transaction transaction, Decision decision) {
         State state = transaction.state();
         if (state == State.SETTLED_BY_HAND) {
             return Reply.refused(ErrorCode.WRONG_STATE, "an operator settled it by hand", transaction);
         }
-        return state.decision() == decide.decision()
+        return state.decision() == decision
                 ? new Reply.Done(transaction, false)
-                : Reply.refused(ErrorCode.DECISION_CONFLICT, "it was decided the other way: state " + state,
+                : Reply.refused(ErrorCode.DECISION_CONFLICT, "the opposite decision was already made: state " + state,
                         transaction);
     }
 
@@ -225,10 +238,10 @@ final class CallerCommands {
         Transaction transaction = live.now;
         State state = transaction.state();
         if (!state.isUndecided()) {
-            return decidedBefore(transaction, decide);
+            return decidedBefore(transaction, decide.decision());
         }
         if (transaction.mode() == Mode.SAGA && decide.decision() == Decision.CONFIRM) {
-            return Reply.refused(ErrorCode.WRONG_STATE, "a Saga confirms by itself when its actions are done",
+            return Reply.refused(ErrorCode.WRONG_STATE, "a Saga is confirmed automatically when its actions succeed",
                     transaction);
         }
         for (Command.TryResult result : decide.tryResults()) {
@@ -244,18 +257,25 @@ final class CallerCommands {
             draft.terms = decide.calls().equals(Command.CallChanges.NONE)
                     ? draft.terms
                     : draft.terms.with(decide.calls());
+            if (transaction.isPrepared()) {
+                draft.terms = draft.terms
+                        .with(LegacyKinds.withDecision(draft.terms.kindTerms(), draft.terms.attributes()));
+            }
             String gap = activeVersion < 2 ? "" : gap(draft, decide.givenUp());
             draft.apply(gap.isEmpty() ? Event.CONFIRM_DECIDED : Event.CANCEL_DECIDED, gap);
         } else {
-            draft.apply(Event.CANCEL_DECIDED,
-                    Text.clip(decide.reason().isEmpty() ? "cancelled by the caller" : decide.reason()));
+            cancel(draft, decide.reason());
         }
         ledger.commit(live, draft);
         return new Reply.Done(live.now, true);
     }
 
+    static void cancel(Draft draft, String reason) {
+        draft.apply(Event.CANCEL_DECIDED, Text.clip(reason.isEmpty() ? "cancelled by the caller" : reason));
+    }
+
     /** Why a transaction cannot be confirmed: a branch whose Try may not have succeeded; empty for none. */
-    private static String gap(Draft draft, List<String> givenUp) {
+    static String gap(Draft draft, List<String> givenUp) {
         for (int i = 0; i < draft.branchCount(); i++) {
             Branch branch = draft.branch(i);
             if (branch.tryResultBytes() == Branch.TRY_AWAITED) {
@@ -308,6 +328,9 @@ final class CallerCommands {
     private static String shapeProblem(Command.Begin begin) {
         if (begin.deadlineMillis() < 0) {
             return "deadlineMillis is " + begin.deadlineMillis() + ", it must not be negative";
+        }
+        if (!begin.kindTerms().canBegin(begin.mode())) {
+            return "mode " + begin.mode() + " does not support the kind " + begin.kindTerms().kind().wireName();
         }
         String twice = namedTwice(begin.branches());
         if (twice != null) {

@@ -4,6 +4,7 @@ import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.api.internal.BranchAddress;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +23,19 @@ public sealed interface Command {
         return 1;
     }
 
+    /** A command that applies only to certain kinds of transactions; see {@link KindCheck}. */
+    sealed interface OfKind extends Command {
+        String gid();
+    }
+
+    /** A command of the owner of a prepared transaction. */
+    sealed interface OfOwner extends OfKind {
+        @Override
+        default int neededVersion() {
+            return KindTerms.SINCE_VERSION;
+        }
+    }
+
     /**
      * Begins a transaction; a Saga runs at once. Natural key: gid.
      *
@@ -31,9 +45,15 @@ public sealed interface Command {
      *                       {@link Reply.LookAgain}
      */
     record Begin(String gid, Mode mode, long deadlineMillis, CallPolicy policy, SagaOrder order, Attributes attributes,
-            List<BranchSpec> branches, long lookedAt) implements Command {
+            List<BranchSpec> branches, long lookedAt, KindTerms kindTerms) implements Command {
         public Begin {
             branches = List.copyOf(branches);
+        }
+
+        /** Begins a plain TCC or Saga. */
+        public Begin(String gid, Mode mode, long deadlineMillis, CallPolicy policy, SagaOrder order,
+                Attributes attributes, List<BranchSpec> branches, long lookedAt) {
+            this(gid, mode, deadlineMillis, policy, order, attributes, branches, lookedAt, KindTerms.of(mode));
         }
 
         /** A begin for which the archive has not been searched yet. */
@@ -43,7 +63,11 @@ public sealed interface Command {
         }
 
         public Begin withLookedAt(long sequence) {
-            return new Begin(gid, mode, deadlineMillis, policy, order, attributes, branches, sequence);
+            return new Begin(gid, mode, deadlineMillis, policy, order, attributes, branches, sequence, kindTerms);
+        }
+
+        public Begin as(KindTerms terms) {
+            return new Begin(gid, mode, deadlineMillis, policy, order, attributes, branches, lookedAt, terms);
         }
     }
 
@@ -54,11 +78,17 @@ public sealed interface Command {
      * @param joined whether another process than the one that decides calls these Trys. A confirm becomes a cancel while one of them is not
      *               recorded
      * @param tried  the Trys to record
+     * @param kind   the kind that the caller expects; null for any that a caller decides
      */
-    record Register(String gid, List<BranchSpec> branches, boolean joined, List<Tried> tried) implements Command {
+    record Register(String gid, List<BranchSpec> branches, boolean joined, List<Tried> tried,
+            @Nullable TransactionKind kind) implements OfKind {
         public Register {
             branches = List.copyOf(branches);
             tried = List.copyOf(tried);
+        }
+
+        public Register(String gid, List<BranchSpec> branches, boolean joined, List<Tried> tried) {
+            this(gid, branches, joined, tried, null);
         }
 
         /** Branches of the process that decides. */
@@ -83,7 +113,7 @@ public sealed interface Command {
      * Records where a branch runs, before its Try or action does. Adds the parts of {@code address} that the registered address lacks, for
      * all operations of the branch. A recorded part never changes. Natural key: gid, branch id and part.
      */
-    record Bind(String gid, String branchId, String address) implements Command {
+    record Bind(String gid, String branchId, String address) implements OfKind {
 
         /** The version of the rules that supports this command. */
         public static final int SINCE_VERSION = 4;
@@ -113,12 +143,18 @@ public sealed interface Command {
      * @param calls      change how Confirm is called
      * @param givenUp    requests to other services without an answer: call paths, with which the ids of their branches begin. A confirm
      *                   becomes a cancel if one of them has registered a branch
+     * @param kind       the kind that the caller expects; null for any that a caller decides
      */
     record Decide(String gid, Decision decision, String reason, List<TryResult> tryResults, CallChanges calls,
-            List<String> givenUp) implements Command {
+            List<String> givenUp, @Nullable TransactionKind kind) implements OfKind {
         public Decide {
             tryResults = List.copyOf(tryResults);
             givenUp = List.copyOf(givenUp);
+        }
+
+        public Decide(String gid, Decision decision, String reason, List<TryResult> tryResults, CallChanges calls,
+                List<String> givenUp) {
+            this(gid, decision, reason, tryResults, calls, givenUp, null);
         }
 
         /** A decision after which no request is without an answer. */
@@ -136,6 +172,38 @@ public sealed interface Command {
             return givenUp.isEmpty() ? 1 : 2;
         }
     }
+
+    /**
+     * Transfers the decision of a TCC to its owner, after all Trys have succeeded. Natural key: gid and callback.
+     *
+     * @param givenUp as for {@link Decide}
+     */
+    record Prepare(String gid, Callback callback, List<String> givenUp) implements OfOwner {
+        public Prepare {
+            givenUp = List.copyOf(givenUp);
+        }
+    }
+
+    /**
+     * The decision of the owner of a prepared transaction, reported directly or in response to the callback. Natural key: gid and decision.
+     *
+     * @param delayMillis the delivery delay of a confirmed message, counted from its begin
+     * @param result      the return value of a confirmed workflow
+     */
+    record Resolve(String gid, TransactionKind kind, Decision decision, String reason, CallChanges calls,
+            long delayMillis, String result) implements OfOwner {
+
+        public static Resolve confirm(String gid, TransactionKind kind, CallChanges calls, long delayMillis) {
+            return new Resolve(gid, kind, Decision.CONFIRM, "", calls, delayMillis, "");
+        }
+
+        public static Resolve cancel(String gid, TransactionKind kind, String reason) {
+            return new Resolve(gid, kind, Decision.CANCEL, reason, CallChanges.NONE, 0, "");
+        }
+    }
+
+    /** Records a step of a workflow. Natural key: gid, step id and phase; the first record counts. */
+    record RecordStep(String gid, WorkflowStep step, Payload result) implements OfOwner {}
 
     /**
      * The caller's changes to the calls that follow its decision.

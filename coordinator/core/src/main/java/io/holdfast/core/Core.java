@@ -1,5 +1,6 @@
 package io.holdfast.core;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Operation;
 import io.holdfast.api.State;
 import io.holdfast.core.Outcome.Obligation;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Core {
 
     /** The rules by which this build applies entries. */
-    public static final int VERSION = 4;
+    public static final int VERSION = 5;
 
     /** The rules of a log that activates none: those before there were others. */
     private static final int FIRST_VERSION = 1;
@@ -35,6 +36,8 @@ public final class Core {
     private final TransactionTable ledger = new TransactionTable();
     private final CallerCommands caller = new CallerCommands(ledger);
     private final Bindings bindings = new Bindings(ledger);
+    private final OwnerCommands owner = new OwnerCommands(ledger);
+    private final WorkflowSteps steps = new WorkflowSteps(ledger);
     private final CallCommands call = new CallCommands(ledger);
     private final OperatorCommands operator = new OperatorCommands(ledger);
     private final ValueTable values = new ValueTable(ledger);
@@ -62,12 +65,29 @@ public final class Core {
         return ledger.end();
     }
 
+    private @Nullable Reply kindRefusal(Command.OfKind command) {
+        if (activeVersion < KindTerms.SINCE_VERSION) {
+            return command instanceof Command.OfOwner
+                    ? Reply.refused(ErrorCode.UNSUPPORTED, "the active rules do not support this command", null)
+                    : null;
+        }
+        Live live = ledger.live(command.gid());
+        return live == null ? null : KindCheck.refusal(command, live.now);
+    }
+
     private Reply apply(Command command) {
+        Reply refusal = command instanceof Command.OfKind ofKind ? kindRefusal(ofKind) : null;
+        if (refusal != null) {
+            return refusal;
+        }
         return switch (command) {
             case Command.Begin begin -> caller.begin(begin);
             case Command.Register register -> caller.register(register);
             case Command.Bind bind -> bindings.bind(bind, activeVersion);
             case Command.Decide decide -> caller.decide(decide);
+            case Command.Prepare prepare -> owner.prepare(prepare);
+            case Command.Resolve resolve -> owner.resolve(resolve);
+            case Command.RecordStep record -> steps.record(record);
             case Command.Answered answered -> call.answered(answered);
             case Command.AttemptFailed failed -> call.attemptFailed(failed);
             case Command.ErrorNoted noted -> call.errorNoted(noted);
@@ -108,11 +128,19 @@ public final class Core {
         timersFired++;
         Transaction transaction = live.now;
         Draft draft = ledger.draft(live);
-        long deadlineAt = transaction.terms().deadlineAtMillis();
+        boolean knowsKinds = activeVersion >= KindTerms.SINCE_VERSION;
+        if (knowsKinds && transaction.isPrepared()) {
+            // Earlier rules gave messages a deadline, but only the owner decides.
+            draft.terms = draft.terms.withoutDeadline();
+        }
+        long deadlineAt = draft.terms.deadlineAtMillis();
         if (transaction.state().isUndecided() && deadlineAt != 0 && deadlineAt <= ledger.nowMillis()) {
             deadlinesPassed++;
             draft.apply(Event.DEADLINE_PASSED,
                     "Timeout after " + seconds(transaction.terms().deadlineMillis()) + " seconds");
+        } else if (knowsKinds && transaction.terms().dueWallMillis() != 0
+                && transaction.terms().dueWallMillis() + ATTENTION_AFTER_MILLIS > ledger.wallMillis()) {
+            draft.expectProgressIn(transaction.terms().dueWallMillis() - ledger.wallMillis());
         } else if (TransactionTable.attentionAt(transaction) <= ledger.nowMillis()) {
             foundStuck++;
             draft.needAttention(silence(transaction));
@@ -141,6 +169,9 @@ public final class Core {
     /** Visits all owed calls in the order of creation. A dispatcher starts from them after a restart. */
     public void forEachObligation(Consumer<Obligation> visitor) {
         for (Live live = ledger.atOrAfter(0); live != null; live = ledger.atOrAfter(live.ordinal + 1)) {
+            if (Owed.isCalledBack(live.now)) {
+                visitor.accept(Obligation.callback(live.now));
+            }
             Operation operation = live.now.state().operation();
             for (int i = 0; operation != null && i < live.now.branches().size(); i++) {
                 if (Owed.isCalled(live.now, i, operation)) {

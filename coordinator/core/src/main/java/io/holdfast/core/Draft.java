@@ -85,7 +85,7 @@ final class Draft {
         int index = branchCount();
         Branch[] grown = Arrays.copyOf(ownBranches(), index + specs.size());
         for (BranchSpec spec : specs) {
-            grown[index++] = Branch.of(spec, awaitTry, texts);
+            grown[index++] = LegacyKinds.withStep(terms.kindTerms(), Branch.of(spec, awaitTry, texts));
         }
         changed = grown;
     }
@@ -159,6 +159,11 @@ final class Draft {
     void resume() {
         paused = "";
         progressAtMillis = nowMillis;
+    }
+
+    /** The transaction waits by design for this long, which does not count as a lack of progress. */
+    void expectProgressIn(long millis) {
+        progressAtMillis = nowMillis + millis;
     }
 
     void needAttention(String why) {

@@ -44,6 +44,7 @@ final class OperatorCommands {
     }
 
     static Reply finished(Transaction transaction) {
-        return Reply.refused(ErrorCode.WRONG_STATE, "it is finished: state " + transaction.state(), transaction);
+        return Reply.refused(ErrorCode.WRONG_STATE, "the transaction is finished: state " + transaction.state(),
+                transaction);
     }
 }

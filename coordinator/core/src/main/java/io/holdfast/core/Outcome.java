@@ -2,6 +2,7 @@ package io.holdfast.core;
 
 import io.holdfast.api.Operation;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The effects of one entry. The caller carries them out in this order: keep payloads, update obligations, send replies,
@@ -11,7 +12,7 @@ import java.util.List;
  * @param kept              payloads to keep until their transaction finishes
  * @param owed              calls that are owed from now on
  * @param withdrawn         calls that are no longer owed: answered, abandoned or paused
- * @param rebound           transactions in which an address has changed, in their state after the entry
+ * @param rebound           transactions in which an address has changed or the owner is active, in their state after the entry
  * @param nudged            gids whose back-off an operator wants to skip
  * @param changed           every transaction the entry changed, in its state after the entry, in order of first change
  * @param finished          transactions that finished, in the order of finishing, for the archive
@@ -41,6 +42,24 @@ public record Outcome(List<Reply> replies, List<StoredPayload> kept, List<Obliga
 
     /** A call that the coordinator owes to a participant: gid, branch and operation identify it. */
     public record Obligation(Transaction transaction, int branchIndex, Operation operation) {
+        /** The branch index of the callback, which goes to the owner instead of a branch. */
+        public static final int OWNER = -1;
+
+        /** The callback of a prepared transaction. Like a Try, it precedes the decision. */
+        public static Obligation callback(Transaction transaction) {
+            return new Obligation(transaction, OWNER, Operation.TRY);
+        }
+
+        public boolean isCallback() {
+            return branchIndex == OWNER;
+        }
+
+        /** The address to call. */
+        public String url() {
+            return isCallback() ? Objects.requireNonNull(transaction.callback()).url() : branch().url(operation);
+        }
+
+        /** The called branch; a callback has none. */
         public Branch branch() {
             return transaction.branches().get(branchIndex);
         }

@@ -24,8 +24,18 @@ final class Owed {
                 && isOwed(transaction, branchIndex, operation);
     }
 
+    /** Whether the callback to the owner is pending. A workflow without an address cannot be resumed. */
+    static boolean isCalledBack(@Nullable Transaction transaction) {
+        return transaction != null && transaction.isPrepared() && !transaction.isPaused()
+                && !(transaction.terms().kindTerms() instanceof KindTerms.Workflow workflow
+                        && workflow.callback().url().isEmpty());
+    }
+
     /** Adds the calls that {@code in} owes and {@code notIn} does not. */
     static void addNew(@Nullable Transaction notIn, Transaction in, List<Obligation> to) {
+        if (isCalledBack(in) && !isCalledBack(notIn)) {
+            to.add(Obligation.callback(in));
+        }
         Operation operation = in.state().operation();
         for (int i = 0; operation != null && i < in.branches().size(); i++) {
             if (isCalled(in, i, operation) && !isCalled(notIn, i, operation)) {

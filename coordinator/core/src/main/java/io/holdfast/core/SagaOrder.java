@@ -17,6 +17,9 @@ public record SagaOrder(boolean concurrent, List<List<Integer>> predecessors) {
 
     public static final SagaOrder SEQUENTIAL = new SagaOrder(false, List.of());
 
+    /** The graph in which none waits for another. */
+    public static final SagaOrder PARALLEL = new SagaOrder(true, List.of());
+
     /** The graph in which each waits for the one before it. */
     public static SagaOrder chain(int branches) {
         List<List<Integer>> predecessors = new ArrayList<>(branches);
@@ -58,7 +61,7 @@ public record SagaOrder(boolean concurrent, List<List<Integer>> predecessors) {
                 followers.get(earlier).add(i);
             }
         }
-        return acyclic(waiting, followers) ? "" : "orders contain a cycle, so these actions would wait for ever";
+        return acyclic(waiting, followers) ? "" : "orders contain a cycle, so these actions would never start";
     }
 
     /**

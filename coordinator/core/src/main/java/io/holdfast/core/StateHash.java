@@ -48,7 +48,12 @@ final class StateHash {
         List<String> gids = ledger.gids();
         gids.sort(Utf8Order::compare);
         for (String gid : gids) {
-            live(Objects.requireNonNull(ledger.live(gid)));
+            Live live = Objects.requireNonNull(ledger.live(gid));
+            live(live);
+            // Under earlier rules the kind follows from the other fields, and earlier releases must compute the same hash.
+            if (core.activeVersion() >= KindTerms.SINCE_VERSION) {
+                kind(live.now);
+            }
         }
     }
 
@@ -126,6 +131,29 @@ final class StateHash {
         for (Attributes.Label label : attributes.labels()) {
             put(label.name());
             put(label.value());
+        }
+    }
+
+    private void kind(Transaction transaction) {
+        KindTerms terms = transaction.terms().kindTerms();
+        put(terms.kind());
+        if (terms instanceof KindTerms.Owned owned) {
+            put(owned.callback().url());
+            put(owned.callback().afterMillis());
+        }
+        if (terms instanceof KindTerms.Message message) {
+            put(message.delayMillis());
+            put(message.fingerprint());
+            put(message.dueWallMillis());
+        } else if (terms instanceof KindTerms.Workflow workflow) {
+            put(workflow.result());
+        }
+        for (Branch branch : transaction.branches()) {
+            WorkflowStep step = branch.step();
+            if (step != null) {
+                put(step.name());
+                put(step.succeeded() ? 1 : 0);
+            }
         }
     }
 

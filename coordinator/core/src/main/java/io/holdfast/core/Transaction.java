@@ -2,6 +2,7 @@ package io.holdfast.core;
 
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,20 @@ public record Transaction(TransactionSpec terms, State state, List<Branch> branc
 
     public Mode mode() {
         return terms.mode();
+    }
+
+    public TransactionKind kind() {
+        return terms.kindTerms().kind();
+    }
+
+    /** Whether it is undecided and only its owner can decide it. */
+    public boolean isPrepared() {
+        return state == State.TRYING && terms.kindTerms() instanceof KindTerms.Owned;
+    }
+
+    /** How its owner is reached; null if it was never prepared. */
+    public @Nullable Callback callback() {
+        return terms.kindTerms() instanceof KindTerms.Owned owned ? owned.callback() : null;
     }
 
     /** The branch with this id; null if there is none. */

@@ -1,6 +1,8 @@
 package io.holdfast.core;
 
 import io.holdfast.api.Mode;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The terms of a transaction, fixed when it begins (guarantee G8). Only the caller's decision may change how the later
@@ -13,7 +15,39 @@ import io.holdfast.api.Mode;
  * @param deadlineAtMillis  in logical time; 0 for none. It bounds Try and the decision, never phase 2 (guarantee G3)
  */
 public record TransactionSpec(String gid, Mode mode, long createdSequence, long createdWallMillis, long deadlineMillis,
-        long deadlineAtMillis, CallPolicy policy, SagaOrder order, Attributes attributes) {
+        long deadlineAtMillis, CallPolicy policy, SagaOrder order, Attributes attributes, KindTerms kindTerms) {
+
+    /** The terms of a plain TCC or Saga. */
+    public TransactionSpec(String gid, Mode mode, long createdSequence, long createdWallMillis, long deadlineMillis,
+            long deadlineAtMillis, CallPolicy policy, SagaOrder order, Attributes attributes) {
+        this(gid, mode, createdSequence, createdWallMillis, deadlineMillis, deadlineAtMillis, policy, order, attributes,
+                KindTerms.of(mode));
+    }
+
+    /** The headers that the client has set for calls to participants. */
+    public List<Attributes.Header> callHeaders() {
+        if (kindTerms instanceof KindTerms.Plain) {
+            return attributes.headers();
+        }
+        List<Attributes.Header> headers = new ArrayList<>(attributes.headers());
+        headers.removeIf(LegacyKinds::isAnnotation);
+        return headers;
+    }
+
+    /** The wall time before which no branch is called; 0 for none. */
+    public long dueWallMillis() {
+        return kindTerms instanceof KindTerms.Message message ? message.dueWallMillis() : 0;
+    }
+
+    TransactionSpec with(KindTerms changed) {
+        return new TransactionSpec(gid, mode, createdSequence, createdWallMillis, deadlineMillis, deadlineAtMillis,
+                policy, order, attributes, changed);
+    }
+
+    TransactionSpec withoutDeadline() {
+        return new TransactionSpec(gid, mode, createdSequence, createdWallMillis, deadlineMillis, 0, policy, order,
+                attributes, kindTerms);
+    }
 
     /** These terms with the decision's changes to the calls. */
     TransactionSpec with(Command.CallChanges calls) {
@@ -25,6 +59,6 @@ public record TransactionSpec(String gid, Mode mode, long createdSequence, long 
         return new TransactionSpec(gid, mode, createdSequence, createdWallMillis, deadlineMillis, deadlineAtMillis,
                 changed,
                 order,
-                calls.headers().isEmpty() ? attributes : attributes.withHeaders(calls.headers()));
+                calls.headers().isEmpty() ? attributes : attributes.withHeaders(calls.headers()), kindTerms);
     }
 }

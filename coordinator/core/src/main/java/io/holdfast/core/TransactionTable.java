@@ -205,6 +205,10 @@ final class TransactionTable {
         Attributes attributes = transaction.terms().attributes();
         long bytes = 512 + attributes.customData().length() + attributes.businessKey().length()
                 + attributes.traceparent().length();
+        if (transaction.terms().kindTerms() instanceof KindTerms.Owned owned) {
+            bytes += owned.callback().url().length() - LegacyKinds.duplicatedChars(attributes)
+                    + (owned instanceof KindTerms.Workflow workflow ? workflow.result().length() : 0);
+        }
         for (Attributes.Header header : attributes.headers()) {
             bytes += 64 + header.name().length() + header.value().length();
         }
@@ -356,6 +360,11 @@ final class TransactionTable {
 
     long liveBytes() {
         return liveBytes;
+    }
+
+    /** Branches may exceed the limit of a begin by a quarter, so that accepted transactions can continue. */
+    boolean isFullForBranches() {
+        return liveBytes - limits.maxLiveBytes() >= limits.maxLiveBytes() / 4;
     }
 
     long evictedThrough() {

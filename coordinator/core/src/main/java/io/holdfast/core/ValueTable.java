@@ -36,7 +36,7 @@ final class ValueTable {
     Reply put(Command.PutValue put, int activeVersion) {
         if (activeVersion < SINCE_VERSION) {
             return Reply.refused(ErrorCode.INVALID,
-                    "values are stored once every node of the group has this version: upgrade the others", null);
+                    "topics require this version on every node of the cluster: upgrade the others", null);
         }
         Name name = new Name(put.namespace(), put.key());
         StoredValue before = values.get(name);

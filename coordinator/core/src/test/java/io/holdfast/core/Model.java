@@ -236,6 +236,8 @@ final class Model {
             case Command.Boot boot -> {
             }
             case Command.Activate activate -> version = Math.max(version, activate.version());
+            // KindsTest and the simulator cover these.
+            case Command.OfOwner owner -> throw new IllegalArgumentException("not modelled: " + owner);
             // ValuesTest has a model of its own.
             case Command.PutValue put -> {
             }

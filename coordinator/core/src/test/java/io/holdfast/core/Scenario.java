@@ -263,6 +263,10 @@ final class Scenario {
             case Command.AttemptFailed failed -> List.of(Event.RETRIES_EXHAUSTED, Event.BACKWARD_DONE);
             case Command.Operate operate -> List.of(Event.SETTLED);
             case Command.Register register -> List.of();
+            case Command.Resolve resolve ->
+                eventsOf(new Command.Decide(resolve.gid(), resolve.decision(), "", List.of()));
+            case Command.Prepare prepare -> List.of();
+            case Command.RecordStep record -> List.of();
             case Command.ErrorNoted noted -> List.of();
             case Command.AttentionNeeded needed -> List.of();
             case Command.Heartbeat beat -> List.of();

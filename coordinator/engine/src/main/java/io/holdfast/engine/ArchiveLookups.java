@@ -24,7 +24,7 @@ final class ArchiveLookups {
     void begin(Command.Begin begin, CompletableFuture<Reply> reply) {
         if (store.hasTooManyQuestions()) {
             reply.complete(new Reply.Refused(ErrorCode.OVERLOADED,
-                    "too many look-ups of ids in the archive are waiting: begin later", null));
+                    "too many look-ups of ids in the archive are waiting: retry later", null));
             return;
         }
         // Read before the search: the store has received every transaction that finished up to this entry.
@@ -57,9 +57,7 @@ final class ArchiveLookups {
     private static String gidOf(Command command) {
         return switch (command) {
             case Command.Begin begin -> begin.gid();
-            case Command.Register register -> register.gid();
-            case Command.Bind bind -> bind.gid();
-            case Command.Decide decide -> decide.gid();
+            case Command.OfKind ofKind -> ofKind.gid();
             case Command.Answered answered -> answered.gid();
             case Command.AttemptFailed failed -> failed.gid();
             case Command.ErrorNoted noted -> noted.gid();

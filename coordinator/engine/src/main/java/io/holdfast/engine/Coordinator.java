@@ -2,8 +2,10 @@ package io.holdfast.engine;
 
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Command;
 import io.holdfast.core.Finished;
+import io.holdfast.core.Outcome.Obligation;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
@@ -133,6 +135,14 @@ public interface Coordinator {
     record PendingCall(int branchIndex, String operation, int attempts, String lastError, long lastAttemptAgoMillis,
             long nextAttemptInMillis, boolean inFlight, boolean waitsForRoom) {
 
+        /** The {@link #lastError} after a participant has responded that it needs more time. */
+        public static final String ONGOING = "ongoing";
+
+        /** Whether it goes to the owner of a prepared transaction instead of a branch. */
+        public boolean isCallback() {
+            return branchIndex == Obligation.OWNER;
+        }
+
         /** A call that does not wait for a slot. */
         public PendingCall(int branchIndex, String operation, int attempts, String lastError, long lastAttemptAgoMillis,
                 long nextAttemptInMillis, boolean inFlight) {
@@ -152,7 +162,21 @@ public interface Coordinator {
      */
     record ListQuery(List<State> states, @Nullable Mode mode, String businessKey, long createdFromWallMillis,
             long createdToWallMillis, @Nullable Boolean needsAttention, @Nullable Boolean paused, String cursor,
-            int limit, boolean backwards) {
+            int limit, boolean backwards, @Nullable TransactionKind kind) {
+
+        /** Of any kind. */
+        public ListQuery(List<State> states, @Nullable Mode mode, String businessKey, long createdFromWallMillis,
+                long createdToWallMillis, @Nullable Boolean needsAttention, @Nullable Boolean paused, String cursor,
+                int limit, boolean backwards) {
+            this(states, mode, businessKey, createdFromWallMillis, createdToWallMillis, needsAttention, paused, cursor,
+                    limit, backwards, null);
+        }
+
+        /** The same filter for another page. */
+        public ListQuery at(String pageCursor, int pageLimit) {
+            return new ListQuery(states, mode, businessKey, createdFromWallMillis, createdToWallMillis, needsAttention,
+                    paused, pageCursor, pageLimit, backwards, kind);
+        }
 
         /** The oldest first. */
         public ListQuery(List<State> states, @Nullable Mode mode, String businessKey, long createdFromWallMillis,

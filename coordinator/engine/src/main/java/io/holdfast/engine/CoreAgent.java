@@ -149,7 +149,7 @@ final class CoreAgent implements Agent {
     /** Takes a snapshot as soon as no other is under way. Called by queries. */
     void snapshotFor(AtSnapshot wanted) {
         if (asked != null) {
-            wanted.refuse("another is waiting for a snapshot");
+            wanted.refuse("another operation is waiting for a snapshot");
         } else {
             asked = wanted;
             snapshotIfAsked();

@@ -1,6 +1,5 @@
 package io.holdfast.engine;
 
-import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Operation;
 import io.holdfast.api.State;
 import io.holdfast.core.Command;
@@ -51,6 +50,7 @@ public final class Engine implements Coordinator, AutoCloseable {
     private final DispatchAgent dispatch;
     private final StoreAgent storeAgent;
     private final ArchiveLookups lookups;
+    private final EarlierRules earlierRules;
     private final Queries queries;
     private final Consumer<StorageException> onFailure;
     private Core core = new Core();
@@ -107,6 +107,16 @@ public final class Engine implements Coordinator, AutoCloseable {
             }
 
             @Override
+            public void resolve(Transaction prepared, Command.Resolve decision) {
+                logAgent.propose(earlierRules.forActiveRules(decision, prepared));
+            }
+
+            @Override
+            public long logicalNowMillis() {
+                return logAgent.logicalNowMillis();
+            }
+
+            @Override
             public void ended(Object ticket, Participants.Result result) {
                 Engine.this.ended(ticket, result);
             }
@@ -121,6 +131,7 @@ public final class Engine implements Coordinator, AutoCloseable {
         participants.whenThereIsRoom(dispatch.wakeup()::signal);
         participants.whenReachable(address -> dispatch.tell(() -> dispatcher.reachable(address)));
         this.lookups = new ArchiveLookups(storeAgent, logAgent);
+        this.earlierRules = new EarlierRules(this, lookups, this::logged);
         this.queries = new Queries(options.maxWaiting(), log, coreWakeup);
         this.coreAgent = new CoreAgent(bodies, coreWakeup, queries, logAgent, dispatch, storeAgent, lookups, options,
                 new SplittableRandom(random.nextLong()), new CoreAgent.Duties() {
@@ -263,16 +274,7 @@ public final class Engine implements Coordinator, AutoCloseable {
 
     @Override
     public CompletableFuture<Reply> submit(Command command) {
-        if (command.neededVersion() > coreAgent.activeVersion()) {
-            if (command instanceof Command.Bind) {
-                return CompletableFuture.completedFuture(Command.Bind.unsupported());
-            }
-            return CompletableFuture.completedFuture(Reply.refused(ErrorCode.NO_LEADER,
-                    "a node of this group may run an earlier release, which does not know this kind of request:"
-                            + " nothing was done. Upgrade all nodes, and start those that are down",
-                    null));
-        }
-        return logged(command);
+        return coreAgent.activeVersion() < Core.VERSION ? earlierRules.submit(command) : logged(command);
     }
 
     private CompletableFuture<Reply> logged(Command command) {
@@ -302,7 +304,7 @@ public final class Engine implements Coordinator, AutoCloseable {
     public String newGid() {
         GidIssuer issuer = gids;
         if (issuer == null) {
-            throw new EngineUnavailable("this node has not led yet");
+            throw new EngineUnavailable("this node has not been the leader yet");
         }
         return issuer.next();
     }
@@ -349,6 +351,11 @@ public final class Engine implements Coordinator, AutoCloseable {
             CompletableFuture<@Nullable TransactionView> found) {
         Transaction now = core.find(transaction.gid());
         boolean isOpen = now != null && !now.state().isFinished();
+        if (!isOpen && transaction.isPrepared()) {
+            // A workflow that appears unfinished would be resumed with empty step results.
+            lookIntoArchive(transaction.gid(), found);
+            return;
+        }
         found.complete(new TransactionView(transaction, calls, TransactionView.noBodies(transaction),
                 logAgent.logicalNowMillis(), isOpen ? "the store cannot be read: " + why.getMessage() : "", ordinal));
     }
@@ -404,7 +411,7 @@ public final class Engine implements Coordinator, AutoCloseable {
     }
 
     private static boolean owesNothing(Transaction transaction) {
-        return transaction.state() == State.TRYING || transaction.state().isFinished();
+        return transaction.state() == State.TRYING && !transaction.isPrepared() || transaction.state().isFinished();
     }
 
     /** At most one transaction has the key. */

@@ -192,6 +192,7 @@ final class Listing {
         long created = transaction.terms().createdWallMillis();
         return (query.states().isEmpty() || query.states().contains(transaction.state()))
                 && (query.mode() == null || query.mode() == transaction.mode())
+                && (query.kind() == null || query.kind() == transaction.kind())
                 && (query.needsAttention() == null || query.needsAttention() == transaction.needsAttention())
                 && (query.paused() == null || query.paused() == transaction.isPaused())
                 && (query.createdFromWallMillis() == 0 || created >= query.createdFromWallMillis())

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class LogAgent implements Agent {
 
     private static final int MAX_DURABLE = 4;
-    private static final String NOT_LEADING = "this node does not lead: ask the leader";
+    private static final String NOT_LEADING = "this node is not the leader: retry at the leader";
 
     private final ReplicatedLog log;
     private final Clock clock;
@@ -147,13 +147,13 @@ final class LogAgent implements Agent {
     private boolean refusedForRoom(CompletableFuture<Reply> reply) {
         if (logTight) {
             refuse(reply, ErrorCode.OVERLOADED,
-                    "the log has no room for new transactions, only for accepted ones: begin later");
+                    "the log has no space for new transactions, only for accepted ones: retry later");
         } else if (storeTight.getAsBoolean()) {
             refuse(reply, ErrorCode.OVERLOADED, "the disk has less than " + options.snapshots().minFreeBytes()
-                    + " bytes left, which are reserved for accepted transactions: make room, or begin later");
+                    + " bytes left, which are reserved for accepted transactions: free disk space, or retry later");
         } else if (othersTight) {
-            refuse(reply, ErrorCode.OVERLOADED, "too many other nodes have no room for new transactions, only for"
-                    + " accepted ones: make room there, or begin later");
+            refuse(reply, ErrorCode.OVERLOADED, "too many other nodes have no space for new transactions, only for"
+                    + " accepted ones: free disk space there, or retry later");
         }
         return reply.isDone();
     }

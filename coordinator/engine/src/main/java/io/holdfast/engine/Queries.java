@@ -79,7 +79,7 @@ final class Queries {
             for (Query query : confirmed) {
                 if (open.through < 0) {
                     query.answer.completeExceptionally(
-                            new Coordinator.EngineUnavailable("this node does not lead: ask the one that does"));
+                            new Coordinator.EngineUnavailable("this node is not the leader: retry at the leader"));
                 } else {
                     query.action.run();
                 }

@@ -39,6 +39,9 @@ public sealed interface TryAdmission {
         if (transaction == null) {
             return new Rejected(ErrorCode.NOT_FOUND, "no transaction with gid " + gid, null);
         }
+        if (transaction.isPrepared()) {
+            return new Rejected(ErrorCode.WRONG_STATE, "a prepared transaction accepts no Try", transaction);
+        }
         if (transaction.state() != State.TRYING) {
             return new Rejected(ErrorCode.WRONG_STATE,
                     "a Try is relayed only in the state TRYING; the state is " + transaction.state(), transaction);

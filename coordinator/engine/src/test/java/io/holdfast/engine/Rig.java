@@ -14,6 +14,7 @@ import io.holdfast.core.Reply;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,8 +48,26 @@ final class Rig {
     }
 
     Rig(MemoryLog log, EngineOptions options) throws StorageException {
+        this(log, new OneCopy(log), options);
+    }
+
+    /** The leader of a cluster, which does not activate newer rules by itself. */
+    static Rig withRules(int version) throws StorageException {
+        MemoryLog log = new MemoryLog();
+        OneCopy copy = new OneCopy(log);
+        Rig rig = new Rig(log,
+                (ReplicatedLog) Proxy.newProxyInstance(Rig.class.getClassLoader(), new Class<?>[]{ReplicatedLog.class},
+                        (proxy, method, arguments) -> method.getName().equals("isShared")
+                                ? Boolean.TRUE
+                                : method.invoke(copy, arguments)),
+                EngineOptions.DEFAULT);
+        rig.submit(new Command.Activate(version));
+        return rig;
+    }
+
+    private Rig(MemoryLog log, ReplicatedLog order, EngineOptions options) throws StorageException {
         this.log = log;
-        engine = new Engine(log, store, this::call, clock, new SplittableRandom(log.disk().size()), options,
+        engine = new Engine(order, store, this::call, clock, new SplittableRandom(log.disk().size()), options,
                 failures::add);
         engine.recover();
     }

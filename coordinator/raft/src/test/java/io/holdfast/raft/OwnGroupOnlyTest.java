@@ -43,7 +43,7 @@ class OwnGroupOnlyTest {
     void anotherGroupIsRefusedWithBothNames() {
         GroupId other = GroupId.random();
         GroupId otherGiven = GroupId.forRunningGroup();
-        assertThat(nodeOf(NEW).reason(from("n2", other))).contains("n2 of group " + other, "n1 of group " + NEW);
+        assertThat(nodeOf(NEW).reason(from("n2", other))).contains("n2 of cluster " + other, "n1 of cluster " + NEW);
         assertThat(nodeOf(GIVEN).reason(from("n2", otherGiven))).contains(otherGiven.toString(), GIVEN.toString());
         assertThat(nodeOf(NEW).reason(from("n2", GIVEN))).isNotNull();
         assertThat(nodeOf(GIVEN).reason(from("n2", NEW))).isNotNull();

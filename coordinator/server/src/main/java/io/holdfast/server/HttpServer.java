@@ -21,7 +21,6 @@ import io.holdfast.server.config.ClusterConfig;
 import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.dtm.DtmEndpoints;
 import io.holdfast.server.dtm.DtmWorkflowRefusals;
-import io.holdfast.server.dtm.PreparedTransactions;
 import io.holdfast.server.http.AccessFilter;
 import io.holdfast.server.http.Connections;
 import io.holdfast.server.http.ContentEncodingFilter;
@@ -92,7 +91,7 @@ public final class HttpServer implements AutoCloseable {
     private final InFlightRequests traffic = new InFlightRequests(MAX_UNDER_WAY);
     private final Connections connections = new Connections(OpenFiles.ofThisProcess().connections());
     private final BackupEndpoints backups;
-    private final PreparedTransactions prepared = new PreparedTransactions();
+
     private final ClusterEndpoints cluster = new ClusterEndpoints();
     private final MemberEndpoints members;
     private final ForwardToLeader forward;
@@ -137,7 +136,7 @@ public final class HttpServer implements AutoCloseable {
         RequestBodies bodies = new RequestBodies(RequestBodies.boundFor(config.maxRequestBytes()), BODY_MILLIS);
         Entrance entrance = new Entrance(lifecycle, traffic, bodies, metrics, errors,
                 new DirectEndpoints());
-        BindableService dtm = new DtmEndpoints(entrance, guard, config.limits().maxBranches(), prepared)
+        BindableService dtm = new DtmEndpoints(entrance, guard, config.limits().maxBranches())
                 .bind(builder);
         backups = new BackupEndpoints(config);
         backups.bind(builder, traffic, metrics);
@@ -251,11 +250,6 @@ public final class HttpServer implements AutoCloseable {
     /** Connections closed and requests refused since the start because the connection limit was reached. */
     public long crowded() {
         return connections.closed() + connections.refused();
-    }
-
-    /** The messages and workflows that its requests have stored. */
-    PreparedTransactions prepared() {
-        return prepared;
     }
 
     /** Whether this server takes commands itself. */

@@ -5,7 +5,7 @@ import io.holdfast.engine.StorageException;
 import io.holdfast.server.config.ConfigLoader;
 import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.config.Setting;
-import io.holdfast.server.dtm.PreparedCalls;
+import io.holdfast.server.dtm.DtmCallbacks;
 import io.holdfast.server.http.ServerMetrics;
 import io.holdfast.server.ops.Watch;
 import io.holdfast.server.participant.AddressGuard;
@@ -180,16 +180,15 @@ public final class ServerCommand implements Callable<Integer> {
                 LOG.warn(
                         "the server is paused: participant calls are suspended until it is restarted without --paused");
             }
-            FutureTask<RunningEngine> starting = new FutureTask<>(() -> engine.start(settings, workers));
+            FutureTask<RunningEngine> starting = new FutureTask<>(
+                    () -> engine.start(settings, new DtmCallbacks(workers)));
             Thread.ofPlatform().name("holdfast-start").start(starting);
             try (HttpServer server = open(settings, metrics, guard, workers, starting);
                     RunningEngine running = await(starting);
                     Autoscaler scaling = LocalScaling.of(settings, server.url(), running, workers, main);
                     Watch watch = new Watch(new Watch.Sources(running::figures, metrics::refused, server::crowded,
                             server::leads, server::hasLeader,
-                            running::silentMillis));
-                    PreparedCalls prepared = new PreparedCalls(server.prepared(), running.coordinator(), server::leads,
-                            workers)) {
+                            running::silentMillis))) {
                 server.offerBackups(running.backupSource());
                 server.join(running.cluster());
                 server.serve(running.coordinator(), running.metrics());
@@ -199,7 +198,7 @@ public final class ServerCommand implements Callable<Integer> {
                         + settings.data().toAbsolutePath().normalize());
                 out.flush();
                 watch.start();
-                prepared.start();
+
                 if (scaling != null) {
                     scaling.start();
                 }

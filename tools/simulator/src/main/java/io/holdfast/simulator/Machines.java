@@ -154,9 +154,9 @@ final class Machines {
     private void keepsBounds(Node node) {
         Core core = node.engine.core();
         Limits limits = world.engineOptions.limits();
-        Violation.unless(core.unfinished() <= limits.maxUnfinished(), "G10 %s are unfinished, the bound is %s",
+        Violation.unless(core.unfinished() <= limits.maxUnfinished(), "G10 %s are unfinished, and the limit is %s",
                 core.unfinished(), limits.maxUnfinished());
-        Violation.unless(core.finishedKept() <= limits.maxFinished(), "G10 %s finished are kept, the bound is %s",
+        Violation.unless(core.finishedKept() <= limits.maxFinished(), "G10 %s finished are kept, and the limit is %s",
                 core.finishedKept(), limits.maxFinished());
     }
 

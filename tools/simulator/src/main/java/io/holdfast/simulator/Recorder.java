@@ -63,6 +63,8 @@ final class Recorder {
             };
             case Command.AttentionNeeded needed -> reply -> {
             };
+            case Command.OfOwner owner -> reply -> {
+            };
             case Command.Heartbeat beat -> reply -> {
             };
             case Command.Boot boot -> reply -> {

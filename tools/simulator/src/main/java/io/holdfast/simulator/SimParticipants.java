@@ -167,7 +167,7 @@ final class SimParticipants {
             }
         };
         schedule.after(timeoutMillis, () -> once.accept(
-                new Participants.Result.Unknown(Participants.Trouble.TIMED_OUT, "no answer in time")));
+                new Participants.Result.Unknown(Participants.Trouble.TIMED_OUT, "response timed out")));
         Participant participant = participant(branchId);
         boolean away = !faults.isHealed() && participant.awayFromMillis <= schedule.nowMillis()
                 && schedule.nowMillis() < participant.awayToMillis;

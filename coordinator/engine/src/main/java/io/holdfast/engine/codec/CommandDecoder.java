@@ -27,6 +27,19 @@ final class CommandDecoder {
             case BIND ->
                 new Command.Bind(from.getBind().getGid(), from.getBind().getBranchId(), from.getBind().getAddress());
             case DECIDE -> decide(from.getDecide());
+            case PREPARE -> {
+                var p = from.getPrepare();
+                yield new Command.Prepare(p.getGid(), KindCodec.callback(p.getCallback()), p.getGivenUpList());
+            }
+            case RESOLVE -> {
+                var r = from.getResolve();
+                yield new Command.Resolve(r.getGid(), KindCodec.kind(r.getKindValue()), decision(r.getDecision()),
+                        r.getReason(), calls(r.getCalls()), r.getDelayMillis(), r.getResult());
+            }
+            case RECORD_STEP -> {
+                var s = from.getRecordStep();
+                yield new Command.RecordStep(s.getGid(), KindCodec.step(s.getStep()), payload(s.getResult()));
+            }
             case ANSWERED -> {
                 var a = from.getAnswered();
                 yield new Command.Answered(a.getGid(), a.getBranchIndex(), operation(a.getOperation()), a.getSuccess(),
@@ -73,13 +86,17 @@ final class CommandDecoder {
         List<Command.TryResult> results = new ArrayList<>(from.getTryResultsCount());
         from.getTryResultsList()
                 .forEach(r -> results.add(new Command.TryResult(r.getBranchId(), payload(r.getPayload()))));
-        Decision decision = switch (from.getDecision()) {
+        return new Command.Decide(from.getGid(), decision(from.getDecision()), from.getReason(), results,
+                from.hasCalls() ? calls(from.getCalls()) : Command.CallChanges.NONE, from.getGivenUpList(),
+                from.getKindValue() == 0 ? null : KindCodec.kind(from.getKindValue()));
+    }
+
+    private static Decision decision(io.holdfast.wire.log.v1.Decision from) throws InvalidProtocolBufferException {
+        return switch (from) {
             case DECISION_CONFIRM -> Decision.CONFIRM;
             case DECISION_CANCEL -> Decision.CANCEL;
             case DECISION_UNSPECIFIED, UNRECOGNIZED -> throw unknown("decision");
         };
-        return new Command.Decide(from.getGid(), decision, from.getReason(), results,
-                from.hasCalls() ? calls(from.getCalls()) : Command.CallChanges.NONE, from.getGivenUpList());
     }
 
     private static Command.CallChanges calls(io.holdfast.wire.log.v1.CallChanges from) {
@@ -127,7 +144,7 @@ final class CommandDecoder {
         };
     }
 
-    private static InvalidProtocolBufferException unknown(String what) {
+    static InvalidProtocolBufferException unknown(String what) {
         return new InvalidProtocolBufferException(
                 "the entry holds a value of " + what + " that this build does not know: it was written by a newer one");
     }

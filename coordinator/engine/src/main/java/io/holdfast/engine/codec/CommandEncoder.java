@@ -5,6 +5,7 @@ import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Limits;
 import io.holdfast.core.Payload;
 import io.holdfast.core.SagaOrder;
@@ -47,6 +48,18 @@ public final class CommandEncoder {
             case Command.Bind bind -> to.setBind(io.holdfast.wire.log.v1.Bind.newBuilder().setGid(bind.gid())
                     .setBranchId(bind.branchId()).setAddress(bind.address()));
             case Command.Decide decide -> to.setDecide(decide(decide));
+            case Command.Prepare prepare ->
+                to.setPrepare(io.holdfast.wire.log.v1.Prepare.newBuilder().setGid(prepare.gid())
+                        .setCallback(KindCodec.encode(prepare.callback())).addAllGivenUp(prepare.givenUp()));
+            case Command.Resolve resolve ->
+                to.setResolve(io.holdfast.wire.log.v1.Resolve.newBuilder().setGid(resolve.gid())
+                        .setKind(KindCodec.encode(resolve.kind())).setDecision(decision(resolve.decision()))
+                        .setReason(resolve.reason())
+                        .setCalls(calls(resolve.calls())).setDelayMillis(resolve.delayMillis())
+                        .setResult(resolve.result()));
+            case Command.RecordStep record ->
+                to.setRecordStep(io.holdfast.wire.log.v1.RecordStep.newBuilder().setGid(record.gid())
+                        .setStep(KindCodec.encode(record.step())).setResult(bytes(record.result())));
             case Command.Answered answered -> to.setAnswered(io.holdfast.wire.log.v1.Answered.newBuilder()
                     .setGid(answered.gid()).setBranchIndex(answered.branchIndex())
                     .setOperation(operation(answered.operation()))
@@ -88,6 +101,9 @@ public final class CommandEncoder {
         if (!begin.order().equals(SagaOrder.SEQUENTIAL)) {
             to.setOrder(order(begin.order()));
         }
+        if (!begin.kindTerms().equals(KindTerms.of(begin.mode()))) {
+            to.setKindTerms(KindCodec.encode(begin.kindTerms()));
+        }
         for (BranchSpec spec : begin.branches()) {
             to.addBranches(branch(spec));
         }
@@ -120,7 +136,8 @@ public final class CommandEncoder {
     }
 
     private static Register register(Command.Register register) {
-        Register.Builder to = Register.newBuilder().setGid(register.gid()).setJoined(register.joined());
+        Register.Builder to = Register.newBuilder().setGid(register.gid()).setJoined(register.joined())
+                .setKind(KindCodec.encode(register.kind()));
         for (BranchSpec spec : register.branches()) {
             to.addBranches(branch(spec));
         }
@@ -146,10 +163,7 @@ public final class CommandEncoder {
 
     private static Decide decide(Command.Decide decide) {
         Decide.Builder to = Decide.newBuilder().setGid(decide.gid()).setReason(decide.reason())
-                .setDecision(switch (decide.decision()) {
-                    case CONFIRM -> Decision.DECISION_CONFIRM;
-                    case CANCEL -> Decision.DECISION_CANCEL;
-                });
+                .setDecision(decision(decide.decision())).setKind(KindCodec.encode(decide.kind()));
         for (Command.TryResult result : decide.tryResults()) {
             to.addTryResults(io.holdfast.wire.log.v1.TryResult.newBuilder().setBranchId(result.branchId())
                     .setPayload(bytes(result.payload())));
@@ -204,6 +218,13 @@ public final class CommandEncoder {
             case PAUSE -> OperatorAction.OPERATOR_ACTION_PAUSE;
             case RESUME -> OperatorAction.OPERATOR_ACTION_RESUME;
             case SETTLE -> OperatorAction.OPERATOR_ACTION_SETTLE;
+        };
+    }
+
+    private static Decision decision(io.holdfast.api.Decision decision) {
+        return switch (decision) {
+            case CONFIRM -> Decision.DECISION_CONFIRM;
+            case CANCEL -> Decision.DECISION_CANCEL;
         };
     }
 }

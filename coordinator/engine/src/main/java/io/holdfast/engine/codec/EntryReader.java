@@ -1,11 +1,13 @@
 package io.holdfast.engine.codec;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command;
 import io.holdfast.core.Entry;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.wire.log.v1.Begin;
@@ -82,6 +84,7 @@ public final class EntryReader {
         Attributes attributes = AttributesReader.ABSENT;
         List<BranchSpec> branches = new ArrayList<>(2);
         long lookedAt = 0;
+        KindTerms kindTerms = null;
         for (int field = in.nextField(); field != 0; field = in.nextField()) {
             switch (field) {
                 case Begin.GID_FIELD_NUMBER -> gid = in.text();
@@ -94,12 +97,14 @@ public final class EntryReader {
                 case Begin.ATTRIBUTES_FIELD_NUMBER -> attributes = AttributesReader.read(in);
                 case Begin.BRANCHES_FIELD_NUMBER -> branches.add(branch());
                 case Begin.LOOKED_AT_FIELD_NUMBER -> lookedAt = in.int64();
+                case Begin.KIND_TERMS_FIELD_NUMBER -> kindTerms = KindCodec.terms(in.bytes());
                 default -> in.skip();
             }
         }
         in.leave(outer);
         return new Command.Begin(gid, CommandDecoder.mode(mode), deadlineMillis,
-                policy, order, attributes, branches, lookedAt);
+                policy, order, attributes, branches, lookedAt,
+                KindCodec.orImplied(kindTerms, CommandDecoder.mode(mode), attributes));
     }
 
     private Command register() throws IOException {
@@ -107,18 +112,20 @@ public final class EntryReader {
         String gid = "";
         List<BranchSpec> branches = new ArrayList<>(1);
         boolean joined = false;
+        TransactionKind kind = null;
         List<Command.Tried> tried = new ArrayList<>(0);
         for (int field = in.nextField(); field != 0; field = in.nextField()) {
             switch (field) {
                 case Register.GID_FIELD_NUMBER -> gid = in.text();
                 case Register.BRANCHES_FIELD_NUMBER -> branches.add(branch());
                 case Register.JOINED_FIELD_NUMBER -> joined = in.bool();
+                case Register.KIND_FIELD_NUMBER -> kind = KindCodec.kind(in.enumNumber());
                 case Register.TRIED_FIELD_NUMBER -> tried.add(tried(Tried.parseFrom(in.bytes())));
                 default -> in.skip();
             }
         }
         in.leave(outer);
-        return new Command.Register(gid, branches, joined, tried);
+        return new Command.Register(gid, branches, joined, tried, kind);
     }
 
     private static Command.Tried tried(Tried from) {

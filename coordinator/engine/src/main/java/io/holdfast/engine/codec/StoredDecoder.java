@@ -9,6 +9,8 @@ import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Finished;
+import io.holdfast.core.KindTerms;
+import io.holdfast.core.LegacyKinds;
 import io.holdfast.core.Limits;
 import io.holdfast.core.Payload;
 import io.holdfast.core.SagaOrder;
@@ -17,6 +19,7 @@ import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
 import io.holdfast.core.Unfinished;
+import io.holdfast.core.WorkflowStep;
 import io.holdfast.wire.store.v1.AuditLine;
 import io.holdfast.wire.store.v1.CutHeader;
 import io.holdfast.wire.store.v1.FinishedChunk;
@@ -153,6 +156,7 @@ public final class StoredDecoder {
         Attributes attributes = ABSENT_ATTRIBUTES;
         CallPolicy policy = ABSENT_POLICY;
         SagaOrder order = SagaOrder.SEQUENTIAL;
+        KindTerms kindTerms = null;
         String paused = "";
         String attention = "";
         List<Transaction.Audit> audit = List.of();
@@ -185,13 +189,15 @@ public final class StoredDecoder {
                     audit.add(audit(AuditLine.parseFrom(in.bytes())));
                 }
                 case StoredTransaction.HEARTBEAT_AT_MILLIS_FIELD_NUMBER -> heartbeatAtMillis = in.int64();
+                case StoredTransaction.KIND_TERMS_FIELD_NUMBER -> kindTerms = KindCodec.terms(in.bytes());
                 default -> in.skip();
             }
         }
         in.leave(outer);
         TransactionSpec terms = new TransactionSpec(gid, mode(mode), createdSequence, createdWallMillis, deadlineMillis,
                 deadlineAtMillis,
-                policy, order, attributes);
+                policy, order, attributes, KindCodec.orImplied(kindTerms, mode(mode), attributes));
+        branches.replaceAll(branch -> LegacyKinds.withStep(terms.kindTerms(), branch));
         return new Transaction(terms, state(state), branches, reason, updatedWallMillis, decidedWallMillis,
                 finishedWallMillis, progressAtMillis, failedAttempts, paused, attention, audit, heartbeatAtMillis);
     }
@@ -210,6 +216,7 @@ public final class StoredDecoder {
         String lastError = "";
         long forwardDoneWallMillis = 0;
         long backwardDoneWallMillis = 0;
+        WorkflowStep step = null;
         for (int field = in.nextField(); field != 0; field = in.nextField()) {
             switch (field) {
                 case StoredBranch.BRANCH_ID_FIELD_NUMBER -> branchId = in.repeatedText();
@@ -226,13 +233,15 @@ public final class StoredDecoder {
                 case StoredBranch.LAST_ERROR_FIELD_NUMBER -> lastError = in.repeatedText();
                 case StoredBranch.FORWARD_DONE_WALL_MILLIS_FIELD_NUMBER -> forwardDoneWallMillis = in.int64();
                 case StoredBranch.BACKWARD_DONE_WALL_MILLIS_FIELD_NUMBER -> backwardDoneWallMillis = in.int64();
+                case StoredBranch.STEP_FIELD_NUMBER ->
+                    step = KindCodec.step(io.holdfast.wire.log.v1.WorkflowStep.parseFrom(in.bytes()));
                 default -> in.skip();
             }
         }
         in.leave(outer);
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes,
                 progress(forward), progress(backward), alreadyDone, lastError, forwardDoneWallMillis,
-                backwardDoneWallMillis);
+                backwardDoneWallMillis, step);
     }
 
     private static Transaction.Audit audit(AuditLine from) throws InvalidProtocolBufferException {

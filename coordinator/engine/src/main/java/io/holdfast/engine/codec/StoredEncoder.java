@@ -7,6 +7,7 @@ import io.holdfast.core.Branch;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Finished;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Limits;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Snapshot;
@@ -14,6 +15,7 @@ import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
 import io.holdfast.core.Unfinished;
+import io.holdfast.core.WorkflowStep;
 import io.holdfast.wire.store.v1.AuditLine;
 import io.holdfast.wire.store.v1.CutHeader;
 import io.holdfast.wire.store.v1.FinishedChunk;
@@ -134,6 +136,9 @@ public final class StoredEncoder {
             audit(audit.get(i));
         }
         to.number(StoredTransaction.HEARTBEAT_AT_MILLIS_FIELD_NUMBER, transaction.heartbeatAtMillis());
+        if (!terms.kindTerms().equals(KindTerms.of(terms.mode()))) {
+            to.bytes(StoredTransaction.KIND_TERMS_FIELD_NUMBER, KindCodec.encode(terms.kindTerms()).toByteArray());
+        }
         to.end(begin);
     }
 
@@ -154,6 +159,10 @@ public final class StoredEncoder {
         to.text(StoredBranch.LAST_ERROR_FIELD_NUMBER, branch.lastError());
         to.number(StoredBranch.FORWARD_DONE_WALL_MILLIS_FIELD_NUMBER, branch.forwardDoneWallMillis());
         to.number(StoredBranch.BACKWARD_DONE_WALL_MILLIS_FIELD_NUMBER, branch.backwardDoneWallMillis());
+        WorkflowStep step = branch.step();
+        if (step != null) {
+            to.bytes(StoredBranch.STEP_FIELD_NUMBER, KindCodec.encode(step).toByteArray());
+        }
         to.end(begin);
     }
 

@@ -3,6 +3,7 @@ package io.holdfast.engine.codec;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,13 @@ public final class WellFormed {
             case Command.Register register -> register(register);
             case Command.Bind bind -> first("gid", bind.gid(), "branch id", bind.branchId(), "address", bind.address());
             case Command.Decide decide -> decide(decide);
+            case Command.Prepare prepare -> first("gid", prepare.gid(), "callback URL", prepare.callback().url(),
+                    "call path", String.join(" ", prepare.givenUp()));
+            case Command.Resolve resolve -> {
+                String problem = first("gid", resolve.gid(), "reason", resolve.reason(), "result", resolve.result());
+                yield problem == null ? headers(resolve.calls().headers()) : problem;
+            }
+            case Command.RecordStep record -> first("gid", record.gid(), "step id", record.step().id());
             case Command.Answered answered -> first("gid", answered.gid(), "detail", answered.detail());
             case Command.AttemptFailed failed -> first("gid", failed.gid(), "detail", failed.detail());
             case Command.ErrorNoted noted -> first("gid", noted.gid(), "detail", noted.detail());
@@ -41,6 +49,9 @@ public final class WellFormed {
         String problem = first("gid", begin.gid(), "businessKey", attributes.businessKey(), "customData",
                 attributes.customData(), "traceparent", attributes.traceparent(), "wire", attributes.wire());
         problem = problem == null ? headers(attributes.headers()) : problem;
+        if (problem == null && begin.kindTerms() instanceof KindTerms.Owned owned) {
+            problem = first("callback URL", owned.callback().url());
+        }
         for (int i = 0; problem == null && i < attributes.labels().size(); i++) {
             var label = attributes.labels().get(i);
             problem = first("label name", label.name(), "label value", label.value());

@@ -42,6 +42,12 @@ public final class Dispatcher {
         /** Logs an answer or a diagnosis. Never refused: calls in flight are bounded. */
         void propose(Command command);
 
+        /** Logs the decision that a callback has returned. */
+        void resolve(Transaction prepared, Command.Resolve decision);
+
+        /** The current logical time. */
+        long logicalNowMillis();
+
         /** Called on any thread when a call has ended. Must invoke {@link Dispatcher#ended} on the agent's thread. */
         void ended(Object ticket, Result result);
 
@@ -74,6 +80,7 @@ public final class Dispatcher {
     private final Set<Target> crowded = new LinkedHashSet<>();
     private final ArrayDeque<Target> round = new ArrayDeque<>();
     private final PriorityQueue<Due> due = new PriorityQueue<>((a, b) -> Long.signum(a.atNanos - b.atNanos));
+    private final Schedule schedule;
     private long bootNumber;
     private long epochSequence;
     private int inFlight;
@@ -90,6 +97,7 @@ public final class Dispatcher {
         this.clock = clock;
         this.random = random;
         this.options = options;
+        this.schedule = new Schedule(clock, outbox::logicalNowMillis);
     }
 
     /** Sets the first part of the epochs that calls carry. */
@@ -102,12 +110,14 @@ public final class Dispatcher {
         for (Obligation obligation : obligations) {
             Task task = newTask(obligation);
             byGid.computeIfAbsent(task.gid(), g -> new ArrayList<>(2)).add(task);
-            enqueue(task);
+            if (!schedule.defer(task)) {
+                enqueue(task);
+            }
         }
     }
 
     private Task newTask(Obligation obligation) {
-        String url = obligation.branch().url(obligation.operation());
+        String url = obligation.url();
         Target target = targets.computeIfAbsent(Address.authority(url), a -> new Target(a, options));
         Task task = new Task(obligation, target.endpoint(Address.path(url)));
         task.endpoint.owed();
@@ -118,9 +128,23 @@ public final class Dispatcher {
     public void rebind(List<Transaction> transactions) {
         for (Transaction transaction : transactions) {
             for (Task task : List.copyOf(byGid.getOrDefault(transaction.gid(), List.of()))) {
+                if (task.isCallback()) {
+                    postpone(task, transaction);
+                }
                 task.transaction = transaction;
                 moveIfRebound(task);
             }
+        }
+    }
+
+    /** The owner is running the workflow, so a callback would start a second run. Only a recorded step resets the backoff. */
+    private void postpone(Task callback, Transaction workflow) {
+        if (workflow.branches().size() > callback.transaction.branches().size()) {
+            callback.failures = 0;
+        }
+        if (callback.phase != Task.Phase.IN_FLIGHT) {
+            stopWaiting(callback);
+            schedule.add(callback, callback.callback().afterMillis());
         }
     }
 
@@ -169,23 +193,28 @@ public final class Dispatcher {
         byGid.clear();
     }
 
-    private void withdraw(Task task) {
+    private void stopWaiting(Task task) {
+        schedule.remove(task);
         task.target.waiting.remove(task);
         if (task.phase == Task.Phase.BEHIND) {
             Objects.requireNonNull(behind.get(task.lane)).remove(task);
         }
+    }
+
+    private void withdraw(Task task) {
+        stopWaiting(task);
         task.phase = Task.Phase.WITHDRAWN;
         task.endpoint.released();
         forgetIfUnused(task);
     }
 
-    /** Skips the back-off of all owed calls of these transactions. */
+    /** Skips the back-off of all owed calls of these transactions, and the wait for a callback. A delay stays. */
     public void nudge(List<String> gids) {
         for (String gid : gids) {
             for (Task task : byGid.getOrDefault(gid, List.of())) {
                 task.target.probeNow(clock.nanos());
-                if (task.phase == Task.Phase.WAITING) {
-                    task.target.waiting.remove(task);
+                if (task.phase == Task.Phase.WAITING || task.phase == Task.Phase.SCHEDULED && task.isCallback()) {
+                    stopWaiting(task);
                     enqueue(task);
                 } else {
                     enterRound(task.target);
@@ -241,7 +270,7 @@ public final class Dispatcher {
     /** Whether no trace of earlier calls is left in memory. For tests. */
     boolean remembersNothing() {
         return byGid.isEmpty() && busy.isEmpty() && behind.isEmpty() && targets.isEmpty()
-                && open.isEmpty() && crowded.isEmpty() && inFlight == 0;
+                && open.isEmpty() && crowded.isEmpty() && inFlight == 0 && schedule.isEmpty();
     }
 
     /** Diagnostics of one transaction. */
@@ -249,7 +278,10 @@ public final class Dispatcher {
         long now = clock.nanos();
         List<PendingCall> calls = new ArrayList<>();
         for (Task task : byGid.getOrDefault(gid, List.of())) {
-            long wait = task.phase == Task.Phase.WAITING ? Math.max(0, task.dueNanos - now) : 0;
+            long wait = Math.max(0,
+                    task.phase == Task.Phase.SCHEDULED
+                            ? schedule.remainingNanos(task)
+                            : task.phase == Task.Phase.WAITING ? task.dueNanos - now : 0);
             long ago = task.attempts == 0 ? -1 : (now - task.startedAtNanos) / 1_000_000;
             calls.add(new PendingCall(task.branchIndex, task.operation.wireName(), task.attempts, task.lastError, ago,
                     wait / 1_000_000, task.phase == Task.Phase.IN_FLIGHT,
@@ -296,6 +328,7 @@ public final class Dispatcher {
         }
         long now = clock.nanos();
         long idle = due.isEmpty() ? Long.MAX_VALUE : Math.max(0, due.peek().atNanos - now);
+        idle = Math.min(idle, schedule.idleNanos(now));
         // While no call may start, due probes and additional places change nothing.
         if (hasRoom) {
             for (Target target : crowded) {
@@ -338,6 +371,9 @@ public final class Dispatcher {
 
     private void wakeDue() {
         long now = clock.nanos();
+        for (Task task = schedule.takeDue(now); task != null; task = schedule.takeDue(now)) {
+            enqueue(task);
+        }
         while (!due.isEmpty() && due.peek().atNanos - now <= 0) {
             Due next = due.remove();
             Task task = next.task;
@@ -387,9 +423,16 @@ public final class Dispatcher {
         task.probe = task.target.started(task.endpoint, task.startedAtNanos);
         inFlight++;
         callsStarted++;
+        if (task.url().isEmpty()) {
+            // A message without a callback address counts as committed.
+            outbox.ended(task, new Result.Success(false));
+            return true;
+        }
         Payload body;
         try {
-            body = outbox.body(task.transaction, task.branchIndex, task.operation);
+            body = task.isCallback()
+                    ? Callbacks.body(task.transaction)
+                    : outbox.body(task.transaction, task.branchIndex, task.operation);
         } catch (StorageException e) {
             outbox.ended(task, new Result.Unknown(Participants.Trouble.NO_BODY, String.valueOf(e.getMessage())));
             return true;
@@ -397,8 +440,8 @@ public final class Dispatcher {
         Attributes attributes = task.transaction.terms().attributes();
         CallPolicy policy = task.transaction.terms().policy();
         participants.call(
-                new Participants.Call(task.gid(), task.transaction.mode(), task.branch().branchId(), task.operation,
-                        task.url(), body, attributes.headers(), policy.requestTimeoutMillis(),
+                new Participants.Call(task.gid(), task.transaction.mode(), task.branchId(), task.operation,
+                        task.url(), body, task.transaction.terms().callHeaders(), policy.requestTimeoutMillis(),
                         attributes.traceparent(), attributes.wire(),
                         bootNumber + "." + ++epochSequence),
                 result -> outbox.ended(task, result));
@@ -457,7 +500,25 @@ public final class Dispatcher {
         return cameBack;
     }
 
+    private void concludeCallback(Task task, Result response) {
+        Command.Resolve decision = Callbacks.decision(task.transaction, response);
+        if (decision == null) {
+            String detail = response instanceof Result.Failure failure
+                    ? failure.detail()
+                    : "the owner responded with success, but has not ended the workflow";
+            failed(task, detail, detail);
+        } else {
+            outbox.resolve(task.transaction, decision);
+            // The decision withdraws the task, unless an activation of new rules has overtaken it.
+            schedule.add(task, task.transaction.terms().policy().retryBaseMillis());
+        }
+    }
+
     private void conclude(Task task, Result result) {
+        if (task.isCallback() && (result instanceof Result.Success || result instanceof Result.Failure)) {
+            concludeCallback(task, result);
+            return;
+        }
         if (result instanceof Result.Ongoing && task.operation == Operation.ACTION
                 && task.transaction.terms().policy().retryLimit() > 0
                 && task.transaction.terms().attributes().isOfDtm()) {
@@ -471,11 +532,12 @@ public final class Dispatcher {
                     answer(task, false, false, loggable(failure.detail()));
                 } else {
                     // Phase 2 cannot fail: the decision stands, whatever the participant answers.
-                    failed(task, "answered FAILURE, which only an action may: " + failure.detail(), "answered FAILURE");
+                    failed(task, "returned FAILURE, which is valid only for an action: " + failure.detail(),
+                            "returned FAILURE");
                 }
             }
             case Result.Ongoing ongoing -> {
-                task.lastError = "ongoing";
+                task.lastError = PendingCall.ONGOING;
                 task.failures = 0;
                 long millis = ongoing.askAgainMillis() > 0
                         ? Math.min(MAX_ONGOING_MILLIS, ongoing.askAgainMillis())
@@ -505,13 +567,13 @@ public final class Dispatcher {
         CallPolicy policy = task.transaction.terms().policy();
         if (task.operation == Operation.ACTION && policy.retryLimit() > 0) {
             outbox.propose(new Command.AttemptFailed(task.gid(), task.branchIndex, detail));
-        } else {
+        } else if (!task.isCallback()) {
             noteError(task, errorClass);
         }
         if (task.failures == options.attentionAttempts()) {
-            outbox.propose(new Command.AttentionNeeded(task.gid(), task.operation.wireName() + " of branch "
-                    + task.branch().branchId() + " at " + task.target.authority + " failed " + task.failures
-                    + " times, last: " + detail));
+            outbox.propose(new Command.AttentionNeeded(task.gid(),
+                    task.description() + " at " + task.target.authority + " failed " + task.failures
+                            + " times, last: " + detail));
         }
         waitFor(task, Backoff.afterFailureNanos(policy, task.failures, random));
     }
@@ -539,7 +601,7 @@ public final class Dispatcher {
     private static String errorClass(Result.Unknown unknown) {
         return switch (unknown.trouble()) {
             case NOT_CONNECTED -> "no connection";
-            case TIMED_OUT -> "no answer in time";
+            case TIMED_OUT -> "response timed out";
             case CONNECTION_LOST -> "connection lost";
             case UNEXPECTED_ANSWER -> unknown.detail();
             case NOT_ALLOWED -> "address not allowed";

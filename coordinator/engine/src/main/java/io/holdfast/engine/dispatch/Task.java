@@ -2,14 +2,18 @@ package io.holdfast.engine.dispatch;
 
 import io.holdfast.api.Operation;
 import io.holdfast.core.Branch;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Outcome.Obligation;
 import io.holdfast.core.Transaction;
+import java.util.Objects;
 
 /** One owed call and its attempts so far. Owned by the dispatcher. */
 final class Task {
 
     /** The state of a task. */
     enum Phase {
+        /** In the {@link Schedule}. */
+        SCHEDULED,
         /** In a queue of its target. */
         QUEUED,
         /** Waiting for its due time. */
@@ -42,6 +46,8 @@ final class Task {
     String notedError = "";
     long notedAtNanos;
     long dueNanos;
+    /** Orders scheduled tasks that have the same due time. */
+    long scheduleOrder;
     /** Grows when the due time changes, which invalidates older positions in the queue of due times. */
     int timing;
     boolean fresh = true;
@@ -66,7 +72,24 @@ final class Task {
     }
 
     String url() {
-        return branch().url(operation);
+        return isCallback() ? callback().url() : branch().url(operation);
+    }
+
+    boolean isCallback() {
+        return branchIndex == Obligation.OWNER;
+    }
+
+    Callback callback() {
+        return Objects.requireNonNull(transaction.callback());
+    }
+
+    String branchId() {
+        return isCallback() ? Callbacks.BRANCH_ID : branch().branchId();
+    }
+
+    /** Names the call in messages. */
+    String description() {
+        return isCallback() ? "the callback" : operation.wireName() + " of branch " + branchId();
     }
 
     boolean is(Obligation obligation) {

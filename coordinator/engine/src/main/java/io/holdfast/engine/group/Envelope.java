@@ -20,16 +20,16 @@ public record Envelope(String sender, @Nullable GroupId group, String receiver) 
      */
     public @Nullable String refusal(String self, GroupId own) {
         if (!isOf(own)) {
-            return "it is from node " + sender + " of group " + (group == null ? GroupId.NONE : group)
-                    + ", and this is node " + self + " of group " + own
-                    + ". An address of one group is in the configuration of the other, or was given to another machine";
+            return "it is from node " + sender + " of cluster " + (group == null ? GroupId.NONE : group)
+                    + ", and this is node " + self + " of cluster " + own
+                    + ". An address of one cluster is in the configuration of the other, or was given to another machine";
         }
         if (!receiver.equals(self)) {
-            return "it is for node " + receiver + ", and this is node " + self + " of the same group " + own
+            return "it is for node " + receiver + ", and this is node " + self + " of the same cluster " + own
                     + ". The address of " + receiver + " leads to this node";
         }
         if (sender.equals(self)) {
-            return "it is from another process that calls itself node " + self + " of group " + own
+            return "it is from another process that calls itself node " + self + " of cluster " + own
                     + ". Two processes of one node are two votes: stop the one that is not at its address";
         }
         return null;

@@ -30,12 +30,12 @@ public final class EarlyBinding {
         return new Command.Begin(begin.gid(), begin.mode(), begin.deadlineMillis(), begin.policy(), begin.order(),
                 begin.attributes(),
                 bound(begin.branches(), index -> begin.mode() == Mode.TCC || startsAtOnce(begin.order(), index)),
-                begin.lookedAt());
+                begin.lookedAt(), begin.kindTerms());
     }
 
     Command.Register apply(Command.Register register) {
         return new Command.Register(register.gid(), bound(register.branches(), index -> true), register.joined(),
-                register.tried());
+                register.tried(), register.kind());
     }
 
     private static boolean startsAtOnce(SagaOrder order, int index) {

@@ -110,6 +110,17 @@ final class Bench {
             }
 
             @Override
+            public void resolve(Transaction prepared, Command.Resolve decision) {
+                proposed.add(decision);
+                answered.add(Obligation.callback(prepared));
+            }
+
+            @Override
+            public long logicalNowMillis() {
+                return nowMillis();
+            }
+
+            @Override
             public void ended(Object ticket, Result result) {
                 dispatcher.ended(ticket, result);
             }

@@ -59,6 +59,9 @@ public final class Diagnosis {
 
     /** Host and port of the participant that has to be called, preferring a branch with an error; empty if there is none. */
     public String owedTarget() {
+        if (transaction.isPrepared()) {
+            return Address.authority(Objects.requireNonNull(transaction.callback()).url());
+        }
         PendingCall worst = worst();
         if (worst != null && !worst.lastError().isEmpty()) {
             return Address

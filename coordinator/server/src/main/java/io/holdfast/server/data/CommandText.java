@@ -31,6 +31,9 @@ final class CommandText {
             case REGISTER -> command.getRegister().getGid();
             case BIND -> command.getBind().getGid();
             case DECIDE -> command.getDecide().getGid();
+            case PREPARE -> command.getPrepare().getGid();
+            case RESOLVE -> command.getResolve().getGid();
+            case RECORD_STEP -> command.getRecordStep().getGid();
             case ANSWERED -> command.getAnswered().getGid();
             case ATTEMPT_FAILED -> command.getAttemptFailed().getGid();
             case ERROR_NOTED -> command.getErrorNoted().getGid();
@@ -46,6 +49,14 @@ final class CommandText {
             case REGISTER -> register(command.getRegister());
             case BIND -> "bind branch " + command.getBind().getBranchId() + " to " + command.getBind().getAddress();
             case DECIDE -> decide(command.getDecide());
+            case PREPARE -> "prepare, callback " + command.getPrepare().getCallback().getUrl();
+            case RESOLVE ->
+                "owner decides " + word(command.getResolve().getDecision()) + because(command.getResolve().getReason());
+            case RECORD_STEP -> {
+                var step = command.getRecordStep().getStep();
+                yield "record " + word(step.getPhase()) + " of step " + step.getId()
+                        + (step.getSucceeded() ? ": succeeded" : ": failed");
+            }
             case ANSWERED -> answered(command.getAnswered());
             case ATTEMPT_FAILED -> "attempt failed: branch " + command.getAttemptFailed().getBranchIndex()
                     + because(command.getAttemptFailed().getDetail());
@@ -62,7 +73,8 @@ final class CommandText {
     }
 
     private static String begin(Begin begin) {
-        return "begin " + word(begin.getMode()).toUpperCase(Locale.ROOT)
+        return "begin "
+                + word(begin.hasKindTerms() ? begin.getKindTerms().getKind() : begin.getMode()).toUpperCase(Locale.ROOT)
                 + (begin.getDeadlineMillis() == 0 ? "" : ", deadline " + begin.getDeadlineMillis() + " ms")
                 + (begin.getAttributes().getBusinessKey().isEmpty()
                         ? ""

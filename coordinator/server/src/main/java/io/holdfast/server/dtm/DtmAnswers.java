@@ -1,13 +1,15 @@
 package io.holdfast.server.dtm;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.State;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
-import io.holdfast.server.http.Answers;
+import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.server.http.ErrorAnswers;
+import io.holdfast.server.participant.AddressRejected;
 import io.holdfast.server.participant.CleanText;
+import java.util.concurrent.CompletionException;
 
 /**
  * Answers with dtm's texts, including its misspellings, because clients compare them. A success never contains the word FAILURE, because
@@ -18,42 +20,36 @@ final class DtmAnswers {
     private DtmAnswers() {
     }
 
-    static AggregatedHttpResponse success() {
-        return ok(Answers.object().put("dtm_result", "SUCCESS"));
-    }
-
-    static AggregatedHttpResponse ok(ObjectNode body) {
-        return Answers.json(HttpStatus.OK, body);
+    static DtmResult success() {
+        return new DtmResult.Success();
     }
 
     /** A definite no: 409. */
-    static AggregatedHttpResponse failure(String message) {
-        return Answers.json(HttpStatus.CONFLICT,
-                Answers.object().put("dtm_result", "FAILURE").put("message", message));
+    static DtmResult failure(String message) {
+        return new DtmResult.Failure(message);
     }
 
     /** Not finished yet: 425. */
-    static AggregatedHttpResponse ongoing(String message) {
-        return Answers.json(HttpStatus.valueOf(425),
-                Answers.object().put("dtm_result", "ONGOING").put("message", message));
+    static DtmResult ongoing(String message) {
+        return new DtmResult.Ongoing(message);
     }
 
     /** dtm's answer to all other errors: 500. */
-    static AggregatedHttpResponse error(String message) {
-        return Answers.json(HttpStatus.INTERNAL_SERVER_ERROR, Answers.object().put("message", message));
+    static DtmResult error(String message) {
+        return new DtmResult.Fault(message);
     }
 
     /** @param transType that of the request */
-    static AggregatedHttpResponse cannotPrepare(Transaction stored, String transType) {
+    static DtmResult cannotPrepare(Transaction stored, String transType) {
         return cannot("prepare", stored, transType);
     }
 
     /** @param transType that of the request */
-    static AggregatedHttpResponse cannotSubmit(Transaction stored, String transType) {
+    static DtmResult cannotSubmit(Transaction stored, String transType) {
         return cannot("sumbmit", stored, transType);
     }
 
-    private static AggregatedHttpResponse cannot(String verb, Transaction stored, String transType) {
+    private static DtmResult cannot(String verb, Transaction stored, String transType) {
         return failure("current status '" + DtmStatus.of(stored.state()) + "', cannot " + verb
                 + (DtmStored.isOfType(transType, stored) ? "" : ": " + types(stored, transType)) + ". FAILURE");
     }
@@ -62,44 +58,52 @@ final class DtmAnswers {
         return "its trans type is '" + DtmTransactionJson.transType(stored) + "', not '" + transType + "'";
     }
 
-    /** Another Saga runs under the gid. */
-    static AggregatedHttpResponse taken(String gid) {
-        return failure("gid " + gid + " is taken: a saga with other steps or payloads runs under it. FAILURE");
+    /** Another transaction of the same type has the gid. */
+    static DtmResult taken(Transaction stored) {
+        return failure("gid " + stored.gid() + " is taken: a " + DtmTransactionJson.transType(stored)
+                + (DtmStored.isOfType("workflow", stored)
+                        ? " with another name or input"
+                        : " with other steps or payloads")
+                + " runs under it. FAILURE");
     }
 
-    static AggregatedHttpResponse cannotAbort(Transaction stored) {
+    static DtmResult cannotAbort(Transaction stored) {
         return failure("trans type: '" + DtmTransactionJson.transType(stored) + "' current status '"
                 + DtmStatus.of(stored.state()) + "', cannot abort. FAILURE");
     }
 
-    static AggregatedHttpResponse cannotForceStop(State state) {
+    static DtmResult cannotForceStop(State state) {
         return failure("global transaction force stop error. status: " + DtmStatus.of(state) + ". error: FAILURE");
     }
 
-    static AggregatedHttpResponse notPrepared(String gid) {
+    static DtmResult notPrepared(String gid) {
         return failure("no trans with gid: " + gid + " status: prepared found FAILURE");
     }
 
-    static AggregatedHttpResponse unknownGid(String gid) {
+    static DtmResult unknownGid(String gid) {
         return error("no TransGlobal with gid: " + gid + " found");
     }
 
-    static AggregatedHttpResponse neverPrepared(String gid) {
+    static DtmResult neverPrepared(String gid) {
         return failure("no trans with gid: " + gid + " found: prepare it first, or its outcome was forgotten after its"
                 + " retention. FAILURE");
     }
 
-    static AggregatedHttpResponse unknownType(String transType) {
+    static DtmResult unknownType(String transType) {
         return error("unknow trans type: " + CleanText.of(transType, 64));
     }
 
     /** @param transType that of the request */
-    static AggregatedHttpResponse otherType(Transaction stored, String transType) {
+    static DtmResult otherType(Transaction stored, String transType) {
         return failure("gid " + stored.gid() + " is taken: " + types(stored, transType) + ". FAILURE");
     }
 
     /** @param branch as the client knows it */
-    static AggregatedHttpResponse notRegistered(String gid, String branch, Reply.Refused refused) {
+    static DtmResult notRegistered(String gid, String transType, String branch, Reply.Refused refused) {
+        Transaction stored = refused.transaction();
+        if (stored != null && !DtmStored.isOfType(transType, stored)) {
+            return otherType(stored, transType);
+        }
         return switch (refused.code()) {
             case NOT_FOUND, WRONG_STATE, MODE_CONFLICT, DECISION_CONFLICT -> notPrepared(gid);
             case BRANCH_CONFLICT -> otherBranch(gid, branch);
@@ -107,12 +111,39 @@ final class DtmAnswers {
         };
     }
 
-    static AggregatedHttpResponse otherBranch(String gid, String branch) {
+    private static DtmResult otherBranch(String gid, String branch) {
         return error("branch " + branch + " of gid " + gid + " is registered already, with other contents");
     }
 
     /** A refusal for which dtm has no text. */
-    static AggregatedHttpResponse refused(Reply.Refused refused) {
-        return Answers.error(refused.code(), refused.message(), null);
+    static DtmResult refused(Reply.Refused refused) {
+        return new DtmResult.Refused(refused.code(), refused.message(), null);
+    }
+
+    static DtmResult refused(AddressRejected rejected) {
+        return new DtmResult.Refused(rejected.code(), String.valueOf(rejected.getMessage()), null);
+    }
+
+    static DtmResult notSubmitted(String gid, String transType, Reply.Refused refused) {
+        Transaction stored = refused.transaction();
+        if (stored != null) {
+            return cannotSubmit(stored, transType);
+        }
+        return refused.code() == ErrorCode.NOT_FOUND ? neverPrepared(gid) : refused(refused);
+    }
+
+    /** The result of a request whose handler has failed. */
+    static DtmResult failed(String path, Throwable thrown) {
+        Throwable cause = thrown instanceof CompletionException && thrown.getCause() != null
+                ? thrown.getCause()
+                : thrown;
+        if (cause instanceof DtmProblem problem) {
+            return problem.answer();
+        }
+        ApiProblem problem = ApiProblem.from(cause);
+        return problem == null
+                ? new DtmResult.Refused(HttpStatus.INTERNAL_SERVER_ERROR.code(), "internal",
+                        ErrorAnswers.logged(path, cause), null)
+                : new DtmResult.Refused(problem.code(), problem.said(), problem.allowed());
     }
 }

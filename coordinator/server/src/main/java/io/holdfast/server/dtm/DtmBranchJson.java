@@ -6,11 +6,11 @@ import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.server.http.Answers;
 import io.holdfast.server.participant.DtmWords;
-import java.util.Objects;
 
 /**
  * Branches in dtm's format: two rows for each, the one with the reverse operation first; one for those of a message
@@ -27,10 +27,10 @@ final class DtmBranchJson {
     static ArrayNode rows(TransactionView view) {
         Transaction transaction = view.transaction();
         boolean tcc = transaction.mode() == Mode.TCC;
-        if (transaction.terms().attributes().isWorkflow()) {
+        if (transaction.terms().kindTerms() instanceof KindTerms.Workflow) {
             return steps(view, MAX_BODIES_BYTES);
         }
-        boolean isMessage = transaction.terms().attributes().isMessage();
+        boolean isMessage = transaction.terms().kindTerms() instanceof KindTerms.Message;
         ArrayNode rows = Answers.JSON.createArrayNode();
         int shownBytes = 0;
         for (int i = 0; i < transaction.branches().size(); i++) {
@@ -52,9 +52,8 @@ final class DtmBranchJson {
         Transaction workflow = view.transaction();
         ArrayNode rows = Answers.JSON.createArrayNode();
         long shownBytes = 0;
-        for (int i : DtmStep.counting(workflow)) {
-            DtmStep step = Objects.requireNonNull(DtmStep.of(workflow.branches().get(i)));
-            byte[] result = i < view.bodies().size() ? view.bodies().get(i) : new byte[0];
+        for (DtmStep step : DtmStep.of(view)) {
+            byte[] result = step.result().bytes();
             shownBytes += result.length;
             String time = DtmTransactionJson.time(workflow.terms().createdWallMillis());
             ObjectNode row = rows.addObject().put("id", rows.size()).put("create_time", time).put("update_time", time)

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class DtmBranches {
 
     static final int MAX_PAYLOAD_BYTES = 1 << 20;
-    private static final int MAX_URL_CHARS = 2_048;
+    static final int MAX_URL_CHARS = 2_048;
 
     private DtmBranches() {
     }

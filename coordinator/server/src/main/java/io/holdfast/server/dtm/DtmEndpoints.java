@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.QueryParams;
+import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.grpc.BindableService;
@@ -29,20 +30,20 @@ public final class DtmEndpoints {
     private final DtmHandlers handlers;
     private final DtmOperations operations;
 
-    public DtmEndpoints(Entrance entrance, AddressGuard guard, int maxBranches, PreparedTransactions prepared) {
+    public DtmEndpoints(Entrance entrance, AddressGuard guard, int maxBranches) {
         this.entrance = entrance;
-        this.handlers = new DtmHandlers(guard, maxBranches, prepared);
-        this.operations = new DtmOperations(prepared);
+        this.handlers = new DtmHandlers(guard, maxBranches);
+        this.operations = new DtmOperations();
     }
 
     /** @return the service for gRPC, which is bound together with the others of this protocol */
     public BindableService bind(ServerBuilder server) {
         Endpoints endpoints = new Endpoints(server, entrance, "dtm_",
-                failure -> failure instanceof DtmProblem problem ? problem.answer() : null);
-        endpoints.bind(HttpMethod.GET, PREFIX + "version", "version", (context, request) -> DtmAnswers
+                failure -> failure instanceof DtmProblem problem ? DtmHttp.response(problem.answer()) : null);
+        endpoints.bind(HttpMethod.GET, PREFIX + "version", "version", (context, request) -> DtmHttp
                 .ok(Answers.object().put("version", "v" + Version.CURRENT)).toHttpResponse());
-        get(endpoints, "newGid", (coordinator, context) -> now(DtmAnswers
-                .ok(Answers.object().put("gid", coordinator.newGid()).put("dtm_result", "SUCCESS"))));
+        get(endpoints, "newGid", (coordinator, context) -> now(
+                DtmHttp.ok(Answers.object().put("gid", coordinator.newGid()).put("dtm_result", "SUCCESS"))));
         get(endpoints, "query", (coordinator, context) -> DtmQueries.query(coordinator,
                 context.queryParams(), context.blockingTaskExecutor()));
         get(endpoints, "all", (coordinator, context) -> DtmQueries.all(coordinator, context.queryParams(),
@@ -51,6 +52,10 @@ public final class DtmEndpoints {
                 context.blockingTaskExecutor()));
         get(endpoints, "queryKV", (coordinator, context) -> DtmValues.query(coordinator, context.queryParams(),
                 context.blockingTaskExecutor()));
+        get(endpoints, "resetCronTime", (coordinator, context) -> {
+            requireOwnSite(context.request().headers());
+            return new DtmBulkRetry(coordinator, context.queryParams(), context.blockingTaskExecutor()).run();
+        });
         topic(endpoints, HttpMethod.GET, "subscribe", handlers::subscribe);
         topic(endpoints, HttpMethod.GET, "unsubscribe", handlers::unsubscribe);
         topic(endpoints, HttpMethod.DELETE, "topic/{topic}", handlers::deleteTopic);
@@ -64,8 +69,8 @@ public final class DtmEndpoints {
         post(endpoints, "forceStop", operations::forceStop);
         post(endpoints, "resetNextCronTime", operations::resetNextCronTime);
         DtmJsonRpc jsonRpc = new DtmJsonRpc(handlers);
-        endpoints.post(DtmJsonRpc.PATH, "json_rpc", request -> jsonRpc.answer(endpoints, request));
-        return new DtmGrpcService(entrance.lifecycle(), endpoints, handlers);
+        endpoints.post(DtmJsonRpc.PATH, "json_rpc", request -> jsonRpc.answer(request));
+        return new DtmGrpcService(entrance.lifecycle(), handlers);
     }
 
     private static CompletableFuture<AggregatedHttpResponse> now(AggregatedHttpResponse answer) {
@@ -80,7 +85,8 @@ public final class DtmEndpoints {
     private static void post(Endpoints endpoints, String name, DtmHandlers.Handler handler) {
         endpoints.post(PREFIX + name, name, request -> handler.answer(
                 new DtmRequest(request.coordinator(), request.headers(), DtmBody.parse(request.body()),
-                        DtmRequest.HTTP, request.readers())));
+                        DtmRequest.HTTP, request.readers()))
+                .thenApply(DtmHttp::response));
     }
 
     private void topic(Endpoints endpoints, HttpMethod method, String path, DtmHandlers.Handler handler) {
@@ -96,17 +102,21 @@ public final class DtmEndpoints {
 
     private static CompletableFuture<AggregatedHttpResponse> topic(DtmHandlers.Handler handler,
             Endpoints.Request request) throws DtmProblem {
-        // With a GET, dtm's clients change topics. A page of another origin can make the browser send one, without the header Origin.
-        if (!OWN_SITES.contains(request.headers().get("sec-fetch-site", "none"))) {
-            return now(Answers.error(ErrorCode.FORBIDDEN, "the request comes from a web page of another origin", null));
-        }
+        requireOwnSite(request.headers());
         ServiceRequestContext route = Objects.requireNonNull(request.route(), "it comes by its route");
         QueryParams parameters = route.queryParams();
         String inPath = route.pathParam("topic");
         return handler.answer(new DtmRequest(request.coordinator(), request.headers(),
                 DtmGrpcRequests.topic(inPath == null ? parameters.get("topic", "") : inPath, parameters.get("url", ""),
                         parameters.get("remark", "")),
-                DtmRequest.HTTP, request.readers()));
+                DtmRequest.HTTP, request.readers())).thenApply(DtmHttp::response);
+    }
+
+    /** Some of dtm's GET requests change state. A page of another origin can make a browser send one without the Origin header. */
+    private static void requireOwnSite(RequestHeaders headers) throws DtmProblem {
+        if (!OWN_SITES.contains(headers.get("sec-fetch-site", "none"))) {
+            throw new DtmProblem(ErrorCode.FORBIDDEN, "the request comes from a web page of another origin", null);
+        }
     }
 
     private interface Query {

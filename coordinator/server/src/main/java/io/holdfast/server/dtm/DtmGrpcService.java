@@ -1,17 +1,17 @@
 package io.holdfast.server.dtm;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.MessageLite;
-import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.google.protobuf.UnsafeByteOperations;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.rpc.dtm.DtmGrpc.DtmImplBase;
 import io.holdfast.rpc.dtm.DtmProto;
 import io.holdfast.rpc.dtm.DtmProto.DtmBranchRequest;
@@ -20,14 +20,11 @@ import io.holdfast.rpc.dtm.DtmProto.DtmProgress;
 import io.holdfast.rpc.dtm.DtmProto.DtmProgressesReply;
 import io.holdfast.rpc.dtm.DtmProto.DtmTopicRequest;
 import io.holdfast.rpc.dtm.DtmProto.DtmTransaction;
-import io.holdfast.server.http.Answers;
 import io.holdfast.server.http.Endpoints;
 import io.holdfast.server.http.GrpcCodes;
 import io.holdfast.server.http.GrpcRefusal;
 import io.holdfast.server.http.Lifecycle;
-import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
@@ -38,16 +35,16 @@ final class DtmGrpcService extends DtmImplBase {
 
     private static final Metadata.Key<String> CODE = Metadata.Key.of(GrpcRefusal.CODE_HEADER,
             Metadata.ASCII_STRING_MARSHALLER);
-    private static final int TOO_EARLY = 425;
+    private static final DtmResult.Refused STARTING = new DtmResult.Refused(HttpStatus.SERVICE_UNAVAILABLE.code(),
+            "starting", "the server is still reading its log: retry later", null);
 
     private final Lifecycle lifecycle;
-    private final Endpoints endpoints;
+
     private final DtmHandlers handlers;
 
-    /** @param endpoints answers failures as over HTTP */
-    DtmGrpcService(Lifecycle lifecycle, Endpoints endpoints, DtmHandlers handlers) {
+    DtmGrpcService(Lifecycle lifecycle, DtmHandlers handlers) {
         this.lifecycle = lifecycle;
-        this.endpoints = endpoints;
+
         this.handlers = handlers;
     }
 
@@ -60,7 +57,7 @@ final class DtmGrpcService extends DtmImplBase {
     public void newGid(Empty request, StreamObserver<DtmGidReply> observer) {
         Coordinator coordinator = lifecycle.coordinator();
         if (coordinator == null) {
-            observer.onError(refusal(Answers.starting()));
+            observer.onError(refusal(STARTING));
             return;
         }
         observer.onNext(DtmGidReply.newBuilder().setGid(coordinator.newGid()).build());
@@ -90,7 +87,7 @@ final class DtmGrpcService extends DtmImplBase {
     @Override
     public void prepareWorkflow(DtmProto.DtmRequest request, StreamObserver<DtmProgressesReply> observer) {
         answer(request, () -> DtmGrpcRequests.of(request), handlers::prepareWorkflow, observer,
-                DtmGrpcService::progresses);
+                result -> progresses(((DtmResult.Progress) result).workflow()));
     }
 
     @Override
@@ -108,18 +105,16 @@ final class DtmGrpcService extends DtmImplBase {
         answer(request, () -> DtmGrpcRequests.of(request), handlers::deleteTopic, observer);
     }
 
-    private static DtmProgressesReply progresses(AggregatedHttpResponse answer) {
-        JsonNode body = Answers.body(answer);
-        JsonNode transaction = body.path("transaction");
+    private static DtmProgressesReply progresses(TransactionView view) {
+        Transaction workflow = view.transaction();
         DtmProgressesReply.Builder reply = DtmProgressesReply.newBuilder()
-                .setTransaction(DtmTransaction.newBuilder().setGid(transaction.path("gid").asText())
-                        .setStatus(transaction.path("status").asText())
-                        .setRollbackReason(transaction.path("rollback_reason").asText())
-                        .setResult(transaction.path("result").asText()));
-        for (JsonNode step : body.path("progresses")) {
-            reply.addProgresses(DtmProgress.newBuilder().setStatus(step.path("status").asText())
-                    .setBinData(ByteString.copyFrom(Base64.getDecoder().decode(step.path("bin_data").asText())))
-                    .setBranchID(step.path("branch_id").asText()).setOp(step.path("op").asText()));
+                .setTransaction(DtmTransaction.newBuilder().setGid(workflow.gid())
+                        .setStatus(DtmStatus.of(workflow.state())).setRollbackReason(workflow.reason())
+                        .setResult(DtmWorkflow.result(workflow)));
+        for (DtmStep step : DtmStep.of(view)) {
+            reply.addProgresses(DtmProgress.newBuilder().setStatus(step.status())
+                    .setBinData(UnsafeByteOperations.unsafeWrap(step.result().bytes()))
+                    .setBranchID(step.branchId()).setOp(step.op()));
         }
         return reply.build();
     }
@@ -130,45 +125,46 @@ final class DtmGrpcService extends DtmImplBase {
     }
 
     private <R> void answer(MessageLite message, Translation translation, DtmHandlers.Handler handler,
-            StreamObserver<R> observer, Function<AggregatedHttpResponse, R> reply) {
+            StreamObserver<R> observer, Function<DtmResult, R> reply) {
         Coordinator coordinator = lifecycle.coordinator();
         if (coordinator == null) {
-            observer.onError(refusal(Answers.starting()));
+            observer.onError(refusal(STARTING));
             return;
         }
         ServiceRequestContext context = ServiceRequestContext.current();
-        Endpoints.Request request = Endpoints.Request.routed(coordinator, context, context.request().headers(),
-                new byte[0]);
-        Executor executor = Endpoints.executor(context, message.getSerializedSize());
-        CompletableFuture<Void> unused = CompletableFuture.completedFuture(request)
-                .thenComposeAsync(received -> endpoints.answer(one -> handler.answer(new DtmRequest(coordinator,
-                        one.headers(), translation.body(), DtmRequest.GRPC, one.readers())), received),
-                        executor)
-                .thenAcceptAsync(answer -> end(observer, answer, reply), context.eventLoop());
+        CompletableFuture<Void> unused = CompletableFuture.completedFuture(context.request().headers())
+                .thenComposeAsync(
+                        headers -> DtmHandlers.run(context.path(),
+                                () -> handler.answer(new DtmRequest(coordinator, headers, translation.body(),
+                                        DtmRequest.GRPC, context.blockingTaskExecutor()))),
+                        Endpoints.executor(context, message.getSerializedSize()))
+                .thenAcceptAsync(result -> end(observer, result, reply), context.eventLoop());
     }
 
-    private static <R> void end(StreamObserver<R> observer, AggregatedHttpResponse answer,
-            Function<AggregatedHttpResponse, R> reply) {
-        if (answer.status().equals(HttpStatus.OK)) {
-            observer.onNext(reply.apply(answer));
+    private static <R> void end(StreamObserver<R> observer, DtmResult result, Function<DtmResult, R> reply) {
+        StatusException error = switch (result) {
+            case DtmResult.Success success -> null;
+            case DtmResult.Progress progress -> null;
+            case DtmResult.Failure failure -> Status.ABORTED.withDescription(failure.message()).asException();
+            case DtmResult.Ongoing ongoing ->
+                Status.FAILED_PRECONDITION.withDescription(ongoing.message()).asException();
+            case DtmResult.Fault fault -> Status.INTERNAL.withDescription(fault.message()).asException();
+            case DtmResult.Refused refused -> refusal(refused);
+        };
+        if (error == null) {
+            observer.onNext(reply.apply(result));
             observer.onCompleted();
         } else {
-            observer.onError(refusal(answer));
+            observer.onError(error);
         }
     }
 
-    private static StatusException refusal(AggregatedHttpResponse answer) {
-        JsonNode said = Answers.body(answer);
-        String code = said.path("code").asText();
+    private static StatusException refusal(DtmResult.Refused refused) {
         Metadata metadata = new Metadata();
-        if (!code.isEmpty()) {
-            metadata.put(CODE, code);
-        }
-        Status.Code status = switch (answer.status().code()) {
-            case 409 -> Status.Code.ABORTED;
-            case TOO_EARLY -> Status.Code.FAILED_PRECONDITION;
-            default -> GrpcCodes.of(code);
-        };
-        return new StatusException(status.toStatus().withDescription(said.path("message").asText()), metadata);
+        metadata.put(CODE, refused.code());
+        Status status = refused.status() == HttpStatus.CONFLICT.code()
+                ? Status.ABORTED
+                : GrpcCodes.of(refused.code()).toStatus();
+        return status.withDescription(refused.message()).asException(metadata);
     }
 }

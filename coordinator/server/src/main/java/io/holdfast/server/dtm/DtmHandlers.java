@@ -1,7 +1,7 @@
 package io.holdfast.server.dtm;
 
-import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.holdfast.server.participant.AddressGuard;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /** The requests that HTTP, JSON-RPC and gRPC share. Each protocol translates them, and the answers. */
@@ -13,15 +13,15 @@ final class DtmHandlers {
     private final DtmWorkflow workflow;
     private final DtmTopics topics;
 
-    DtmHandlers(AddressGuard guard, int maxBranches, PreparedTransactions prepared) {
+    DtmHandlers(AddressGuard guard, int maxBranches) {
         this.tcc = new DtmTcc(guard);
         this.saga = new DtmSaga(guard, maxBranches);
         this.topics = new DtmTopics(guard, maxBranches);
-        this.message = new DtmMessage(guard, maxBranches, prepared, topics);
-        this.workflow = new DtmWorkflow(guard, prepared);
+        this.message = new DtmMessage(guard, maxBranches, topics);
+        this.workflow = new DtmWorkflow(guard);
     }
 
-    CompletableFuture<AggregatedHttpResponse> prepare(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> prepare(DtmRequest request) throws DtmProblem {
         String transType = request.transType();
         request.requireProtocol();
         return switch (transType) {
@@ -35,7 +35,7 @@ final class DtmHandlers {
         };
     }
 
-    CompletableFuture<AggregatedHttpResponse> submit(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> submit(DtmRequest request) throws DtmProblem {
         String transType = request.transType();
         request.requireProtocol();
         return switch (transType) {
@@ -47,32 +47,41 @@ final class DtmHandlers {
         };
     }
 
-    CompletableFuture<AggregatedHttpResponse> abort(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> abort(DtmRequest request) throws DtmProblem {
         return tcc.abort(request);
     }
 
-    CompletableFuture<AggregatedHttpResponse> registerBranch(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> registerBranch(DtmRequest request) throws DtmProblem {
         return request.transType().equals("workflow") ? workflow.register(request) : tcc.register(request);
     }
 
-    CompletableFuture<AggregatedHttpResponse> prepareWorkflow(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> prepareWorkflow(DtmRequest request) throws DtmProblem {
         return workflow.prepare(request);
     }
 
-    CompletableFuture<AggregatedHttpResponse> subscribe(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> subscribe(DtmRequest request) throws DtmProblem {
         return topics.subscribe(request);
     }
 
-    CompletableFuture<AggregatedHttpResponse> unsubscribe(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> unsubscribe(DtmRequest request) throws DtmProblem {
         return topics.unsubscribe(request);
     }
 
-    CompletableFuture<AggregatedHttpResponse> deleteTopic(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> deleteTopic(DtmRequest request) throws DtmProblem {
         return topics.delete(request);
+    }
+
+    /** Runs a request. The future never fails: a failure becomes a result too. */
+    static CompletableFuture<DtmResult> run(String path, Callable<CompletableFuture<DtmResult>> request) {
+        try {
+            return request.call().exceptionally(failure -> DtmAnswers.failed(path, failure));
+        } catch (Exception e) {
+            return CompletableFuture.completedFuture(DtmAnswers.failed(path, e));
+        }
     }
 
     /** One of the requests. */
     interface Handler {
-        CompletableFuture<AggregatedHttpResponse> answer(DtmRequest request) throws DtmProblem;
+        CompletableFuture<DtmResult> answer(DtmRequest request) throws DtmProblem;
     }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.server.dtm;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
@@ -8,6 +7,7 @@ import io.holdfast.server.http.Answers;
 import io.holdfast.server.http.Endpoints;
 import io.holdfast.server.participant.CleanText;
 import java.util.concurrent.CompletableFuture;
+import java.util.logging.Handler;
 import org.jspecify.annotations.Nullable;
 
 /** The interface of dtm in JSON-RPC 2.0, with dtm's codes. As in dtm, the id of a request is a string. */
@@ -29,7 +29,7 @@ final class DtmJsonRpc {
         this.handlers = handlers;
     }
 
-    CompletableFuture<AggregatedHttpResponse> answer(Endpoints endpoints, Endpoints.Request request) {
+    CompletableFuture<AggregatedHttpResponse> answer(Endpoints.Request request) {
         DtmBody call;
         String id;
         String version;
@@ -55,10 +55,11 @@ final class DtmJsonRpc {
         return handler == null
                 ? now(Answers.json(HttpStatus.OK,
                         error(id, NO_METHOD, "Method not found: " + CleanText.of(method, 64))))
-                : endpoints.answer(received -> handler.answer(new DtmRequest(received.coordinator(),
-                        received.headers(), params(call), DtmRequest.JSON_RPC,
-                        received.readers())), request)
-                        .thenApply(answer -> translated(id, answer));
+                : DtmHandlers
+                        .run(PATH,
+                                () -> handler.answer(new DtmRequest(request.coordinator(), request.headers(),
+                                        params(call), DtmRequest.JSON_RPC, request.readers())))
+                        .thenApply(result -> response(id, result));
     }
 
     private DtmHandlers.@Nullable Handler handler(String method) {
@@ -77,26 +78,30 @@ final class DtmJsonRpc {
         return params;
     }
 
-    private static AggregatedHttpResponse translated(String id, AggregatedHttpResponse answer) {
-        if (answer.status().equals(HttpStatus.OK)) {
-            return Answers.json(HttpStatus.OK, reply(id).putNull("error").putNull("result"));
+    private static AggregatedHttpResponse response(String id, DtmResult result) {
+        return switch (result) {
+            case DtmResult.Success success -> DtmHttp.ok(reply(id).putNull("error").putNull("result"));
+            case DtmResult.Failure failure ->
+                DtmHttp.ok(error(id, FAILURE, failure.message()).set("result", Answers.object()));
+            case DtmResult.Ongoing ongoing -> DtmHttp.ok(error(id, ERROR, ongoing.message()));
+            case DtmResult.Fault fault -> DtmHttp.ok(error(id, ERROR, fault.message()));
+            case DtmResult.Refused refused -> refusal(id, refused);
+            case DtmResult.Progress progress -> throw new IllegalStateException("JSON-RPC has no prepareWorkflow");
+        };
+    }
+
+    private static AggregatedHttpResponse refusal(String id, DtmResult.Refused refused) {
+        ObjectNode error = error(id, ERROR, refused.message());
+        ObjectNode data = error.withObject("/error").putObject("data").put("code", refused.code()).put("message",
+                refused.message());
+        if (refused.allowed() != null) {
+            data.put("allowed", refused.allowed());
         }
-        JsonNode said = Answers.body(answer);
-        String message = said.path("message").asText();
-        if (answer.status().equals(HttpStatus.CONFLICT)) {
-            ObjectNode failure = error(id, FAILURE, message);
-            failure.putObject("result");
-            return Answers.json(HttpStatus.OK, failure);
-        }
-        ObjectNode error = error(id, ERROR, message);
-        if (said.has("code")) {
-            // The code and the allowed values of the other interfaces.
-            error.withObject("/error").set("data", said);
-        }
-        // The status of a refusal for now stays, because proxies and metrics read it.
-        boolean isForNow = answer.status().equals(HttpStatus.TOO_MANY_REQUESTS)
-                || answer.status().equals(HttpStatus.SERVICE_UNAVAILABLE);
-        return Answers.json(isForNow ? answer.status() : HttpStatus.OK, error);
+        // A temporary refusal keeps its status, because proxies and metrics read it.
+        HttpStatus status = HttpStatus.valueOf(refused.status());
+        boolean isTemporary = status.equals(HttpStatus.TOO_MANY_REQUESTS)
+                || status.equals(HttpStatus.SERVICE_UNAVAILABLE);
+        return Answers.json(isTemporary ? status : HttpStatus.OK, error);
     }
 
     private static ObjectNode reply(String id) {

@@ -2,45 +2,41 @@ package io.holdfast.server.dtm;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.linecorp.armeria.common.AggregatedHttpResponse;
-import io.holdfast.api.Decision;
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
-import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
-import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.BranchSpec;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
 import io.holdfast.server.http.Answers;
 import io.holdfast.server.participant.AddressGuard;
-import io.holdfast.server.participant.HttpParticipants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Two-phase message: prepare stores it, submit sends it, abort forgets it. The core runs it as a TCC whose branches have a Confirm only, one
- * after the other. {@link PreparedCalls} asks about those that are not submitted.
- */
+/** Two-phase messages: prepare stores a message, and submit sends it. If neither submit nor abort follows, the engine calls the sender back. */
 final class DtmMessage {
 
     private static final String MSG = "msg";
-    /** The core cancels a TCC at its deadline. For a message the check decides, however long that takes. */
-    private static final long NO_DEADLINE_MILLIS = 366L * 86_400_000;
+
     private static final long MOST_DELAY_SECONDS = 366L * 86_400;
 
     private final AddressGuard guard;
     private final int maxBranches;
-    private final PreparedTransactions prepared;
+
     private final DtmTopics topics;
 
-    DtmMessage(AddressGuard guard, int maxBranches, PreparedTransactions prepared, DtmTopics topics) {
+    DtmMessage(AddressGuard guard, int maxBranches, DtmTopics topics) {
         this.guard = guard;
-        this.prepared = prepared;
+
         this.topics = topics;
         this.maxBranches = maxBranches;
     }
@@ -49,25 +45,61 @@ final class DtmMessage {
         DtmOptions options = DtmOptions.of(Mode.TCC, request);
         List<BranchSpec> steps = DtmBranches.message(request.body(), maxBranches).stream().map(request::branch)
                 .toList();
-        Attributes attributes = DtmPrepared.attributes(Attributes.MESSAGE, request, options.attributes(),
-                options.deadlineMillis());
-        // Reads it now, so that a wrong one is refused before anything is stored.
-        delaySeconds(attributes.customData());
-        return new Command.Begin(DtmIds.newGid(request.body()), Mode.TCC, NO_DEADLINE_MILLIS, options.policy(),
-                request.body().flag("concurrent") ? SagaOrder.SEQUENTIAL : SagaOrder.chain(steps.size()), attributes,
-                steps);
+        KindTerms terms = new KindTerms.Message(
+                new Callback(request.address(request.queryPrepared()), options.deadlineMillis()),
+                delaySeconds(options.attributes().customData()) * 1_000, MessageContent.fingerprint(steps), 0);
+        return new Command.Begin(DtmIds.newGid(request.body()), Mode.TCC, 0, options.policy(),
+                request.body().flag("concurrent") ? SagaOrder.PARALLEL : SagaOrder.chain(steps.size()),
+                options.attributes().over(Attributes.MESSAGE), steps).as(terms);
     }
 
-    /** Stores the message unless it is there. */
+    private static KindTerms.Message terms(Command.Begin begin) {
+        return (KindTerms.Message) begin.kindTerms();
+    }
+
+    /** Stores the message, or finds it. If another message has its gid, the reply is a {@link ErrorCode#BRANCH_CONFLICT}. */
     private CompletableFuture<Reply> store(DtmRequest request, Command.Begin begin) {
-        if (begin.branches().stream().noneMatch(DtmTopics::isNamedBy)) {
-            return storeChecked(request, begin);
-        }
-        // What is there keeps the subscribers that it began with, even if the topic is gone.
-        return DtmStored.find(request.coordinator(), begin.gid()).thenCompose(stored -> stored != null
-                ? CompletableFuture.completedFuture(new Reply.Done(stored, false))
-                : topics.branches(request.coordinator(), begin.branches())
-                        .thenCompose(branches -> storeChecked(request, withBranches(request, begin, branches))));
+        return (begin.branches().stream().anyMatch(DtmTopics::isNamedBy)
+                ? storeForTopics(request, begin)
+                : storeChecked(request, begin))
+                .thenApply(reply -> reply instanceof Reply.Done done && !done.changed()
+                        && !MessageContent.matches(done.transaction(), begin)
+                                ? otherContent(done.transaction())
+                                : reply);
+    }
+
+    private static Reply otherContent(Transaction stored) {
+        return Reply.refused(DtmStored.isOfType(MSG, stored) ? ErrorCode.BRANCH_CONFLICT : ErrorCode.MODE_CONFLICT,
+                "the gid is in use", stored);
+    }
+
+    /** A stored message keeps its subscribers, even if the topic has been deleted. */
+    private CompletableFuture<Reply> storeForTopics(DtmRequest request, Command.Begin begin) {
+        return DtmStored.find(request.coordinator(), begin.gid()).thenCompose(stored -> {
+            if (stored == null) {
+                return resolved(request, begin).thenCompose(resolved -> storeChecked(request, resolved));
+            }
+            if (!DtmStored.isOfType(MSG, stored)) {
+                return CompletableFuture.completedFuture(otherContent(stored));
+            }
+            Reply found = new Reply.Done(stored, false);
+            // Without a fingerprint, only the subscribers show whether the request names the same topics.
+            return stored.isPrepared() || MessageContent.fingerprint(stored.terms().kindTerms()) != 0
+                    ? CompletableFuture.completedFuture(found)
+                    : resolved(request, begin)
+                            .thenApply(resolved -> reaches(stored, resolved) ? found : otherContent(stored));
+        });
+    }
+
+    private static boolean reaches(Transaction stored, Command.Begin resolved) {
+        return resolved.branches().stream().allMatch(wanted -> stored.branches().stream()
+                .anyMatch(branch -> branch.forwardUrl().equals(wanted.forwardUrl())
+                        && branch.hasPayload(wanted.payload())));
+    }
+
+    private CompletableFuture<Command.Begin> resolved(DtmRequest request, Command.Begin begin) {
+        return topics.branches(request.coordinator(), begin.branches())
+                .thenApply(branches -> withBranches(request, begin, branches));
     }
 
     /**
@@ -91,101 +123,56 @@ final class DtmMessage {
             before = indexes;
         }
         return new Command.Begin(begin.gid(), begin.mode(), begin.deadlineMillis(), begin.policy(),
-                begin.order().concurrent() ? new SagaOrder(true, order) : begin.order(), begin.attributes(), all);
+                begin.order().equals(SagaOrder.PARALLEL) ? begin.order() : new SagaOrder(true, order),
+                begin.attributes(), all).as(begin.kindTerms());
     }
 
     /** The address that is asked later has to be allowed too. */
     private CompletableFuture<Reply> storeChecked(DtmRequest request, Command.Begin begin) {
         List<BranchSpec> called = new ArrayList<>(begin.branches());
-        called.add(new BranchSpec("00", begin.attributes().label(DtmPrepared.QUERY_PREPARED), "", Payload.EMPTY));
+        called.add(new BranchSpec("00", terms(begin).callback().url(), "", Payload.EMPTY));
         return guard.check(begin.gid(), called).thenCompose(rejected -> rejected == null
                 ? request.coordinator().submit(begin)
                 : CompletableFuture.completedFuture(Reply.refused(rejected.code(), rejected.getMessage() + "", null)));
     }
 
-    CompletableFuture<AggregatedHttpResponse> prepare(DtmRequest request) throws DtmProblem {
-        Command.Begin begin = begin(request);
-        return store(request, begin).thenApply(reply -> switch (reply.ofTransaction()) {
-            case Reply.Done done -> {
-                Transaction stored = done.transaction();
-                if (!isPrepared(stored)) {
-                    yield DtmAnswers.cannotPrepare(stored, MSG);
-                }
-                prepared.found(stored.gid(), DtmPrepared.callAfterMillis(begin.attributes()));
-                yield DtmAnswers.success();
-            }
-            case Reply.Refused refused -> refused.transaction() == null
-                    ? DtmAnswers.refused(refused)
-                    : DtmAnswers.cannotPrepare(refused.transaction(), MSG);
+    CompletableFuture<DtmResult> prepare(DtmRequest request) throws DtmProblem {
+        return store(request, begin(request)).thenApply(reply -> switch (reply.ofTransaction()) {
+            case Reply.Done done -> done.transaction().isPrepared()
+                    ? DtmAnswers.success()
+                    : DtmAnswers.cannotPrepare(done.transaction(), MSG);
+            case Reply.Refused refused -> refused(refused, DtmAnswers::cannotPrepare);
         });
     }
 
-    private static boolean isPrepared(Transaction stored) {
-        return stored.terms().attributes().isMessage() && stored.state() == State.TRYING;
+    private static DtmResult refused(Reply.Refused refused, BiFunction<Transaction, String, DtmResult> conflict) {
+        Transaction stored = refused.transaction();
+        if (stored == null) {
+            return DtmAnswers.refused(refused);
+        }
+        return refused.code() == ErrorCode.BRANCH_CONFLICT && !stored.state().isFinished()
+                ? DtmAnswers.taken(stored)
+                : conflict.apply(stored, MSG);
     }
 
-    private static boolean isSent(Transaction stored) {
-        return stored.terms().attributes().isMessage() && stored.state() == State.CONFIRMED;
-    }
-
-    private static boolean isBeingSent(Transaction stored) {
-        return stored.terms().attributes().isMessage() && stored.state() == State.CONFIRMING;
-    }
-
-    private static AggregatedHttpResponse refused(Reply.Refused refused) {
-        Transaction inTheWay = refused.transaction();
-        return inTheWay == null ? DtmAnswers.refused(refused) : DtmAnswers.cannotSubmit(inTheWay, MSG);
-    }
-
-    CompletableFuture<AggregatedHttpResponse> submit(DtmRequest request) throws DtmProblem {
+    /** Also succeeds if the callback has already sent the message. */
+    CompletableFuture<DtmResult> submit(DtmRequest request) throws DtmProblem {
         Command.Begin begin = begin(request);
-        Command.CallChanges calls = DtmOptions.atSubmit(request.body());
-        long patience = DtmOptions.patienceMillis(request.body());
-        return store(request, begin).thenCompose(reply -> switch (reply.ofTransaction()) {
-            case Reply.Done done -> {
-                Transaction stored = done.transaction();
-                if (isSent(stored)) {
-                    // A check was faster than its sender.
-                    yield CompletableFuture.completedFuture(DtmAnswers.success());
-                }
-                if (!isPrepared(stored) && !isBeingSent(stored)) {
-                    yield CompletableFuture.completedFuture(DtmAnswers.cannotSubmit(stored, MSG));
-                }
-                prepared.forget(stored.gid());
-                yield request.coordinator()
-                        .submit(send(stored, begin.attributes().customData(), calls))
-                        .thenCompose(sent -> sent(request, sent, patience));
-            }
-            case Reply.Refused refused -> CompletableFuture.completedFuture(refused(refused));
-        });
-    }
-
-    private static CompletableFuture<AggregatedHttpResponse> sent(DtmRequest request, Reply reply, long patience) {
-        return switch (reply.ofTransaction()) {
-            case Reply.Done done -> done.transaction().terms().attributes().waitResult()
-                    ? DtmWait.forSaga(request.coordinator(), done.transaction(), patience)
-                    : CompletableFuture.completedFuture(DtmAnswers.success());
-            case Reply.Refused refused -> CompletableFuture.completedFuture(refused(refused));
-        };
-    }
-
-    /** The decision that sends a message, at once or after its delay, which counts from its beginning. */
-    static Command.Decide send(Transaction message, String customData, Command.CallChanges calls) {
-        List<Header> headers = new ArrayList<>(calls.headers().isEmpty()
-                ? message.terms().attributes().headers()
-                : calls.headers());
-        long delay;
-        try {
-            delay = delaySeconds(customData);
-        } catch (DtmProblem e) {
-            throw new IllegalStateException("it was checked before it was stored", e);
-        }
-        if (delay > 0) {
-            headers.add(new Header(HttpParticipants.DUE_HEADER,
-                    Long.toString(message.terms().createdWallMillis() + delay * 1_000)));
-        }
-        return new Command.Decide(message.gid(), Decision.CONFIRM, "", List.of(),
-                new Command.CallChanges(calls.requestTimeoutMillis(), calls.retryMillis(), headers));
+        Command.Resolve send = Command.Resolve.confirm(begin.gid(), TransactionKind.MESSAGE,
+                DtmOptions.atSubmit(request.body()), terms(begin).delayMillis());
+        long timeoutMillis = DtmOptions.patienceMillis(request.body());
+        return store(request, begin)
+                .thenCompose(stored -> stored instanceof Reply.Done
+                        ? request.coordinator().submit(send)
+                        : CompletableFuture.completedFuture(stored))
+                .thenCompose(reply -> switch (reply.ofTransaction()) {
+                    case Reply.Done done ->
+                        begin.attributes().waitResult() || done.transaction().terms().attributes().waitResult()
+                                ? DtmWait.forMessage(request.coordinator(), done.transaction(), timeoutMillis)
+                                : CompletableFuture.completedFuture(DtmAnswers.success());
+                    case Reply.Refused refused ->
+                        CompletableFuture.completedFuture(refused(refused, DtmAnswers::cannotSubmit));
+                });
     }
 
     private static long delaySeconds(String customData) throws DtmProblem {

@@ -1,6 +1,5 @@
 package io.holdfast.server.dtm;
 
-import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Command;
 import io.holdfast.core.Command.OperatorAction;
@@ -15,41 +14,30 @@ import java.util.concurrent.CompletableFuture;
  */
 final class DtmOperations {
 
-    private static final String ACTOR = "dtm-http";
+    static final String ACTOR = "dtm-http";
 
-    private final PreparedTransactions prepared;
-
-    DtmOperations(PreparedTransactions prepared) {
-        this.prepared = prepared;
-    }
-
-    CompletableFuture<AggregatedHttpResponse> forceStop(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> forceStop(DtmRequest request) throws DtmProblem {
         return operate(request, OperatorAction.SETTLE, "forceStop on the dtm wire");
     }
 
-    CompletableFuture<AggregatedHttpResponse> resetNextCronTime(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> resetNextCronTime(DtmRequest request) throws DtmProblem {
         return operate(request, OperatorAction.RETRY, "resetNextCronTime on the dtm wire");
     }
 
-    private CompletableFuture<AggregatedHttpResponse> operate(DtmRequest request, OperatorAction action,
+    private CompletableFuture<DtmResult> operate(DtmRequest request, OperatorAction action,
             String reason) throws DtmProblem {
         String gid = DtmIds.gid(request.body());
         Command.Operate order = new Command.Operate(gid, action, ACTOR, reason);
         return request.coordinator().submit(order)
                 .thenApply(reply -> switch (reply.ofTransaction()) {
-                    case Reply.Done done -> {
-                        if (action == OperatorAction.RETRY && DtmPrepared.isCalled(done.transaction())) {
-                            prepared.alive(gid, 0);
-                        }
-                        yield OrderLog.done(order, done).changed() || action == OperatorAction.RETRY
-                                ? DtmAnswers.success()
-                                : DtmAnswers.cannotForceStop(done.transaction().state());
-                    }
+                    case Reply.Done done -> OrderLog.done(order, done).changed() || action == OperatorAction.RETRY
+                            ? DtmAnswers.success()
+                            : DtmAnswers.cannotForceStop(done.transaction().state());
                     case Reply.Refused refused -> refused(gid, action, refused);
                 });
     }
 
-    private static AggregatedHttpResponse refused(String gid, OperatorAction action, Reply.Refused refused) {
+    private static DtmResult refused(String gid, OperatorAction action, Reply.Refused refused) {
         Transaction inTheWay = refused.transaction();
         if (inTheWay != null && action == OperatorAction.SETTLE) {
             return DtmAnswers.cannotForceStop(inTheWay.state());

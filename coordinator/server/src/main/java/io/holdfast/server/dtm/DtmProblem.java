@@ -1,8 +1,6 @@
 package io.holdfast.server.dtm;
 
-import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.holdfast.api.ErrorCode;
-import io.holdfast.server.http.Answers;
 import io.holdfast.server.participant.CleanText;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +24,7 @@ final class DtmProblem extends Exception {
                 + " is not allowed; allowed: " + allowed, allowed);
     }
 
-    AggregatedHttpResponse answer() {
-        return Answers.error(code, getMessage() + "", allowed);
+    DtmResult answer() {
+        return new DtmResult.Refused(code, getMessage() + "", allowed);
     }
 }

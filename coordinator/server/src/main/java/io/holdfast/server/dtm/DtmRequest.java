@@ -2,6 +2,7 @@ package io.holdfast.server.dtm;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.RequestHeaders;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.engine.Coordinator;
 import java.util.concurrent.Executor;
@@ -47,5 +48,14 @@ record DtmRequest(Coordinator coordinator, RequestHeaders headers, DtmBody body,
     /** A branch of this transaction as it is stored. */
     BranchSpec branch(BranchSpec given) {
         return namesJsonRpc() ? DtmJsonRpcAddress.of(given) : given;
+    }
+
+    /** The address of the callback, as the client has sent it. */
+    String queryPrepared() throws DtmProblem {
+        String url = body.text("query_prepared", DtmBranches.MAX_URL_CHARS);
+        if (BranchAddress.tryParse(url) != null) {
+            throw DtmProblem.field("query_prepared", url, "an HTTP, gRPC or JSON-RPC address");
+        }
+        return url;
     }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.server.dtm;
 
-import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
 import io.holdfast.core.Branch;
@@ -25,7 +24,7 @@ final class DtmSaga {
         this.maxBranches = maxBranches;
     }
 
-    CompletableFuture<AggregatedHttpResponse> submit(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> submit(DtmRequest request) throws DtmProblem {
         DtmOptions options = DtmOptions.of(Mode.SAGA, request);
         long patience = DtmOptions.patienceMillis(request.body());
         List<BranchSpec> branches = DtmBranches.saga(request.body(), maxBranches).stream().map(request::branch)
@@ -33,12 +32,11 @@ final class DtmSaga {
         Command.Begin begin = new Command.Begin(DtmIds.newGid(request.body()), Mode.SAGA, options.deadlineMillis(),
                 options.policy(), DtmSagaOrder.of(options, branches.size()), options.attributes(), branches);
         return guard.check(begin.gid(), branches).thenCompose(rejected -> rejected != null
-                ? CompletableFuture.completedFuture(new DtmProblem(rejected.code(), rejected.getMessage() + "", null)
-                        .answer())
+                ? CompletableFuture.completedFuture(DtmAnswers.refused(rejected))
                 : request.coordinator().submit(begin).thenCompose(reply -> submitted(request, begin, patience, reply)));
     }
 
-    private static CompletableFuture<AggregatedHttpResponse> submitted(DtmRequest request, Command.Begin begin,
+    private static CompletableFuture<DtmResult> submitted(DtmRequest request, Command.Begin begin,
             long patienceMillis, Reply reply) {
         return switch (reply.ofTransaction()) {
             case Reply.Done done -> {
@@ -47,7 +45,7 @@ final class DtmSaga {
                     yield CompletableFuture.completedFuture(DtmAnswers.cannotSubmit(done.transaction(), SAGA));
                 }
                 if (!done.changed() && !isSame(done.transaction().branches(), begin.branches())) {
-                    yield CompletableFuture.completedFuture(DtmAnswers.taken(begin.gid()));
+                    yield CompletableFuture.completedFuture(DtmAnswers.taken(done.transaction()));
                 }
                 yield begin.attributes().waitResult()
                         ? DtmWait.forSaga(request.coordinator(), done.transaction(), patienceMillis)

@@ -1,22 +1,21 @@
 package io.holdfast.server.dtm;
 
-import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Reply;
 import io.holdfast.core.SagaOrder;
+import io.holdfast.core.Text;
 import io.holdfast.core.Transaction;
 import io.holdfast.server.participant.AddressGuard;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * TCC and XA: prepare begins, registerBranch registers, submit and abort decide. A branch of XA has one address, which is told to commit or
@@ -28,31 +27,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class DtmTcc {
 
-    /** The limit of the core. */
-    private static final int MAX_REASON_CHARS = 1_024;
-
     private final AddressGuard guard;
-    private final RecentTypes types = new RecentTypes();
 
     DtmTcc(AddressGuard guard) {
         this.guard = guard;
     }
 
-    CompletableFuture<AggregatedHttpResponse> prepare(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> prepare(DtmRequest request) throws DtmProblem {
         String transType = request.transType();
         DtmOptions options = DtmOptions.of(Mode.TCC, request);
         Command.Begin begin = new Command.Begin(DtmIds.newGid(request.body()), Mode.TCC, options.deadlineMillis(),
                 options.policy(), SagaOrder.SEQUENTIAL,
                 transType.equals("xa") ? options.attributes().over(Attributes.XA) : options.attributes(),
-                List.of());
+                List.of()).as(terms(transType));
         return request.coordinator().submit(begin).thenApply(reply -> switch (reply.ofTransaction()) {
             case Reply.Done done -> {
                 Transaction stored = done.transaction();
                 if (!done.changed()
-                        && (stored.state() != State.TRYING || !DtmStored.isOfType(transType, stored))) {
+                        && stored.state() != State.TRYING) {
                     yield DtmAnswers.cannotPrepare(stored, transType);
                 }
-                types.add(stored.gid(), transType);
+
                 yield DtmAnswers.success();
             }
             case Reply.Refused refused -> {
@@ -62,7 +57,7 @@ final class DtmTcc {
         });
     }
 
-    CompletableFuture<AggregatedHttpResponse> register(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> register(DtmRequest request) throws DtmProblem {
         request.body().requireOnlyTexts();
         String transType = request.transType();
         boolean isXa = transType.equals("xa");
@@ -79,77 +74,55 @@ final class DtmTcc {
                 stored != null && DtmOptions.namesJsonRpc(stored) ? DtmJsonRpcAddress.of(branch) : branch));
     }
 
-    private CompletableFuture<AggregatedHttpResponse> register(DtmRequest request, String transType, String gid,
+    private CompletableFuture<DtmResult> register(DtmRequest request, String transType, String gid,
             BranchSpec branch) {
         return guard.check(gid, List.of(branch))
                 .thenCompose(rejected -> rejected != null
-                        ? CompletableFuture.completedFuture(new DtmProblem(rejected.code(), rejected.getMessage() + "",
-                                null).answer())
-                        : ifOfType(transType, request, gid,
-                                stored -> stored == null
-                                        ? DtmAnswers.notPrepared(gid)
-                                        : DtmAnswers.otherType(stored, transType),
-                                () -> request.coordinator().submit(new Command.Register(gid, List.of(branch)))
-                                        .thenApply(reply -> registered(gid, branch, reply))));
+                        ? CompletableFuture.completedFuture(DtmAnswers.refused(rejected))
+                        : request.coordinator()
+                                .submit(new Command.Register(gid, List.of(branch), false, List.of(),
+                                        terms(transType).kind()))
+                                .thenApply(reply -> reply instanceof Reply.Refused refused
+                                        ? DtmAnswers.notRegistered(gid, transType, branch.branchId(), refused)
+                                        : DtmAnswers.success()));
     }
 
-    private CompletableFuture<AggregatedHttpResponse> ifOfType(String transType, DtmRequest request, String gid,
-            Function<@Nullable Transaction, AggregatedHttpResponse> refusal,
-            Supplier<CompletableFuture<AggregatedHttpResponse>> next) {
-        return types.has(gid, transType) ? next.get() : DtmStored.ifOfType(transType, request, gid, refusal, next);
+    private static KindTerms terms(String transType) {
+        return transType.equals("xa") ? KindTerms.XA : KindTerms.TCC;
     }
 
-    private static AggregatedHttpResponse registered(String gid, BranchSpec branch, Reply reply) {
-        return switch (reply.ofTransaction()) {
-            case Reply.Done done -> DtmAnswers.success();
-            case Reply.Refused refused -> DtmAnswers.notRegistered(gid, branch.branchId(), refused);
-        };
-    }
-
-    CompletableFuture<AggregatedHttpResponse> submit(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> submit(DtmRequest request) throws DtmProblem {
         String gid = DtmIds.gid(request.body());
         boolean waits = request.body().flag("wait_result");
         long patience = DtmOptions.patienceMillis(request.body());
-        Command.Decide confirm = new Command.Decide(gid, Decision.CONFIRM, "", List.of(),
-                DtmOptions.atSubmit(request.body()));
         String transType = request.transType();
-        return ifOfType(transType, request, gid,
-                stored -> stored == null
-                        ? DtmAnswers.neverPrepared(gid)
-                        : DtmAnswers.cannotSubmit(stored, transType),
-                () -> request.coordinator().submit(confirm).thenCompose(reply -> switch (reply.ofTransaction()) {
-                    case Reply.Done done -> {
-                        if (!done.changed() && done.transaction().state() != State.CONFIRMING) {
-                            yield CompletableFuture
-                                    .completedFuture(DtmAnswers.cannotSubmit(done.transaction(), transType));
-                        }
-                        yield waits
-                                ? DtmWait.forTcc(request.coordinator(), done.transaction(), patience)
-                                : CompletableFuture.completedFuture(DtmAnswers.success());
-                    }
-                    case Reply.Refused refused -> CompletableFuture
-                            .completedFuture(notSubmitted(gid, transType, refused));
-                }));
-    }
-
-    private static AggregatedHttpResponse notSubmitted(String gid, String transType, Reply.Refused refused) {
-        Transaction inTheWay = refused.transaction();
-        if (inTheWay != null) {
-            return DtmAnswers.cannotSubmit(inTheWay, transType);
-        }
-        return refused.code() == ErrorCode.NOT_FOUND
-                ? DtmAnswers.neverPrepared(gid)
-                : DtmAnswers.refused(refused);
+        Command.Decide confirm = new Command.Decide(gid, Decision.CONFIRM, "", List.of(),
+                DtmOptions.atSubmit(request.body()), List.of(), terms(transType).kind());
+        return request.coordinator().submit(confirm).thenCompose(reply -> switch (reply.ofTransaction()) {
+            case Reply.Done done -> {
+                // A confirm becomes a cancel if the Try of a joined service is missing.
+                State state = done.transaction().state();
+                if (state.decision() == Decision.CANCEL || !done.changed() && state != State.CONFIRMING) {
+                    yield CompletableFuture
+                            .completedFuture(DtmAnswers.cannotSubmit(done.transaction(), transType));
+                }
+                yield waits
+                        ? DtmWait.forTcc(request.coordinator(), done.transaction(), patience)
+                        : CompletableFuture.completedFuture(DtmAnswers.success());
+            }
+            case Reply.Refused refused -> CompletableFuture
+                    .completedFuture(DtmAnswers.notSubmitted(gid, transType, refused));
+        });
     }
 
     /**
      * Decides cancel. It looks up the type first, because on this wire a client can only abort TCC, XA and prepared messages.
      */
-    CompletableFuture<AggregatedHttpResponse> abort(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> abort(DtmRequest request) throws DtmProblem {
         String gid = DtmIds.gid(request.body());
         String transType = request.transType();
         String given = request.body().anyText("rollback_reason");
-        String reason = shortened(given);
+        String reason = Text.clip(given);
         boolean waits = request.body().flag("wait_result");
         long patience = DtmOptions.patienceMillis(request.body());
         return DtmStored.find(request.coordinator(), gid).thenCompose(stored -> {
@@ -159,7 +132,10 @@ final class DtmTcc {
             if (!isAbortable(stored, transType)) {
                 return CompletableFuture.completedFuture(DtmAnswers.cannotAbort(stored));
             }
-            return request.coordinator().submit(new Command.Decide(gid, Decision.CANCEL, reason, List.of()))
+            return request.coordinator()
+                    .submit(stored.kind() == TransactionKind.MESSAGE
+                            ? Command.Resolve.cancel(gid, TransactionKind.MESSAGE, reason)
+                            : new Command.Decide(gid, Decision.CANCEL, reason, List.of()))
                     .thenCompose(reply -> reply instanceof Reply.Done done && isAborting(done)
                             && (waits || done.transaction().terms().attributes().waitResult())
                                     ? DtmWait.forAbort(request.coordinator(), done.transaction(), patience)
@@ -183,7 +159,7 @@ final class DtmTcc {
         return done.changed() || done.transaction().state() == State.CANCELLING;
     }
 
-    private static AggregatedHttpResponse aborted(String gid, Reply reply) {
+    private static DtmResult aborted(String gid, Reply reply) {
         return switch (reply.ofTransaction()) {
             case Reply.Done done -> isAborting(done)
                     ? DtmAnswers.success()
@@ -200,11 +176,4 @@ final class DtmTcc {
         };
     }
 
-    static String shortened(String reason) {
-        if (reason.length() <= MAX_REASON_CHARS) {
-            return reason;
-        }
-        boolean splitsPair = Character.isHighSurrogate(reason.charAt(MAX_REASON_CHARS - 1));
-        return reason.substring(0, splitsPair ? MAX_REASON_CHARS - 1 : MAX_REASON_CHARS);
-    }
 }

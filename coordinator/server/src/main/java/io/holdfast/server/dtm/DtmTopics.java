@@ -3,7 +3,6 @@ package io.holdfast.server.dtm;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
@@ -55,8 +54,8 @@ final class DtmTopics {
      * @param value  the new value of the topic, empty to remove it; null to change nothing
      * @param answer once that is done
      */
-    private record Wanted(@Nullable String value, AggregatedHttpResponse answer) {
-        static Wanted nothing(AggregatedHttpResponse answer) {
+    private record Wanted(@Nullable String value, DtmResult answer) {
+        static Wanted nothing(DtmResult answer) {
             return new Wanted(null, answer);
         }
 
@@ -72,7 +71,7 @@ final class DtmTopics {
         Wanted of(@Nullable StoredValue before);
     }
 
-    CompletableFuture<AggregatedHttpResponse> subscribe(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> subscribe(DtmRequest request) throws DtmProblem {
         String topic = DtmIds.topic(request.body());
         Subscriber wanted = new Subscriber(url(request), request.body().text("remark", MAX_REMARK_CHARS));
         // The ids of a message are checked when it comes.
@@ -80,7 +79,7 @@ final class DtmTopics {
                 .thenCompose(rejected -> rejected == null
                         ? change(request, topic, before -> subscribed(before, wanted))
                         : CompletableFuture.completedFuture(
-                                new DtmProblem(rejected.code(), rejected.getMessage() + "", null).answer()));
+                                DtmAnswers.refused(rejected)));
     }
 
     private static Wanted subscribed(@Nullable StoredValue before, Subscriber wanted) {
@@ -94,14 +93,14 @@ final class DtmTopics {
             }
         }
         if (subscribers.size() >= MAX_SUBSCRIBERS) {
-            return Wanted.nothing(Answers.error(ErrorCode.TOO_LARGE,
+            return Wanted.nothing(new DtmResult.Refused(ErrorCode.TOO_LARGE,
                     "the topic has " + subscribers.size() + " subscribers", "at most " + MAX_SUBSCRIBERS));
         }
         subscribers.add(wanted);
         return Wanted.value(subscribers);
     }
 
-    CompletableFuture<AggregatedHttpResponse> unsubscribe(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> unsubscribe(DtmRequest request) throws DtmProblem {
         String topic = DtmIds.topic(request.body());
         String url = url(request);
         return change(request, topic, before -> {
@@ -115,7 +114,7 @@ final class DtmTopics {
         });
     }
 
-    CompletableFuture<AggregatedHttpResponse> delete(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> delete(DtmRequest request) throws DtmProblem {
         return change(request, DtmIds.topic(request.body()), before -> before == null
                 ? Wanted.nothing(DtmAnswers.error("storage: NotFound"))
                 : new Wanted("", DtmAnswers.success()));
@@ -130,13 +129,13 @@ final class DtmTopics {
         return DtmGrpcRequests.address(url);
     }
 
-    private static CompletableFuture<AggregatedHttpResponse> change(DtmRequest request, String topic,
+    private static CompletableFuture<DtmResult> change(DtmRequest request, String topic,
             Change change) {
         return find(request.coordinator(), topic)
                 .thenCompose(before -> change(request.coordinator(), topic, before, change));
     }
 
-    private static CompletableFuture<AggregatedHttpResponse> change(Coordinator coordinator, String topic,
+    private static CompletableFuture<DtmResult> change(Coordinator coordinator, String topic,
             @Nullable StoredValue before, Change change) {
         Wanted wanted = change.of(before);
         String value = wanted.value();

@@ -4,16 +4,18 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Branch;
+import io.holdfast.core.Callback;
+import io.holdfast.core.KindTerms;
+import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.server.api.Secrets;
 import io.holdfast.server.http.Answers;
-import io.holdfast.server.participant.DtmWords;
-import io.holdfast.server.participant.HttpParticipants;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -50,11 +52,11 @@ final class DtmTransactionJson {
                 .put("update_time", time(transaction.updatedWallMillis())).put("gid", transaction.gid())
                 .put("trans_type", transType(transaction)).put("status", DtmStatus.of(state))
                 .put("protocol", protocol(transaction));
-        boolean isMessage = transaction.terms().attributes().isMessage();
+        boolean isMessage = transaction.kind() == TransactionKind.MESSAGE;
         if (transaction.mode() == Mode.SAGA || isMessage) {
             json.set("steps", steps(transaction.branches()));
         }
-        putText(json, "query_prepared", transaction.terms().attributes().label(DtmPrepared.QUERY_PREPARED));
+        putText(json, "query_prepared", callbackUrl(transaction));
         putText(json, "result", DtmWorkflow.result(transaction));
         if (transaction.finishedWallMillis() != 0) {
             json.put(state == State.CONFIRMED ? "finish_time" : "rollback_time",
@@ -78,7 +80,8 @@ final class DtmTransactionJson {
     /** Roughly how many characters the client's own texts take. */
     static long chars(Transaction transaction) {
         Attributes attributes = transaction.terms().attributes();
-        long chars = attributes.customData().length();
+        long chars = attributes.customData().length() + callbackUrl(transaction).length()
+                + DtmWorkflow.result(transaction).length();
         for (Header header : attributes.headers()) {
             chars += header.name().length() + header.value().length();
         }
@@ -93,14 +96,13 @@ final class DtmTransactionJson {
         if (transaction.terms().attributes().waitResult()) {
             options.put("wait_result", true);
         }
-        putSeconds(options, "timeout_to_fail", transaction.terms().attributes().isMessage()
-                ? DtmPrepared.callAfterMillis(transaction.terms().attributes())
-                : transaction.terms().deadlineMillis());
+        putSeconds(options, "timeout_to_fail",
+                transaction.terms().kindTerms() instanceof KindTerms.Message message
+                        ? message.callback().afterMillis()
+                        : transaction.terms().deadlineMillis());
         putSeconds(options, "request_timeout", transaction.terms().policy().requestTimeoutMillis());
         putSeconds(options, "retry_interval", transaction.terms().policy().retryBaseMillis());
-        List<Header> headers = transaction.terms().attributes().headers().stream()
-                .filter(header -> !header.name().equals(HttpParticipants.DUE_HEADER) && !DtmWorkflow.isResult(header))
-                .toList();
+        List<Header> headers = transaction.terms().callHeaders();
         if (!headers.isEmpty()) {
             ObjectNode shown = options.putObject("branch_headers");
             headers.forEach(header -> shown.put(header.name(), Secrets.shown(header)));
@@ -111,10 +113,17 @@ final class DtmTransactionJson {
         return options.put("concurrent", isConcurrent(transaction));
     }
 
-    /** The actions of a message run one after the other by an order, which the core calls concurrent. */
+    private static String callbackUrl(Transaction transaction) {
+        Callback callback = transaction.callback();
+        return callback == null ? "" : callback.url();
+    }
+
     private static boolean isConcurrent(Transaction transaction) {
-        boolean hasOrder = transaction.terms().order().concurrent();
-        return transaction.mode() == Mode.SAGA ? hasOrder : transaction.terms().attributes().isMessage() && !hasOrder;
+        SagaOrder order = transaction.terms().order();
+        return transaction.mode() == Mode.SAGA
+                ? order.concurrent()
+                : transaction.kind() == TransactionKind.MESSAGE
+                        && order.predecessors().size() < transaction.branches().size();
     }
 
     /** How its participants are called. The payloads of gRPC are no texts. */
@@ -122,8 +131,8 @@ final class DtmTransactionJson {
         if (DtmOptions.namesJsonRpc(transaction)) {
             return DtmRequest.JSON_RPC;
         }
-        return transaction.terms().attributes().isWorkflow()
-                && transaction.terms().attributes().label(DtmPrepared.QUERY_PREPARED).startsWith("grpc")
+        return transaction.kind() == TransactionKind.WORKFLOW
+                && callbackUrl(transaction).startsWith("grpc")
                 || transaction.branches().stream().anyMatch(
                         branch -> branch.forwardUrl().startsWith("grpc") || branch.backwardUrl().startsWith("grpc"))
                                 ? DtmRequest.GRPC
@@ -139,7 +148,10 @@ final class DtmTransactionJson {
     }
 
     static String transType(Transaction transaction) {
-        return DtmWords.transType(transaction.mode(), transaction.terms().attributes().wire());
+        // The messages and workflows of the Java SDK are Sagas.
+        return transaction.mode() == Mode.SAGA
+                ? "saga"
+                : transaction.kind() == TransactionKind.MESSAGE ? "msg" : transaction.kind().wireName();
     }
 
     static String time(long wallMillis) {

@@ -23,7 +23,7 @@ final class DtmValues {
         int limit = DtmQueries.limit(parameters);
         return values(coordinator, parameters, parameters.get("position", ""), limit + 1).thenApplyAsync(found -> {
             boolean isLast = found.size() <= limit;
-            return DtmAnswers.ok(json(isLast ? found : found.subList(0, limit)).put("next_position",
+            return DtmHttp.ok(json(isLast ? found : found.subList(0, limit)).put("next_position",
                     isLast ? "" : found.getLast().key()));
         }, executor);
     }
@@ -33,7 +33,7 @@ final class DtmValues {
             Executor executor) {
         String key = parameters.get("key", "");
         return values(coordinator, parameters, key, key.isEmpty() ? Integer.MAX_VALUE : 1)
-                .thenApplyAsync(found -> DtmAnswers.ok(json(
+                .thenApplyAsync(found -> DtmHttp.ok(json(
                         found.stream().filter(value -> key.isEmpty() || value.key().equals(key)).toList())), executor);
     }
 

@@ -1,11 +1,12 @@
 package io.holdfast.server.dtm;
 
-import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.holdfast.api.State;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.EngineUnavailable;
 import io.holdfast.engine.Coordinator.Overloaded;
+import io.holdfast.engine.Coordinator.PendingCall;
+import io.holdfast.engine.Coordinator.TransactionView;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -28,25 +29,48 @@ final class DtmWait {
     /** Time for the answer to reach the client before it gives up. */
     private static final long MARGIN_MILLIS = 1_000;
 
+    private static final DtmResult UNFINISHED = DtmAnswers.failure("wait result not return success: FAILURE");
+
     private DtmWait() {
     }
 
     /** @param patienceMillis how long the client waits */
-    static CompletableFuture<AggregatedHttpResponse> forSaga(Coordinator coordinator, Transaction begun,
+    static CompletableFuture<DtmResult> forSaga(Coordinator coordinator, Transaction begun,
             long patienceMillis) {
         return whenFinished(coordinator, begun, patienceMillis, DtmWait::outcome,
-                () -> DtmAnswers.failure("wait result not return success: FAILURE"));
+                () -> UNFINISHED);
+    }
+
+    /** As in dtm, a failing action is an error. A message that is delayed, or whose receiver needs more time, is reported like a Saga. */
+    static CompletableFuture<DtmResult> forMessage(Coordinator coordinator, Transaction sent, long patienceMillis) {
+        return forSaga(coordinator, sent, patienceMillis).thenCompose(result -> result.equals(UNFINISHED)
+                ? coordinator.find(sent.gid()).handle((view, failure) -> undelivered(view))
+                : CompletableFuture.completedFuture(result));
+    }
+
+    private static DtmResult undelivered(@Nullable TransactionView message) {
+        if (message != null && message.transaction().state().isFinished()) {
+            return outcome(message.transaction());
+        }
+        boolean isWaiting = message != null && !message.calls().isEmpty() && message.calls().stream().allMatch(
+                call -> call.lastError().equals(PendingCall.ONGOING)
+                        || call.attempts() == 0 && call.nextAttemptInMillis() > 0);
+        // The receiver's response is left out, because clients search this text for dtm's result words.
+        return isWaiting
+                ? UNFINISHED
+                : DtmAnswers.error(
+                        "the message is submitted, but an action has not succeeded yet; it is retried until it does");
     }
 
     /** @param patienceMillis how long the client waits */
-    static CompletableFuture<AggregatedHttpResponse> forTcc(Coordinator coordinator, Transaction decided,
+    static CompletableFuture<DtmResult> forTcc(Coordinator coordinator, Transaction decided,
             long patienceMillis) {
         return whenFinished(coordinator, decided, patienceMillis, DtmWait::outcome,
                 () -> DtmAnswers.ongoing("decided, but not every branch is confirmed yet. ONGOING"));
     }
 
     /** @param patienceMillis how long the client waits */
-    static CompletableFuture<AggregatedHttpResponse> forAbort(Coordinator coordinator, Transaction decided,
+    static CompletableFuture<DtmResult> forAbort(Coordinator coordinator, Transaction decided,
             long patienceMillis) {
         return whenFinished(coordinator, decided, patienceMillis,
                 last -> last.state() == State.CANCELLED
@@ -55,9 +79,9 @@ final class DtmWait {
                 () -> DtmAnswers.ongoing("decided, but not every branch is cancelled yet. ONGOING"));
     }
 
-    private static CompletableFuture<AggregatedHttpResponse> whenFinished(Coordinator coordinator,
-            Transaction transaction, long patienceMillis, Function<Transaction, AggregatedHttpResponse> finished,
-            Supplier<AggregatedHttpResponse> unfinished) {
+    private static CompletableFuture<DtmResult> whenFinished(Coordinator coordinator,
+            Transaction transaction, long patienceMillis, Function<Transaction, DtmResult> finished,
+            Supplier<DtmResult> unfinished) {
         if (transaction.state().isFinished()) {
             return CompletableFuture.completedFuture(finished.apply(transaction));
         }
@@ -89,7 +113,7 @@ final class DtmWait {
         return Math.min(MAX_WAIT_MILLIS, patienceMillis - Math.min(MARGIN_MILLIS, patienceMillis / 2));
     }
 
-    private static AggregatedHttpResponse outcome(Transaction last) {
+    private static DtmResult outcome(Transaction last) {
         return last.state() == State.CONFIRMED
                 ? DtmAnswers.success()
                 : DtmAnswers.failure(last.reason() + " FAILURE");

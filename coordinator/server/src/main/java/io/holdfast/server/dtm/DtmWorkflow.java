@@ -1,68 +1,67 @@
 package io.holdfast.server.dtm;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
-import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
-import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Branch;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.SagaOrder;
+import io.holdfast.core.Text;
 import io.holdfast.core.Transaction;
-import io.holdfast.server.http.Answers;
+import io.holdfast.core.WorkflowStep;
 import io.holdfast.server.participant.AddressGuard;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Workflow: a function of the client, which records each step here and finally submits how it ended. If it does not, {@link PreparedCalls}
- * lets the client run it again, and it goes on after the recorded steps. The core runs it as a TCC that calls nobody.
+ * Workflows: the client runs a function, records each step, and submits the outcome. If it stops, the engine calls it back to continue after
+ * the recorded steps.
  */
 final class DtmWorkflow {
 
     private static final String WORKFLOW = "workflow";
-    /** The result is kept as a header of the transaction, because these change with the decision, in one command. */
-    private static final String RESULT_HEADER = "holdfast-result";
+
     /** As for {@code custom_data}, which is the input. dtm keeps 1,024 characters in SQL. */
     private static final int MAX_RESULT_CHARS = DtmOptions.MAX_CUSTOM_DATA_CHARS;
     /** A client that goes on needs all results in one answer. */
     private static final long MAX_RESULTS_BYTES = 32 << 20;
-    private static final int MAX_STATUS_CHARS = 64;
+
     /** The call lasts as long as the workflow runs. A shorter limit would start a second run beside it. */
     private static final int RUN_MILLIS = 30_000;
 
     private final AddressGuard guard;
-    private final PreparedTransactions prepared;
 
-    DtmWorkflow(AddressGuard guard, PreparedTransactions prepared) {
+    DtmWorkflow(AddressGuard guard) {
         this.guard = guard;
-        this.prepared = prepared;
+
     }
 
     /** Begins a workflow, or returns how far it is: the answer has the transaction and the recorded steps. */
-    CompletableFuture<AggregatedHttpResponse> prepare(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> prepare(DtmRequest request) throws DtmProblem {
         if (!request.transType().equals(WORKFLOW)) {
             throw DtmProblem.field("trans_type", request.transType(), WORKFLOW);
         }
         request.requireProtocol();
         Command.Begin begin = begin(request);
-        String name = DtmWorkflowInput.of(begin.attributes().customData()).name();
-        String url = begin.attributes().label(DtmPrepared.QUERY_PREPARED);
+        DtmWorkflowInput input = DtmWorkflowInput.of(begin.attributes().customData());
         // Over gRPC the name travels like an id, so it has to be one that gRPC can carry.
-        return guard.check(begin.gid(), List.of(new BranchSpec(name, url, "", Payload.EMPTY)))
+        return guard
+                .check(begin.gid(), List.of(new BranchSpec(input.name(), request.queryPrepared(), "", Payload.EMPTY)))
                 .thenCompose(rejected -> rejected != null
                         ? CompletableFuture.completedFuture(
-                                new DtmProblem(rejected.code(), rejected.getMessage() + "", null).answer())
+                                DtmAnswers.refused(rejected))
                         : request.coordinator().submit(begin).thenCompose(reply -> switch (reply.ofTransaction()) {
-                            case Reply.Done done -> progress(request, done.transaction());
+                            case Reply.Done done -> done.changed() || input.continues(done.transaction())
+                                    ? progress(request, done.transaction())
+                                    : CompletableFuture.completedFuture(DtmAnswers.taken(done.transaction()));
                             case Reply.Refused refused -> CompletableFuture.completedFuture(
                                     refused.transaction() == null
                                             ? DtmAnswers.refused(refused)
@@ -80,110 +79,60 @@ final class DtmWorkflow {
         long callAfter = isGiven(body, "retry_interval")
                 ? given.retryBaseMillis()
                 : Math.min(given.retryBaseMillis(), options.deadlineMillis());
-        return new Command.Begin(DtmIds.newGid(body), Mode.TCC, 0, policy, SagaOrder.chain(0),
-                DtmPrepared.attributes(Attributes.WORKFLOW, request, options.attributes(), callAfter), List.of());
+        return new Command.Begin(DtmIds.newGid(body), Mode.TCC, 0, policy, SagaOrder.SEQUENTIAL,
+                options.attributes().over(Attributes.WORKFLOW), List.of())
+                .as(new KindTerms.Workflow(new Callback(request.queryPrepared(), callAfter), ""));
     }
 
     private static boolean isGiven(DtmBody body, String name) throws DtmProblem {
         return body.count(name, Integer.MAX_VALUE) > 0;
     }
 
-    private CompletableFuture<AggregatedHttpResponse> progress(DtmRequest request, Transaction stored) {
+    private static CompletableFuture<DtmResult> progress(DtmRequest request, Transaction stored) {
         long bytes = stored.branches().stream().mapToLong(Branch::payloadBytes).sum();
-        if (!stored.terms().attributes().isWorkflow()) {
-            return CompletableFuture.completedFuture(DtmAnswers.otherType(stored, WORKFLOW));
-        }
-        if (stored.state() == State.TRYING) {
-            if (bytes > MAX_RESULTS_BYTES) {
-                return CompletableFuture.completedFuture(Answers.error(ErrorCode.TOO_LARGE, "the results of its steps"
-                        + " have " + bytes + " bytes", "at most " + MAX_RESULTS_BYTES + " bytes"));
-            }
-            prepared.alive(stored.gid(), DtmPrepared.callAfterMillis(stored.terms().attributes()));
+        if (stored.isPrepared() && bytes > MAX_RESULTS_BYTES) {
+            return CompletableFuture.completedFuture(new DtmResult.Refused(ErrorCode.TOO_LARGE,
+                    "the results of its steps have " + bytes + " bytes", "at most " + MAX_RESULTS_BYTES + " bytes"));
         }
         return request.coordinator().find(stored.gid()).thenApplyAsync(view -> {
             if (view == null) {
                 return DtmAnswers.unknownGid(stored.gid());
             }
-            ObjectNode answer = Answers.object();
-            answer.set("transaction", DtmTransactionJson.of(view));
-            answer.set("progresses", DtmBranchJson.steps(view, MAX_RESULTS_BYTES));
-            return DtmAnswers.ok(answer);
+            return view.unreadable().isEmpty()
+                    ? new DtmResult.Progress(view)
+                    : new DtmResult.Refused(ErrorCode.UNKNOWN_OUTCOME, view.unreadable(), null);
         }, request.executor());
     }
 
-    CompletableFuture<AggregatedHttpResponse> register(DtmRequest request) throws DtmProblem {
+    CompletableFuture<DtmResult> register(DtmRequest request) throws DtmProblem {
         request.body().requireOnlyTexts();
         String gid = DtmIds.gid(request.body());
-        DtmStep step = DtmStep.of(request.body());
+        WorkflowStep step = DtmStep.parse(request.body());
         Payload result = DtmBranches.payload("data", request.body().node("data"));
-        return DtmStored.ifOfType(WORKFLOW, request, gid,
-                stored -> stored == null
-                        ? DtmAnswers.notPrepared(gid)
-                        : DtmAnswers.otherType(stored, WORKFLOW),
-                () -> request.coordinator().submit(new Command.Register(gid, List.of(step.stored(result))))
-                        .thenApply(reply -> registered(gid, step, reply)));
+        return request.coordinator().submit(new Command.RecordStep(gid, step, result))
+                .thenApply(reply -> switch (reply.ofTransaction()) {
+                    case Reply.Done done -> DtmAnswers.success();
+                    case Reply.Refused refused -> DtmAnswers.notRegistered(gid, WORKFLOW, step.name(), refused);
+                });
     }
 
-    private AggregatedHttpResponse registered(String gid, DtmStep step, Reply reply) {
-        return switch (reply.ofTransaction()) {
-            case Reply.Done done -> {
-                prepared.alive(gid, DtmPrepared.callAfterMillis(done.transaction().terms().attributes()));
-                yield step.countsIn(done.transaction())
-                        ? DtmAnswers.success()
-                        : DtmAnswers.otherBranch(gid, step.name());
-            }
-            case Reply.Refused refused -> DtmAnswers.notRegistered(gid, step.name(), refused);
-        };
-    }
-
-    /** Ends it. */
-    CompletableFuture<AggregatedHttpResponse> submit(DtmRequest request) throws DtmProblem {
+    /** Ends the workflow. */
+    CompletableFuture<DtmResult> submit(DtmRequest request) throws DtmProblem {
         String gid = DtmIds.gid(request.body());
         DtmBody end = request.body().part("req_extra");
         end.requireOnlyTexts();
-        String status = end.text("status", MAX_STATUS_CHARS);
-        Decision decision = switch (status) {
-            case "succeed" -> Decision.CONFIRM;
-            case "failed" -> Decision.CANCEL;
-            default -> throw DtmProblem.field("req_extra.status", '"' + status + '"', "succeed, failed");
-        };
-        String reason = DtmTcc.shortened(end.anyText("rollback_reason"));
-        String result = end.text("result", MAX_RESULT_CHARS);
-        return DtmStored.find(request.coordinator(), gid).thenCompose(stored -> {
-            if (stored == null) {
-                return CompletableFuture.completedFuture(DtmAnswers.neverPrepared(gid));
-            }
-            if (!DtmStored.isOfType(WORKFLOW, stored)) {
-                return CompletableFuture.completedFuture(DtmAnswers.cannotSubmit(stored, WORKFLOW));
-            }
-            List<Header> headers = new ArrayList<>(stored.terms().attributes().headers());
-            headers.add(new Header(RESULT_HEADER, result));
-            return request.coordinator()
-                    .submit(new Command.Decide(gid, decision, reason, List.of(),
-                            result.isEmpty() ? Command.CallChanges.NONE : new Command.CallChanges(0, 0, headers)))
-                    .thenApply(reply -> ended(gid, reply));
+        Command.Resolve resolve = new Command.Resolve(gid, TransactionKind.WORKFLOW,
+                DtmStep.succeeded(end, "req_extra.status") ? Decision.CONFIRM : Decision.CANCEL,
+                Text.clip(end.anyText("rollback_reason")), Command.CallChanges.NONE, 0,
+                end.text("result", MAX_RESULT_CHARS));
+        return request.coordinator().submit(resolve).thenApply(reply -> switch (reply.ofTransaction()) {
+            case Reply.Done done -> DtmAnswers.success();
+            case Reply.Refused refused -> DtmAnswers.notSubmitted(gid, WORKFLOW, refused);
         });
     }
 
-    private AggregatedHttpResponse ended(String gid, Reply reply) {
-        return switch (reply.ofTransaction()) {
-            case Reply.Done done -> {
-                prepared.forget(gid);
-                yield DtmAnswers.success();
-            }
-            case Reply.Refused refused -> refused.transaction() == null
-                    ? DtmAnswers.refused(refused)
-                    : DtmAnswers.cannotSubmit(refused.transaction(), WORKFLOW);
-        };
-    }
-
-    /** What a workflow has returned, in Base64; empty if it returned nothing or has not succeeded. */
-    static String result(Transaction workflow) {
-        return workflow.terms().attributes().headers().stream().filter(DtmWorkflow::isResult).map(Header::value)
-                .findFirst().orElse("");
-    }
-
-    static boolean isResult(Header header) {
-        return header.name().equals(RESULT_HEADER);
+    /** The return value of a workflow in Base64; empty if it returned nothing or has not succeeded. */
+    static String result(Transaction transaction) {
+        return transaction.terms().kindTerms() instanceof KindTerms.Workflow workflow ? workflow.result() : "";
     }
 }

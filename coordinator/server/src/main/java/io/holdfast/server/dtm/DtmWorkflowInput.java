@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import io.holdfast.api.Ids;
 import io.holdfast.core.Payload;
+import io.holdfast.core.Transaction;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
@@ -43,6 +44,13 @@ record DtmWorkflowInput(String name, Payload data) {
         } catch (DtmProblem e) {
             throw new IllegalStateException("it was checked before it was stored", e);
         }
+    }
+
+    /** Whether a request with this input refers to the stored workflow. The result of a finished one can be read without its input. */
+    boolean continues(Transaction workflow) {
+        DtmWorkflowInput first = stored(workflow.terms().attributes().customData());
+        return name.equals(first.name)
+                && (data.equals(first.data) || data.sizeBytes() == 0 && workflow.state().isFinished());
     }
 
     /** The body of the call: over gRPC a message with the data as its first field. */

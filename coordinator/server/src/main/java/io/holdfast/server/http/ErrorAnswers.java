@@ -82,11 +82,15 @@ public final class ErrorAnswers implements ServerErrorHandler {
     }
 
     private static AggregatedHttpResponse internal(String path, Throwable cause) {
+        return Answers.error(HttpStatus.INTERNAL_SERVER_ERROR, "internal", logged(path, cause), null);
+    }
+
+    /** Logs an unexpected failure, and returns a message for the client that refers to the log entry. */
+    public static String logged(String path, Throwable cause) {
         String request = RequestId.random().shortText();
         LOG.atError().addKeyValue("path", path).addKeyValue("request", request)
                 .setCause(cause).log("a request failed");
-        return Answers.error(HttpStatus.INTERNAL_SERVER_ERROR, "internal",
-                "internal error, logged with request=" + request, null);
+        return "internal error, logged with request=" + request;
     }
 
     @Override

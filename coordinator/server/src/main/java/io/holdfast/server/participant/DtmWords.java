@@ -4,7 +4,7 @@ import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Attributes;
 
-/** What dtm's clients and participants call transactions and their calls. The core runs messages, workflows and XA as TCC. */
+/** What dtm's clients and participants call transactions and their calls.  */
 public final class DtmWords {
 
     private static final String WORKFLOW = "workflow";

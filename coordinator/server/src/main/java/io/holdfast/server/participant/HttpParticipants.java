@@ -29,8 +29,8 @@ public final class HttpParticipants implements Participants, AutoCloseable {
     /** A participant sets this header to {@code true} if an earlier call has already succeeded. */
     public static final String ALREADY_DONE_HEADER = "holdfast-already-done";
 
-    /** Before this time, in milliseconds since 1970, a call is not made. Only the server sets it. */
-    public static final String DUE_HEADER = "holdfast-due";
+    /** The due time of a delayed message. A coordinator with rules 2 to 4 relies on its workers to wait for it. */
+    private static final String DUE_HEADER = "holdfast-due";
 
     /** Answers are a word or a short error; a whole page is not needed. */
     public static final int MAX_RESPONSE_BYTES = 64 << 10;

@@ -18,10 +18,12 @@ import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
@@ -127,7 +129,8 @@ class DtmGrpcTest {
                 .putData("url", "127.0.0.1:1/a.B/C").build());
 
         assertThat(server.coordinator.only(Command.Register.class)).isEqualTo(new Command.Register("g1",
-                List.of(new BranchSpec("01", "grpc://127.0.0.1:1/a.B/C", "grpc://127.0.0.1:1/a.B/C", Payload.EMPTY))));
+                List.of(new BranchSpec("01", "grpc://127.0.0.1:1/a.B/C", "grpc://127.0.0.1:1/a.B/C", Payload.EMPTY)),
+                false, List.of(), TransactionKind.XA));
     }
 
     @Test
@@ -138,8 +141,9 @@ class DtmGrpcTest {
                 .setQueryPrepared("127.0.0.1:1/a.B/Asked").build());
 
         Attributes attributes = server.coordinator.only(Command.Begin.class).attributes();
-        assertThat(attributes.isMessage()).isTrue();
-        assertThat(attributes.label(DtmPrepared.QUERY_PREPARED)).isEqualTo("grpc://127.0.0.1:1/a.B/Asked");
+        assertThat(attributes.wire()).isEqualTo(Attributes.MESSAGE);
+        assertThat(((KindTerms.Message) server.coordinator.only(Command.Begin.class).kindTerms()).callback().url())
+                .isEqualTo("grpc://127.0.0.1:1/a.B/Asked");
     }
 
     static Stream<Arguments> refusals() {

@@ -6,23 +6,26 @@ import static io.holdfast.server.testing.Transactions.refused;
 import static io.holdfast.server.testing.Transactions.tcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
+import io.holdfast.api.Operation;
 import io.holdfast.api.State;
 import io.holdfast.core.Attributes;
-import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.BranchSpec;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
+import io.holdfast.core.Core;
 import io.holdfast.core.Payload;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
-import io.holdfast.server.participant.HttpParticipants;
+import io.holdfast.engine.Coordinator.PendingCall;
+import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.server.testing.TestServer;
 import io.holdfast.server.testing.TestServer.Answer;
 import io.holdfast.server.testing.Transactions;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +34,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DtmMessageTest {
 
+    private static final String BODY = body("\"concurrent\":false");
+
     private final TestServer server = TestServer.ready();
+    private final Core core = server.coordinator.runsCore();
 
     @AfterEach
     void stop() {
@@ -40,7 +46,6 @@ class DtmMessageTest {
 
     @Test
     void prepareStoresActionsThatRunOneAfterTheOther() {
-        server.coordinator.answers(changed(message(State.TRYING)));
 
         Answer got = server.dtm("prepare", body("\"timeout_to_fail\":7"));
 
@@ -52,60 +57,89 @@ class DtmMessageTest {
                 new BranchSpec("01", "http://127.0.0.1:1/a", "",
                         Payload.of("{\"a\":1}".getBytes(StandardCharsets.UTF_8))),
                 new BranchSpec("02", "http://127.0.0.1:1/b", "", Payload.EMPTY));
-        assertThat(begin.attributes().label("query_prepared")).isEqualTo("http://127.0.0.1:1/asked");
-        assertThat(begin.attributes().label("check_after_millis")).isEqualTo("7000");
+        assertThat(stored().callback()).isEqualTo(new Callback("http://127.0.0.1:1/asked", 7_000));
     }
 
     @Test
     void concurrentMessagesAreSentAtOnce() {
-        server.coordinator.answers(changed(message(State.TRYING)));
 
         server.dtm("prepare", body("\"concurrent\":true"));
 
-        assertThat(server.coordinator.only(Command.Begin.class).order()).isEqualTo(SagaOrder.SEQUENTIAL);
+        assertThat(server.coordinator.only(Command.Begin.class).order()).isEqualTo(SagaOrder.PARALLEL);
     }
 
     @Test
     void submitStoresAndSendsAfterTheDelay() {
-        server.coordinator.answers(known(message(State.TRYING)));
 
         Answer got = server.dtm("submit", body("\"custom_data\":\"{\\\"delay\\\":5}\""));
 
         assertThat(got.text()).isEqualTo("{\"dtm_result\":\"SUCCESS\"}");
-        Command.Decide decide = (Command.Decide) server.coordinator.commands().getLast();
-        assertThat(decide.decision()).isEqualTo(Decision.CONFIRM);
-        assertThat(decide.calls().headers()).containsExactly(new Header(HttpParticipants.DUE_HEADER,
-                Long.toString(Transactions.CREATED_MILLIS + 5_000)));
+        assertThat(stored().state()).isEqualTo(State.CONFIRMING);
+        assertThat(stored().terms().dueWallMillis()).isEqualTo(Transactions.CREATED_MILLIS + 5_000);
     }
 
     /** Its sender would forget it. */
     @Test
     void aSubmitThatIsNotDurableIsNoSuccess() {
         server.coordinator.answersEach(command -> command instanceof Command.Begin
-                ? known(message(State.TRYING))
+                ? changed(message(State.TRYING))
                 : refused(ErrorCode.NO_LEADER, null));
         assertThat(server.dtm("submit", body("\"concurrent\":false")).status()).isEqualTo(503);
     }
 
     @ParameterizedTest
-    @CsvSource({"CANCELLING,aborting", "CANCELLED,failed", "SETTLED_BY_HAND,failed"})
-    void whatIsForgottenIsNotSent(State state, String status) {
-        server.coordinator.answers(known(message(state)));
+    @ValueSource(strings = {"abort", "forceStop"})
+    void discardedMessageIsNotSent(String endpoint) {
+        server.dtm("prepare", BODY);
+        server.dtm(endpoint, BODY);
 
-        Answer got = server.dtm("submit", body("\"concurrent\":false"));
+        Answer got = server.dtm("submit", BODY);
 
         assertThat(got.status()).isEqualTo(409);
-        assertThat(got.text()).contains("current status '" + status + "'");
-        server.coordinator.only(Command.Begin.class);
+        assertThat(got.text()).contains("current status 'failed'");
     }
 
-    /** After a long local transaction the check may have sent it already. */
-    @Test
-    void aLateSubmitOfASentMessageSucceeds() {
-        server.coordinator.answers(known(message(State.CONFIRMED)));
+    @ParameterizedTest
+    @ValueSource(strings = {"http://127.0.0.1:1/", "topic://"})
+    void gidOfAnotherMessageIsRefusedInEveryState(String target) {
+        for (String topic : List.of("a", "c")) {
+            server.get("/api/dtmsvr/subscribe?topic=" + topic + "&url=http://127.0.0.1:1/" + topic);
+        }
+        String first = BODY.replace("http://127.0.0.1:1/a\"", target + "a\"");
+        Runnable othersAreRefused = () -> {
+            for (String other : List.of(first.replace(":1}", ":2}"), first.replace("/a\"", "/c\""))) {
+                assertThat(server.dtm("prepare", other).status()).isEqualTo(409);
+                assertThat(server.dtm("submit", other).status()).isEqualTo(409);
+            }
+        };
+        server.dtm("prepare", first);
+        othersAreRefused.run();
+        assertThat(stored().isPrepared()).isTrue();
+        assertThat(server.dtm("submit", "{\"gid\":\"m1\",\"trans_type\":\"msg\"}").status()).isEqualTo(200);
+        othersAreRefused.run();
+        for (int i = 0; i < 2; i++) {
+            server.coordinator.submit(new Command.Answered("m1", i, Operation.CONFIRM, true, false, "")).join();
+        }
+        assertThat(stored().state()).isEqualTo(State.CONFIRMED);
+        othersAreRefused.run();
+        assertThat(server.dtm("submit", first).status()).as("a late repetition").isEqualTo(200);
+    }
 
-        assertThat(server.dtm("submit", body("\"concurrent\":false")).text()).isEqualTo("{\"dtm_result\":\"SUCCESS\"}");
-        server.coordinator.only(Command.Begin.class);
+    @ParameterizedTest
+    @CsvSource({"status 500,500", "status 409 FAILURE,500", "ongoing,409"})
+    void waitForAnUndeliveredMessageEndsAsInDtm(String lastError, int status) {
+        server.coordinator.answers(changed(message(State.CONFIRMING)));
+        server.coordinator.knows(new TransactionView(message(State.CONFIRMING),
+                List.of(new PendingCall(0, "confirm", 1, lastError, 0, 1_000, false)), List.of(), 0));
+
+        Answer got = server.dtm("submit", body("\"wait_result\":true,\"request_timeout\":1"));
+
+        assertThat(got.status()).isEqualTo(status);
+        assertThat(got.text().contains("FAILURE")).isEqualTo(status == 409);
+    }
+
+    private Transaction stored() {
+        return Objects.requireNonNull(core.find("m1"));
     }
 
     /** Its caller has not decided. */

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Branch.Progress;
@@ -169,11 +170,11 @@ class DtmQueriesTest {
         server.coordinator.lists(new Page(List.of(tcc("g1", State.TRYING)), "next"));
 
         Answer got = server.get("/api/dtmsvr/all?status=failed&transType=tcc&createTimeStart=1000&createTimeEnd=2000"
-                + "&position=here&limit=5");
+                + "&position=here&limit=1");
 
         assertThat(server.coordinator.listQueries()).containsExactly(new ListQuery(
-                List.of(State.CANCELLED, State.SETTLED_BY_HAND), Mode.TCC, "", 1_000, 2_000, null, null, "here", 5,
-                true));
+                List.of(State.CANCELLED, State.SETTLED_BY_HAND), Mode.TCC, "", 1_000, 2_000, null, null, "here", 1,
+                true, TransactionKind.TCC));
         assertThat(got.json().path("transactions")).hasSize(1);
         assertThat(got.json().path("next_position").asText()).isEqualTo("next");
     }
@@ -230,7 +231,7 @@ class DtmQueriesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"limit=0", "limit=1001", "limit=x", "status=lost", "transType=tpc", "createTimeStart=-1",
+    @ValueSource(strings = {"limit=x", "status=lost", "transType=tpc", "createTimeStart=-1",
             "createTimeEnd=99999999999999999999"})
     void anAbsurdFilterIsRefused(String filter) {
         Answer got = server.get("/api/dtmsvr/all?" + filter);

@@ -320,4 +320,11 @@ class DtmTccTest {
     private static String failure(String message) {
         return "{\"dtm_result\":\"FAILURE\",\"message\":\"" + message + "\"}";
     }
+
+    @Test
+    void submitThatEndsInACancelIsNoSuccess() {
+        server.coordinator.answers(changed(tcc("g1", State.CANCELLING)));
+
+        assertThat(server.dtm("submit", "{\"gid\":\"g1\",\"trans_type\":\"tcc\"}").status()).isEqualTo(409);
+    }
 }

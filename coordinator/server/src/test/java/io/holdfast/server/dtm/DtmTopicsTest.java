@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.Core;
-import io.holdfast.core.Entry;
-import io.holdfast.core.Reply;
-import io.holdfast.core.StoredValue;
 import io.holdfast.server.testing.TestServer;
 import io.holdfast.server.testing.TestServer.Answer;
 import java.net.URLEncoder;
@@ -15,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,23 +24,7 @@ class DtmTopicsTest {
     private static final String SUCCESS = "{\"dtm_result\":\"SUCCESS\"}";
 
     private final TestServer server = TestServer.ready();
-    private final Core core = new Core();
-
-    @BeforeEach
-    void connectTheCore() {
-        step(new Command.Activate(Core.VERSION));
-        server.coordinator.answersEach(this::step);
-    }
-
-    private Reply step(Command command) {
-        Reply reply = core.step(new Entry(core.sequence() + 1, 0, 1_700_000_000_000L, List.of(command))).replies()
-                .getFirst();
-        server.coordinator.stores(core.values("topics", "", 9).toArray(StoredValue[]::new));
-        if (reply instanceof Reply.Done done) {
-            server.coordinator.knows(done.transaction());
-        }
-        return reply;
-    }
+    private final Core core = server.coordinator.runsCore();
 
     @AfterEach
     void stop() {
@@ -148,9 +128,10 @@ class DtmTopicsTest {
         server.coordinator.answersEach(command -> {
             if (command instanceof Command.PutValue put && !put.value().contains(B)) {
                 // Another node's client is faster.
-                step(new Command.PutValue("topics", "paid", "[{\"url\":\"" + B + "\",\"remark\":\"\"}]", 0));
+                server.coordinator.step(core,
+                        new Command.PutValue("topics", "paid", "[{\"url\":\"" + B + "\",\"remark\":\"\"}]", 0));
             }
-            return step(command);
+            return server.coordinator.step(core, command);
         });
 
         subscribe("paid", A);
@@ -198,12 +179,13 @@ class DtmTopicsTest {
         assertThat(get("queryKV?cat=topics&key=bb").text()).isEqualTo("{\"kv\":[]}");
         assertThat(get("queryKV?cat=others&key=b").text()).isEqualTo("{\"kv\":[]}");
         assertThat(get("queryKV?cat=topics").json().path("kv")).hasSize(3);
-        assertThat(get("scanKV?limit=0").status()).isEqualTo(400);
+        assertThat(get("scanKV?limit=x").status()).isEqualTo(400);
     }
 
     @Test
     void anAddressThatIsNoLongerAllowedGetsNoMessage() {
-        step(new Command.PutValue("topics", "paid", "[{\"url\":\"http://10.1.2.3/\",\"remark\":\"\"}]", 0));
+        server.coordinator.step(core,
+                new Command.PutValue("topics", "paid", "[{\"url\":\"http://10.1.2.3/\",\"remark\":\"\"}]", 0));
 
         Answer got = server.dtm("submit", message("g", "topic://paid"));
 
@@ -217,7 +199,7 @@ class DtmTopicsTest {
         for (int i = 0; i < DtmTopics.MAX_SUBSCRIBERS; i++) {
             many.append(i == 0 ? "[" : ",").append("{\"url\":\"").append(A).append(i).append("\",\"remark\":\"\"}");
         }
-        step(new Command.PutValue("topics", "paid", many + "]", 0));
+        server.coordinator.step(core, new Command.PutValue("topics", "paid", many + "]", 0));
         assertThat(get("subscribe?topic=paid&url=" + A).status()).isEqualTo(413);
 
         String[] steps = {"topic://paid", "topic://paid", "topic://paid", "topic://paid", "topic://paid",

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
 import io.holdfast.core.Attributes;
+import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command;
+import io.holdfast.core.Core;
+import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
 import io.holdfast.server.testing.TestServer;
 import io.holdfast.server.testing.TestServer.Answer;
@@ -14,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A request for a transaction of another type changes nothing. The core itself runs all types but Sagas alike. */
+/** A request for a transaction of another type changes nothing.  */
 class DtmTypesTest {
 
     private static final Map<String, String> WIRES = Map.of("tcc", "", "xa", Attributes.XA, "msg", Attributes.MESSAGE,
@@ -31,8 +34,12 @@ class DtmTypesTest {
         try (TestServer server = TestServer.ready()) {
             WIRES.forEach((type, wire) -> {
                 Transaction transaction = stored("g1", wire);
-                server.coordinator.knows(transaction);
-                server.coordinator.answers(Transactions.known(transaction));
+                Core core = server.coordinator.runsCore();
+                server.coordinator
+                        .submit(new Command.Begin("g1", Mode.TCC, 0, CallPolicy.NATIVE, SagaOrder.SEQUENTIAL,
+                                transaction.terms().attributes(), List.of()).as(transaction.terms().kindTerms()))
+                        .join();
+                Transaction before = core.find("g1");
                 for (String other : WIRES.keySet()) {
                     if (!other.equals(type)) {
                         for (String endpoint : List.of("prepare", "registerBranch", "submit", "abort")) {
@@ -40,9 +47,16 @@ class DtmTypesTest {
                         }
                     }
                 }
+                if (transaction.isPrepared()) {
+                    for (String decision : List.of("confirm", "cancel")) {
+                        assertThat(
+                                server.post("/api/v1/transactions/g1/decision", "{\"decision\":\"" + decision + "\"}",
+                                        "content-type", "application/json").json().path("code").asText())
+                                .isEqualTo("mode_conflict");
+                    }
+                }
+                assertThat(core.find("g1")).isEqualTo(before);
             });
-            assertThat(server.coordinator.commands()).as("a begin changes nothing if the gid is known")
-                    .hasOnlyElementsOfType(Command.Begin.class);
         }
     }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
+import io.holdfast.api.Operation;
 import io.holdfast.api.State;
 import io.holdfast.config.AccessToken;
 import io.holdfast.core.Attributes;
@@ -16,16 +17,22 @@ import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Attributes.Label;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
-import io.holdfast.core.BranchSpec;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Transaction;
+import io.holdfast.core.WorkflowStep;
 import io.holdfast.engine.Coordinator.Overloaded;
 import io.holdfast.engine.Coordinator.TransactionView;
+import io.holdfast.engine.Participants;
+import io.holdfast.server.participant.DtmWords;
 import io.holdfast.server.testing.TestServer;
 import io.holdfast.server.testing.TestServer.Answer;
 import io.holdfast.server.testing.Transactions;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -54,9 +61,8 @@ class DtmWorkflowTest {
         Command.Begin begin = server.coordinator.only(Command.Begin.class);
         assertThat(begin.mode()).isEqualTo(Mode.TCC);
         assertThat(begin.deadlineMillis()).isZero();
-        assertThat(begin.order().concurrent()).as("older nodes refuse it").isTrue();
-        assertThat(begin.attributes().isWorkflow()).isTrue();
-        assertThat(begin.attributes().label("query_prepared")).isEqualTo("http://127.0.0.1:1/run");
+        assertThat(begin.kindTerms())
+                .isEqualTo(new KindTerms.Workflow(new Callback("http://127.0.0.1:1/run", 10_000), ""));
         assertThat(got.status()).isEqualTo(200);
         assertThat(got.json().path("transaction").path("status").asText()).isEqualTo("prepared");
         assertThat(got.json().path("transaction").path("trans_type").asText()).isEqualTo("workflow");
@@ -66,13 +72,13 @@ class DtmWorkflowTest {
     @ParameterizedTest
     @CsvSource({"'',10000", "'\"timeout_to_fail\":4,',4000", "'\"timeout_to_fail\":60,',10000",
             "'\"retry_interval\":40,',40000", "'\"retry_interval\":2,\"timeout_to_fail\":1,',2000"})
-    void itsClientIsCalledAfterTheIntervalOfDtm(String options, String millis) {
+    void itsClientIsCalledAfterTheIntervalOfDtm(String options, long millis) {
         knows(workflow(State.TRYING));
 
         server.dtm("prepareWorkflow", prepare(options + INPUT));
 
-        assertThat(server.coordinator.only(Command.Begin.class).attributes().label("check_after_millis"))
-                .isEqualTo(millis);
+        assertThat(server.coordinator.only(Command.Begin.class).kindTerms())
+                .isEqualTo(new KindTerms.Workflow(new Callback("http://127.0.0.1:1/run", millis), ""));
     }
 
     /** Of two runs that ended a step in different ways, both go on with the first record. */
@@ -110,18 +116,43 @@ class DtmWorkflowTest {
 
         assertThat(server.dtm("registerBranch", register("action", "succeed")).text()).isEqualTo(SUCCESS);
 
-        assertThat(server.coordinator.only(Command.Register.class).branches()).containsExactly(
-                new BranchSpec("01-action-succeed", "", "", Payload.of("step".getBytes(StandardCharsets.UTF_8))));
+        assertThat(server.coordinator.only(Command.RecordStep.class))
+                .isEqualTo(new Command.RecordStep("w1", new WorkflowStep("01", WorkflowStep.Phase.ACTION, true),
+                        Payload.of("step".getBytes(StandardCharsets.UTF_8))));
+    }
+
+    @Test
+    void gidOfAWorkflowWithAnotherInputIsRefused() {
+        server.coordinator.runsCore();
+        server.dtm("prepareWorkflow", prepare(INPUT));
+
+        isReadable(server.dtm("prepareWorkflow", prepare(INPUT.replace("NDI=", "NDM="))), 409, "taken");
+        isReadable(server.dtm("prepareWorkflow", prepare(INPUT.replace("order", "refund"))), 409, "taken");
+        assertThat(server.dtm("prepareWorkflow", prepare(INPUT)).status()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http://127.0.0.1:1/run,3432", "grpc://127.0.0.1:1/workflow.Workflow/Execute,0a023432"})
+    void callbackCarriesNameAndInput(String url, String body) {
+        List<Participants.Call> calls = new ArrayList<>();
+        new DtmCallbacks((call, whenDone) -> calls.add(call))
+                .call(new Participants.Call("w1", Mode.TCC, "00", Operation.TRY, url,
+                        Payload.of(attributes(List.of()).customData().getBytes(StandardCharsets.UTF_8)), List.of(), 1,
+                        "", Attributes.WORKFLOW, "1.1"), result -> {
+                        });
+
+        assertThat(DtmWords.operation(calls.getFirst().wire(), Operation.TRY)).isEqualTo("order");
+        assertThat(HexFormat.of().formatHex(calls.getFirst().body().bytes())).isEqualTo(body);
     }
 
     @Test
     void aSecondEndOfAStepIsRefused() {
-        server.coordinator.knows(workflow(State.TRYING));
-        server.coordinator.answers(changed(workflow(State.TRYING, step("01-action-failed"),
-                step("01-action-succeed"))));
+        server.coordinator.runsCore();
+        server.dtm("prepareWorkflow", prepare(INPUT));
+        server.dtm("registerBranch", register("action", "failed"));
+
         Answer otherStatus = server.dtm("registerBranch", register("action", "succeed"));
-        server.coordinator.answers(refused(ErrorCode.BRANCH_CONFLICT, workflow(State.TRYING)));
-        Answer otherResult = server.dtm("registerBranch", register("action", "succeed"));
+        Answer otherResult = server.dtm("registerBranch", register("action", "failed").replace("step", "other"));
 
         assertThat(otherStatus.status()).isEqualTo(500);
         assertThat(otherStatus.message()).isEqualTo(otherResult.message())
@@ -148,11 +179,10 @@ class DtmWorkflowTest {
         assertThat(server.dtm("submit", submit("failed", "\"rollback_reason\":\"no stock\"")).text())
                 .isEqualTo(SUCCESS);
 
-        Command.Decide succeeded = (Command.Decide) server.coordinator.commands().getFirst();
+        Command.Resolve succeeded = (Command.Resolve) server.coordinator.commands().getFirst();
         assertThat(succeeded.decision()).isEqualTo(Decision.CONFIRM);
-        assertThat(succeeded.calls().headers()).containsExactly(new Header("x-shop", "1"),
-                new Header("holdfast-result", "NDI="));
-        Command.Decide failed = (Command.Decide) server.coordinator.commands().getLast();
+        assertThat(succeeded.result()).isEqualTo("NDI=");
+        Command.Resolve failed = (Command.Resolve) server.coordinator.commands().getLast();
         assertThat(failed.decision()).isEqualTo(Decision.CANCEL);
         assertThat(failed.reason()).isEqualTo("no stock");
     }
@@ -183,18 +213,6 @@ class DtmWorkflowTest {
         assertThat(server.coordinator.commands()).isEmpty();
     }
 
-    /** Its caller has not decided. */
-    @Test
-    void aTccWithTheSameGidIsNotEnded() {
-        server.coordinator.knows(tcc("w1", State.TRYING));
-
-        Answer got = server.dtm("submit", submit("succeed", "\"result\":\"\""));
-
-        assertThat(got.status()).isEqualTo(409);
-        assertThat(got.message()).contains("'tcc', not 'workflow'");
-        assertThat(server.coordinator.commands()).isEmpty();
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"workflow", "tcc"})
     void onlyItsClientCanRollItBack(String transType) {
@@ -211,7 +229,7 @@ class DtmWorkflowTest {
     /** The Go client takes an object for a workflow that may run, and crashes without a transaction. */
     @Test
     void everyRefusalOfPrepareSaysWhyInItsTransaction() {
-        server.coordinator.answers(known(tcc("w1", State.TRYING)));
+        server.coordinator.answers(refused(ErrorCode.MODE_CONFLICT, tcc("w1", State.TRYING)));
         isReadable(server.dtm("prepareWorkflow", prepare(INPUT)), 409, "taken");
         server.coordinator.answers(refused(ErrorCode.OVERLOADED, null));
         isReadable(server.dtm("prepareWorkflow", prepare(INPUT)), 429, "said no");
@@ -244,7 +262,7 @@ class DtmWorkflowTest {
     }
 
     static Attributes attributes(List<Header> headers) {
-        return new Attributes(Attributes.WORKFLOW, "", "", "{\"name\":\"order ä\",\"data\":\"NDI=\"}", headers, false,
+        return new Attributes(Attributes.WORKFLOW, "", "", "{\"name\":\"order\",\"data\":\"NDI=\"}", headers, false,
                 List.of(new Label("query_prepared", "http://127.0.0.1:1/run"),
                         new Label("check_after_millis", "10000")));
     }

@@ -2,6 +2,7 @@ package io.holdfast.server.testing;
 
 import io.holdfast.core.Command;
 import io.holdfast.core.Core;
+import io.holdfast.core.Entry;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
@@ -39,6 +40,25 @@ public final class RecordingCoordinator implements Coordinator {
     /** Each command is answered by itself. */
     public void answersEach(Function<Command, Reply> each) {
         answer = command -> CompletableFuture.completedFuture(each.apply(command));
+    }
+
+    /** A real core applies every command. */
+    public Core runsCore() {
+        Core core = new Core();
+        step(core, new Command.Activate(Core.VERSION));
+        answersEach(command -> step(core, command));
+        return core;
+    }
+
+    /** Applies a command to {@code core}, and shows its effect to queries. */
+    public synchronized Reply step(Core core, Command command) {
+        Reply reply = core.step(new Entry(core.sequence() + 1, 0, Transactions.CREATED_MILLIS, List.of(command)))
+                .replies().getFirst();
+        values = core.values("topics", "", Integer.MAX_VALUE);
+        if (reply instanceof Reply.Done done) {
+            knows(done.transaction());
+        }
+        return reply;
     }
 
     public void answersLater(CompletableFuture<Reply> reply) {

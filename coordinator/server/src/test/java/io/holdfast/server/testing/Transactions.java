@@ -7,11 +7,14 @@ import io.holdfast.core.Attributes;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.LegacyKinds;
 import io.holdfast.core.Reply;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
+import io.holdfast.engine.codec.LegacyDelay;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Transactions in any state, as an engine would show them. */
@@ -37,11 +40,14 @@ public final class Transactions {
 
     public static TransactionSpec terms(String gid, Mode mode, Attributes attributes) {
         return new TransactionSpec(gid, mode, 7, CREATED_MILLIS, 35_000, 35_000,
-                new CallPolicy(3_000, 10_000, 300_000, 10_000, 0), SagaOrder.SEQUENTIAL, attributes);
+                new CallPolicy(3_000, 10_000, 300_000, 10_000, 0), SagaOrder.SEQUENTIAL, attributes,
+                LegacyKinds.terms(mode, attributes, LegacyDelay::millis));
     }
 
     public static Transaction with(TransactionSpec terms, State state, String reason, Branch... branches) {
-        return new Transaction(terms, state, List.of(branches), reason, CREATED_MILLIS,
+        return new Transaction(terms, state,
+                Stream.of(branches).map(branch -> LegacyKinds.withStep(terms.kindTerms(), branch)).toList(), reason,
+                CREATED_MILLIS,
                 state.isUndecided() ? 0 : CREATED_MILLIS + 500, state.isFinished() ? CREATED_MILLIS + 1_000 : 0, 0, 0,
                 "", "", List.of());
     }

@@ -1,0 +1,9 @@
+package io.holdfast.core;
+
+/**
+ * How the coordinator reaches the owner of a prepared transaction that has not reported its decision.
+ *
+ * @param url         empty if the owner cannot be called: a message is then sent, and a workflow waits
+ * @param afterMillis logical time between the last progress and the first call
+ */
+public record Callback(String url, long afterMillis) {}

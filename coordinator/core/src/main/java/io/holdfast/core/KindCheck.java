@@ -1,0 +1,40 @@
+package io.holdfast.core;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.TransactionKind;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether a command applies to a transaction of a kind. Two clients that use the same gid must not act for each other. */
+public final class KindCheck {
+
+    private KindCheck() {
+    }
+
+    /** The refusal of a command that is meant for another kind; null if the command applies. */
+    public static @Nullable Reply refusal(Command.OfKind command, Transaction transaction) {
+        KindTerms terms = transaction.terms().kindTerms();
+        boolean isOwned = terms instanceof KindTerms.Owned;
+        boolean applies = switch (command) {
+            case Command.Register register -> !isOwned && isExpected(register.kind(), terms);
+            case Command.Decide decide -> !isOwned && isExpected(decide.kind(), terms);
+            case Command.Bind bind -> !isOwned;
+            case Command.Prepare prepare -> terms.kind() == TransactionKind.TCC;
+            case Command.Resolve resolve -> isOwned && resolve.kind() == terms.kind();
+            case Command.RecordStep record -> terms instanceof KindTerms.Workflow;
+        };
+        return applies ? null : conflict(transaction);
+    }
+
+    private static boolean isExpected(@Nullable TransactionKind expected, KindTerms terms) {
+        return expected == null || expected == terms.kind();
+    }
+
+    static Reply conflict(Transaction transaction) {
+        return Reply.refused(ErrorCode.MODE_CONFLICT,
+                "gid " + transaction.gid() + " belongs to a transaction of kind " + transaction.kind().wireName()
+                        + (transaction.terms().kindTerms() instanceof KindTerms.Owned
+                                ? ", which only the client that prepared it can change or decide"
+                                : ""),
+                transaction);
+    }
+}

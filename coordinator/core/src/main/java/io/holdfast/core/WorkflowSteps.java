@@ -1,0 +1,88 @@
+package io.holdfast.core;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.core.Outcome.PayloadKind;
+import io.holdfast.core.Outcome.StoredPayload;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Records the steps of workflows. Every accepted step has reserved capacity for its commit or rollback (guarantee G10). */
+public final class WorkflowSteps {
+
+    private final TransactionTable ledger;
+    private final SharedTexts texts = new SharedTexts();
+
+    WorkflowSteps(TransactionTable ledger) {
+        this.ledger = ledger;
+    }
+
+    Reply record(Command.RecordStep record) {
+        Live live = ledger.live(record.gid());
+        if (live == null) {
+            return Reply.notFound(record.gid());
+        }
+        Transaction workflow = live.now;
+        if (!workflow.isPrepared()) {
+            return CallerCommands.tooLateToRegister(workflow);
+        }
+        Reply refusal = conflict(record, workflow);
+        if (refusal != null) {
+            return refusal;
+        }
+        if (record.step().recordIn(workflow) != null) {
+            return new Reply.Done(workflow, false);
+        }
+        refusal = overLimit(record, workflow);
+        if (refusal != null) {
+            return refusal;
+        }
+        int index = workflow.branches().size();
+        Draft draft = ledger.draft(live);
+        draft.addBranches(List.of(new BranchSpec(record.step().name(), "", "", record.result())), false, texts);
+        draft.replaceBranch(index, draft.branch(index).withStep(record.step()));
+        if (record.result().sizeBytes() > 0) {
+            ledger.changes.keep(new StoredPayload(record.gid(), index, PayloadKind.PAYLOAD, record.result()));
+        }
+        draft.progress();
+        ledger.commit(live, draft);
+        ledger.changes.rebound(live);
+        return new Reply.Done(live.now, true);
+    }
+
+    /** The refusal of a step that another run has recorded with a different outcome or result; null otherwise. */
+    public static @Nullable Reply conflict(Command.RecordStep record, Transaction workflow) {
+        Branch first = record.step().recordIn(workflow);
+        return first == null || record.step().equals(first.step()) && first.hasPayload(record.result())
+                ? null
+                : Reply.refused(ErrorCode.BRANCH_CONFLICT,
+                        "step " + record.step().name() + " is already recorded with a different result", workflow);
+    }
+
+    private @Nullable Reply overLimit(Command.RecordStep record, Transaction workflow) {
+        WorkflowStep step = record.step();
+        int similar = 0;
+        int phaseOne = 0;
+        for (Branch branch : workflow.branches()) {
+            WorkflowStep other = branch.step();
+            if (other != null) {
+                // Failures count separately, because a workflow rolls back only after it has recorded one.
+                similar += other.phase() == step.phase() && other.succeeded() == step.succeeded() ? 1 : 0;
+                phaseOne += other.phase().isPhaseTwo() ? 0 : 1;
+            }
+        }
+        // A workflow can also commit or roll back steps that have no recorded action.
+        long limit = (long) ledger.limits().maxBranches() + (step.phase().isPhaseTwo() ? phaseOne : 0);
+        if (similar >= limit) {
+            return Reply.refused(ErrorCode.TOO_LARGE,
+                    "the workflow has reached the limit of " + limit + " " + step.phase().wireName()
+                            + " records: increase limits.maxBranches",
+                    workflow);
+        }
+        boolean isReserved = (step.phase().isPhaseTwo() || !step.succeeded())
+                && record.result().sizeBytes() <= Text.MAX_CHARS;
+        return isReserved || !ledger.isFullForBranches()
+                ? null
+                : Reply.refused(ErrorCode.OVERLOADED,
+                        "unfinished transactions take " + ledger.liveBytes() + " bytes: retry later", workflow);
+    }
+}

@@ -1,0 +1,47 @@
+package io.holdfast.server.dtm;
+
+import io.holdfast.api.Operation;
+import io.holdfast.core.Attributes;
+import io.holdfast.engine.Participants;
+import io.holdfast.server.participant.DtmWords;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
+
+/** Translates the callback of a workflow into the request that resumes it in dtm's clients. Other calls pass unchanged. Thread-safe. */
+public final class DtmCallbacks implements Participants {
+
+    private final Participants next;
+
+    public DtmCallbacks(Participants next) {
+        this.next = next;
+    }
+
+    @Override
+    public void call(Call call, Consumer<Result> whenDone) {
+        next.call(
+                call.operation() == Operation.TRY && call.wire().equals(Attributes.WORKFLOW) ? resumption(call) : call,
+                whenDone);
+    }
+
+    private static Call resumption(Call call) {
+        DtmWorkflowInput input = DtmWorkflowInput.stored(new String(call.body().bytes(), StandardCharsets.UTF_8));
+        return new Call(call.gid(), call.mode(), call.branchId(), call.operation(), call.url(), input.body(call.url()),
+                call.headers(),
+                call.timeoutMillis(), call.traceparent(), DtmWords.workflow(input.name()), call.epoch());
+    }
+
+    @Override
+    public int room() {
+        return next.room();
+    }
+
+    @Override
+    public void whenThereIsRoom(Runnable listener) {
+        next.whenThereIsRoom(listener);
+    }
+
+    @Override
+    public void whenReachable(Consumer<String> listener) {
+        next.whenReachable(listener);
+    }
+}

@@ -1,0 +1,30 @@
+package io.holdfast.server.dtm;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.engine.Coordinator.TransactionView;
+import org.jspecify.annotations.Nullable;
+
+/** The result of a request of dtm's clients. HTTP, JSON-RPC and gRPC each encode it in their own way. */
+sealed interface DtmResult {
+
+    record Success() implements DtmResult {}
+
+    /** A workflow with the results of its recorded steps. */
+    record Progress(TransactionView workflow) implements DtmResult {}
+
+    /** A definite rejection. */
+    record Failure(String message) implements DtmResult {}
+
+    /** The transaction has not finished yet. */
+    record Ongoing(String message) implements DtmResult {}
+
+    /** An error for which dtm has only a text. */
+    record Fault(String message) implements DtmResult {}
+
+    /** An error with one of Holdfast's codes, which {@code status} accompanies over HTTP. */
+    record Refused(int status, String code, String message, @Nullable String allowed) implements DtmResult {
+        Refused(ErrorCode code, String message, @Nullable String allowed) {
+            this(code.httpStatus(), code.wireName(), message, allowed);
+        }
+    }
+}

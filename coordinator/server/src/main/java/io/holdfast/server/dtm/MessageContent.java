@@ -1,0 +1,69 @@
+package io.holdfast.server.dtm;
+
+import io.holdfast.core.Branch;
+import io.holdfast.core.BranchSpec;
+import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
+import io.holdfast.core.Transaction;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+
+/** Distinguishes a repeated request for a message from another message with the same gid, which would never be delivered. */
+final class MessageContent {
+
+    private MessageContent() {
+    }
+
+    /** Identifies the steps of a request, before topics are resolved. It is stored, so the computation must not change. */
+    static long fingerprint(List<BranchSpec> steps) {
+        MessageDigest digest;
+        try {
+            digest = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+        for (BranchSpec step : steps) {
+            for (byte[] part : List.of(step.forwardUrl().getBytes(StandardCharsets.UTF_8), step.payload().bytes())) {
+                digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.length).array());
+                digest.update(part);
+            }
+        }
+        return ByteBuffer.wrap(digest.digest()).getLong() | 1;
+    }
+
+    /** Whether a request refers to the stored message. A request without steps refers to it by its gid alone. */
+    static boolean matches(Transaction stored, Command.Begin request) {
+        long known = fingerprint(stored.terms().kindTerms());
+        return request.branches().isEmpty() || (known == 0
+                ? matches(stored.branches(), request.branches())
+                : known == fingerprint(request.kindTerms()));
+    }
+
+    static long fingerprint(KindTerms terms) {
+        return terms instanceof KindTerms.Message message ? message.fingerprint() : 0;
+    }
+
+    /** Earlier rules stored no fingerprint, and only the subscribers of a topic. */
+    private static boolean matches(List<Branch> stored, List<BranchSpec> steps) {
+        int index = 0;
+        for (BranchSpec step : steps) {
+            int first = index;
+            while (index < stored.size() && belongsTo(stored.get(index), step)) {
+                index++;
+            }
+            if (index == first) {
+                return false;
+            }
+        }
+        return index == stored.size();
+    }
+
+    private static boolean belongsTo(Branch branch, BranchSpec step) {
+        return DtmTopics.isNamedBy(step)
+                ? (branch.branchId() + "-").startsWith(step.branchId() + "-") && branch.hasPayload(step.payload())
+                : branch.sameAs(step);
+    }
+}
