@@ -3,7 +3,6 @@ package io.holdfast.move;
 import io.holdfast.move.settings.Step;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -15,6 +14,10 @@ import picocli.CommandLine.Parameters;
 /** Goes to the next step. */
 @Command(name = "advance", description = "Goes to the next step, if the gates allow it.", mixinStandardHelpOptions = true)
 final class AdvanceCommand implements Callable<Integer> {
+
+    record Blocked(boolean changed, List<String> obstacles) {}
+
+    record Advanced(boolean changed, String step, long revision, long switchMillis) {}
 
     @Mixin
     private final MoveOptions options = new MoveOptions();
@@ -46,7 +49,7 @@ final class AdvanceCommand implements Callable<Integer> {
                             + " advance " + now.step());
                 }
                 lines.add("Nothing was changed. To go on all the same: holdfast move advance " + to + " --reason TEXT");
-                options.print(lines, Map.of("changed", false, "obstacles", obstacles));
+                options.print(lines, new Blocked(false, obstacles));
                 return MoveCommand.FOUND;
             }
             long revision = Changes.go(context, now.row().revision(), context.settings(), to, true, MoveOptions.user(),
@@ -56,7 +59,7 @@ final class AdvanceCommand implements Callable<Integer> {
                     + (switched < 0
                             ? "No request has come yet."
                             : "The last request by older rules came " + switched + " ms after the change.")),
-                    Map.of("changed", true, "step", to.toString(), "revision", revision, "switchMillis", switched));
+                    new Advanced(true, to.toString(), revision, switched));
             return ExitCode.OK;
         }
     }

@@ -2,7 +2,6 @@ package io.holdfast.move;
 
 import io.holdfast.move.settings.Step;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -14,6 +13,8 @@ import picocli.CommandLine.Parameters;
 /** The way back. It asks no engine, and needs the journal's database only. */
 @Command(name = "back", description = "Sends every request to the old side at once, or goes back to a step.", mixinStandardHelpOptions = true)
 final class BackCommand implements Callable<Integer> {
+
+    record RolledBack(boolean changed, long revision) {}
 
     @Mixin
     private final MoveOptions options = new MoveOptions();
@@ -34,7 +35,7 @@ final class BackCommand implements Callable<Integer> {
                     : "Back at " + step;
             options.print(List.of(where + " (revision " + revision
                     + "). What has begun ends where it is. Nothing advances by itself until you type: holdfast move advance"),
-                    Map.of("changed", true, "revision", revision));
+                    new RolledBack(true, revision));
             return ExitCode.OK;
         }
     }

@@ -5,13 +5,14 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.config.ConfigException;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.Records;
+import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.settings.MoveFile;
 import io.holdfast.move.settings.Settings;
-import io.holdfast.router.engine.DtmTransactions;
 import io.holdfast.router.engine.Engine;
 import io.holdfast.router.engine.Http;
 import io.holdfast.router.journal.Database;
 import io.holdfast.router.journal.RulesTable;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -119,13 +120,13 @@ final class Context implements AutoCloseable {
     }
 
     /** Single transactions of the old engine. */
-    DtmTransactions oldTransactions() {
-        return new DtmTransactions(new Http(settings.old().engine(), ""), settings.old().flows());
+    DtmClient oldTransactions() {
+        return new DtmClient(new Http(settings.old().engine(), ""), settings.old().flows());
     }
 
     /** Single transactions of the new engine: the journal knows all that belong to this service. */
-    DtmTransactions freshTransactions() {
-        return new DtmTransactions(new Http(settings.fresh().engine(), token), java.util.List.of());
+    DtmClient freshTransactions() {
+        return new DtmClient(new Http(settings.fresh().engine(), token), List.of());
     }
 
     @Override

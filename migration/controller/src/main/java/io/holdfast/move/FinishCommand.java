@@ -15,7 +15,6 @@ import java.security.PrivateKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -29,6 +28,10 @@ import picocli.CommandLine.Option;
 final class FinishCommand implements Callable<Integer> {
 
     private static final int LOOKS = 3;
+
+    record Blocked(List<String> missing) {}
+
+    record Finished(String report, String signature) {}
 
     @Mixin
     private final MoveOptions options = new MoveOptions();
@@ -74,7 +77,7 @@ final class FinishCommand implements Callable<Integer> {
             if (!missing.isEmpty()) {
                 List<String> lines = new ArrayList<>(missing);
                 lines.add("No report was written.");
-                options.print(lines, Map.of("missing", missing));
+                options.print(lines, new Blocked(missing));
                 return MoveCommand.FOUND;
             }
             byte[] report = Report.write(context.evidence(), context.settings().service())
@@ -90,8 +93,7 @@ final class FinishCommand implements Callable<Integer> {
                     "  2. the key in etcd, if there is one",
                     "  3. the tables holdfast_rules, holdfast_journal, holdfast_sums, holdfast_guard, holdfast_flows",
                     "  4. " + context.settings().old().name()),
-                    Map.of("report", out.toString(), "signature",
-                            signature.toString()));
+                    new Finished(out.toString(), signature.toString()));
             return ExitCode.OK;
         }
     }

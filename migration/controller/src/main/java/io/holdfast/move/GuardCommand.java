@@ -4,7 +4,6 @@ import io.holdfast.config.ConfigException;
 import io.holdfast.move.web.ListenOptions;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
@@ -15,6 +14,8 @@ import picocli.CommandLine.Option;
 /** Runs a guard until it is stopped. */
 @Command(name = "guard", description = "Watches a move until it is stopped: compares both engines with the journal, judges the gates, and goes back by itself.", mixinStandardHelpOptions = true)
 final class GuardCommand implements Callable<Integer> {
+
+    record Listening(String url) {}
 
     @Mixin
     private final MoveOptions options = new MoveOptions();
@@ -34,7 +35,7 @@ final class GuardCommand implements Callable<Integer> {
             Runtime.getRuntime().addShutdownHook(new Thread(stopped::countDown));
             guard.start();
             options.print(List.of("watching " + context.settings().service() + ": " + page.url()),
-                    Map.of("url", page.url()));
+                    new Listening(page.url()));
             stopped.await();
             return ExitCode.OK;
         } catch (ConfigException e) {

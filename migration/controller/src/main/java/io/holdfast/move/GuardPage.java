@@ -1,17 +1,14 @@
 package io.holdfast.move;
 
 import io.holdfast.move.data.OpenRow;
-import io.holdfast.move.data.Side;
-import io.holdfast.move.gate.Verdict;
+import io.holdfast.move.json.JsonCodec;
 import io.holdfast.move.web.ListenOptions;
 import io.holdfast.move.web.WebServer;
 import io.holdfast.move.web.WebServer.Reply;
 import io.holdfast.move.web.WebServer.Request;
 import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.json.Json;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 
 /** What the guard sees, as a page, as JSON and as metrics. It changes nothing. */
 final class GuardPage implements AutoCloseable {
@@ -59,8 +56,9 @@ final class GuardPage implements AutoCloseable {
 
     private Reply show(String path, Situation now) {
         return switch (path) {
-            case "/status.json" -> new Reply(200, "application/json", Json.write(StatusText.json(now, problems())));
-            case "/metrics" -> new Reply(200, "text/plain; version=0.0.4; charset=utf-8", metrics(now));
+            case "/status.json" ->
+                new Reply(200, "application/json", JsonCodec.write(StatusDocument.of(now, problems())));
+            case "/metrics" -> new Reply(200, "text/plain; version=0.0.4; charset=utf-8", MigrationMetrics.scrape(now));
             default -> new Reply(200, "text/html; charset=utf-8", page(now));
         };
     }
@@ -82,29 +80,6 @@ final class GuardPage implements AutoCloseable {
 
     private static String escaped(String text) {
         return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;").replace("\"", "&quot;");
-    }
-
-    private static String metrics(Situation now) {
-        StringBuilder text = new StringBuilder();
-        metric(text, "holdfast_move_weight_percent", "", now.step() == null ? 0 : now.step().weight() / 100.0);
-        metric(text, "holdfast_move_mismatches", "", now.mismatches());
-        metric(text, "holdfast_move_switch_millis", "", now.switchMillis());
-        for (Side side : List.of(now.old(), now.fresh())) {
-            String label = "{upstream=\"" + side.name().replace("\\", "\\\\").replace("\"", "\\\"") + "\"}";
-            metric(text, "holdfast_move_requests", label, side.requests());
-            metric(text, "holdfast_move_failed", label, side.failed());
-            metric(text, "holdfast_move_p95_millis", label, side.percentile(0.95));
-        }
-        for (Map.Entry<String, Long> gate : now.verdicts().stream().collect(java.util.stream.Collectors.toMap(
-                Verdict::gate, verdict -> (long) verdict.level().ordinal(), Math::max, java.util.TreeMap::new))
-                .entrySet()) {
-            metric(text, "holdfast_move_gate", "{gate=\"" + gate.getKey() + "\"}", gate.getValue());
-        }
-        return text.toString();
-    }
-
-    private static void metric(StringBuilder text, String name, String labels, double value) {
-        text.append(name).append(labels).append(' ').append(value).append('\n');
     }
 
     @Override

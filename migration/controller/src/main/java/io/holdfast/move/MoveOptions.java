@@ -2,11 +2,11 @@ package io.holdfast.move;
 
 import io.holdfast.config.ConfigException;
 import io.holdfast.config.YamlText;
+import io.holdfast.move.json.JsonCodec;
 import io.holdfast.move.settings.MoveFile;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.Step;
 import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.json.Json;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -114,7 +114,7 @@ final class MoveOptions {
     void print(List<String> lines, Object json) {
         PrintWriter out = spec().commandLine().getOut();
         if (isJson) {
-            out.println(Json.write(json));
+            out.println(JsonCodec.write(json));
         } else {
             lines.stream().flatMap(String::lines).forEach(line -> out.println(clean(line)));
         }

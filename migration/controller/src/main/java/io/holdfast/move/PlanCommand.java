@@ -1,11 +1,10 @@
 package io.holdfast.move;
 
+import io.holdfast.move.dtm.DtmDetails;
 import io.holdfast.move.settings.Step;
-import io.holdfast.router.engine.DtmTransactions;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.engine.Finding;
 import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +24,8 @@ final class PlanCommand implements Callable<Integer> {
     private static final Set<String> MOVES = Set.of("saga", "tcc");
     private static final double MINUTES_A_DAY = 24 * 60;
 
+    record Plan(List<String> missing, List<String> lines) {}
+
     @Mixin
     private final MoveOptions options = new MoveOptions();
 
@@ -40,7 +41,7 @@ final class PlanCommand implements Callable<Integer> {
             if (missing.isEmpty()) {
                 lines.add("Nothing is missing. Then: holdfast move advance");
             }
-            options.print(lines, Map.of("missing", missing, "lines", lines));
+            options.print(lines, new Plan(missing, lines));
             return missing.isEmpty() ? ExitCode.OK : MoveCommand.FOUND;
         }
     }
@@ -96,9 +97,9 @@ final class PlanCommand implements Callable<Integer> {
         Map<String, Integer> flows = new TreeMap<>();
         try {
             for (Finding finding : context.old().newest("", SAMPLE).findings()) {
-                Map<String, Object> found = context.oldTransactions().query(finding.gid());
-                String type = Json.text(Json.object(found.get("transaction")), "trans_type");
-                flows.merge(type + " " + String.join(" ", DtmTransactions.steps(found)), 1, Integer::sum);
+                DtmDetails found = context.oldTransactions().query(finding.gid());
+                String type = found.transaction().transType();
+                flows.merge(type + " " + String.join(" ", found.paths()), 1, Integer::sum);
             }
         } catch (EngineException e) {
             miss("the old engine: " + e.getMessage());

@@ -22,6 +22,8 @@ import picocli.CommandLine.Option;
 @Command(name = "route", description = "Runs the router for callers in other languages. Clients of dtm use its address instead of dtm's.", mixinStandardHelpOptions = true)
 public final class RouteCommand implements Callable<Integer> {
 
+    record Listening(String url) {}
+
     @Mixin
     private final MoveOptions options = new MoveOptions();
 
@@ -53,7 +55,7 @@ public final class RouteCommand implements Callable<Integer> {
                 CountDownLatch stopped = new CountDownLatch(1);
                 Runtime.getRuntime().addShutdownHook(new Thread(stopped::countDown));
                 options.print(List.of("routing " + settings.service() + " at " + server.url()),
-                        Map.of("url", server.url()));
+                        new Listening(server.url()));
                 stopped.await();
                 return ExitCode.OK;
             }

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -21,6 +20,10 @@ import picocli.CommandLine.Parameters;
 /** Shows or enters a document of rules. */
 @Command(name = "rules", description = "Shows the rules, or enters those of a file.", mixinStandardHelpOptions = true)
 final class RulesCommand implements Callable<Integer> {
+
+    record Current(long revision, String document) {}
+
+    record Applied(long revision) {}
 
     @Mixin
     private final MoveOptions options = new MoveOptions();
@@ -37,7 +40,7 @@ final class RulesCommand implements Callable<Integer> {
             RulesRow row = context.rules().latest();
             if (file == null) {
                 options.print(List.of(row.document().isEmpty() ? "{}" : row.document()),
-                        Map.of("revision", row.revision(), "document", row.document()));
+                        new Current(row.revision(), row.document()));
                 return ExitCode.OK;
             }
             String document = read(file);
@@ -46,7 +49,7 @@ final class RulesCommand implements Callable<Integer> {
             String fresh = context.settings().fresh().name();
             options.print(List.of("revision " + revision + " is in force"
                     + (Step.sendsTo(rules, fresh) ? "" : ", and sends no request to " + fresh)),
-                    Map.of("revision", revision));
+                    new Applied(revision));
             return ExitCode.OK;
         }
     }

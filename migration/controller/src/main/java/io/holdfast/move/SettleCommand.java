@@ -5,7 +5,6 @@ import io.holdfast.router.engine.Engine;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.journal.JournalId;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -16,6 +15,8 @@ import picocli.CommandLine.Parameters;
 /** Closes a request that needs a person. */
 @Command(name = "settle", description = "Closes a request that the journal and the engine see differently, after you have looked.", mixinStandardHelpOptions = true)
 final class SettleCommand implements Callable<Integer> {
+
+    record Settled(String gid, boolean settled) {}
 
     @Mixin
     private final MoveOptions options = new MoveOptions();
@@ -39,7 +40,7 @@ final class SettleCommand implements Callable<Integer> {
                 throw new MoveException("nothing is wrong with " + gid + ": its row is " + row.state());
             }
             context.records().settle(id, MoveOptions.user() + ": " + reason, isCommitted(context, row));
-            options.print(List.of(gid + " is settled. No business was changed."), Map.of("gid", gid, "settled", true));
+            options.print(List.of(gid + " is settled. No business was changed."), new Settled(gid, true));
             return ExitCode.OK;
         }
     }

@@ -6,8 +6,8 @@ import io.holdfast.move.data.Evidence.Mismatches;
 import io.holdfast.move.data.GuardMark;
 import io.holdfast.move.data.Instance;
 import io.holdfast.move.data.Side;
+import io.holdfast.move.gate.GateInputs;
 import io.holdfast.move.gate.GateRules;
-import io.holdfast.move.gate.Picture;
 import io.holdfast.move.gate.Verdict;
 import io.holdfast.move.gate.Verdict.Level;
 import io.holdfast.move.settings.Settings;
@@ -63,7 +63,7 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
         List<Instance> instances = evidence.instances(Math.max(row.changedAt(), window));
         String counted = step == null || step.weight() == 0 ? settings.old().name() : settings.fresh().name();
         Mismatches mismatches = evidence.mismatches(settings.fresh().name());
-        Picture picture = new Picture(step, old(evidence, sides, settings, present.allSince(), now),
+        GateInputs inputs = new GateInputs(step, old(evidence, sides, settings, present.allSince(), now),
                 fresh(evidence, ofStep, settings, since, now),
                 step == null ? 0 : sinceStep(evidence, side(ofStep, counted), settings.gates().least(), since),
                 mismatches.ofUpstream(), mismatches.all(), evidence.adopted(window),
@@ -71,7 +71,7 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
                         ? evidence.copies(since, settings.gates().contested())
                         : new Copies(0, 0),
                 instances, row.revision());
-        List<Verdict> verdicts = new ArrayList<>(GateRules.judge(settings.gates(), picture));
+        List<Verdict> verdicts = new ArrayList<>(GateRules.judge(settings.gates(), inputs));
         if (!present.problem().isEmpty()) {
             verdicts.add(new Verdict("rules", Level.WAIT, "no process follows revision " + row.revision()
                     + " of the rules, and the ones before stay: " + present.problem()));
@@ -83,7 +83,7 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
         }
         return new Situation(settings, row, present.rules(), step, present.sendsToNew(), now - since,
                 row.changedAt() == 0 ? -1 : evidence.switchMillis(row.revision(), row.changedAt()),
-                side(sides, settings.old().name()), side(sides, settings.fresh().name()), picture.mismatches(),
+                side(sides, settings.old().name()), side(sides, settings.fresh().name()), inputs.mismatches(),
                 instances, List.copyOf(verdicts),
                 step == null ? 0 : silence(evidence, sides, counted, settings.gates(), since, now),
                 evidence.guard());

@@ -21,6 +21,10 @@ final class StatusCommand implements Callable<Integer> {
     private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int PROBLEMS = 50;
 
+    record Unavailable(String problem) {}
+
+    record Route(String key, String upstream, String why) {}
+
     @Mixin
     private final MoveOptions options = new MoveOptions();
 
@@ -55,7 +59,7 @@ final class StatusCommand implements Callable<Integer> {
                     show(context);
                 } catch (JournalException e) {
                     // It may come back, and then this goes on.
-                    options.print(List.of("! " + e.getMessage()), Map.of("problem", String.valueOf(e.getMessage())));
+                    options.print(List.of("! " + e.getMessage()), new Unavailable(String.valueOf(e.getMessage())));
                 }
                 if (!options.isJson()) {
                     options.print(List.of(" "), Map.of());
@@ -69,14 +73,14 @@ final class StatusCommand implements Callable<Integer> {
     private void show(Context context) {
         Situation now = Situation.of(context);
         List<OpenRow> problems = context.evidence().problems(PROBLEMS);
-        options.print(StatusText.lines(now, problems), StatusText.json(now, problems));
+        options.print(StatusText.lines(now, problems), StatusDocument.of(now, problems));
     }
 
     private int where(Context context, String user) {
         Choice choice = context.history().read().rules().choose(context.settings().service(), user, merchant, domain);
         String upstream = choice.upstream() == null ? context.settings().old().name() : choice.upstream();
         options.print(List.of(user + " goes to " + upstream + ": " + choice.why()),
-                Map.of("key", user, "upstream", upstream, "why", choice.why()));
+                new Route(user, upstream, choice.why()));
         return ExitCode.OK;
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** A situation for people and for programs. */
+/** Formats the status of a migration for the terminal and the status page. */
 final class StatusText {
 
     private static final String ROW = "  %-14s %12s %9s %9s %9s %17s %11s";
@@ -57,7 +57,7 @@ final class StatusText {
     }
 
     /** A statement may name no one. */
-    private static String by(Situation now) {
+    static String by(Situation now) {
         return now.row().changedBy().equals("null") ? "a statement" : now.row().changedBy();
     }
 
@@ -71,42 +71,5 @@ final class StatusText {
         List<String> obstacles = now.obstacles(next);
         return "next: holdfast move advance (" + next + ")"
                 + (obstacles.isEmpty() ? "" : ", once this is over: " + obstacles.getFirst());
-    }
-
-    static Map<String, Object> json(Situation now, List<OpenRow> problems) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("service", now.settings().service());
-        json.put("step", now.step() == null ? "back" : now.step().toString());
-        json.put("revision", now.row().revision());
-        json.put("changedBy", by(now));
-        json.put("reason", now.row().reason());
-        json.put("sinceMillis", now.sinceMillis());
-        json.put("switchMillis", now.switchMillis());
-        json.put("old", side(now.old()));
-        json.put("new", side(now.fresh()));
-        json.put("mismatches", now.mismatches());
-        json.put("guard", now.guard().isAlive());
-        json.put("goodMillis", now.goodMillis());
-        json.put("gates", now.verdicts().stream().map(verdict -> Map.of("gate", verdict.gate(), "level",
-                verdict.level().name().toLowerCase(Locale.ROOT), "text", verdict.text())).toList());
-        Step next = now.settings().after(now.step());
-        json.put("obstacles", next == null ? List.of() : now.obstacles(next));
-        json.put("instances", now.instances().stream()
-                .map(one -> Map.of("name", one.name(), "revision", one.rules(), "requests", one.requests())).toList());
-        json.put("problems", problems.stream().map(row -> Map.of("gid", row.gid(), "problem",
-                String.valueOf(row.problem()))).toList());
-        return json;
-    }
-
-    private static Map<String, Object> side(Side side) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("name", side.name());
-        json.put("requests", side.requests());
-        json.put("failed", side.failed());
-        json.put("undecided", side.undecided());
-        json.put("notTaken", side.left());
-        json.put("p50Millis", side.percentile(0.5));
-        json.put("p95Millis", side.percentile(0.95));
-        return json;
     }
 }

@@ -18,6 +18,10 @@ final class TakeoverCommand implements Callable<Integer> {
 
     private static final long WOKEN_MILLIS = 5_000;
 
+    record Listing(List<Entry> unfinished) {}
+
+    record Entry(String gid, boolean movable, String text) {}
+
     @Mixin
     private final MoveOptions options = new MoveOptions();
 
@@ -31,7 +35,7 @@ final class TakeoverCommand implements Callable<Integer> {
                 throw new MoveException("the old engine only answers reading requests (old.reading);"
                         + " takeover works with dtm: let " + context.settings().old().name() + " end its transactions");
             }
-            Takeover takeover = new Takeover(context.oldTransactions(), context.freshTransactions().http(),
+            Takeover takeover = new Takeover(context.oldTransactions(), context.freshTransactions(),
                     context.evidence(), context.records(), context.settings().old().name(),
                     context.settings().fresh().name());
             List<Open> open = takeover.list();
@@ -47,8 +51,8 @@ final class TakeoverCommand implements Callable<Integer> {
                         ? "dtm has nothing unfinished."
                         : open.size()
                                 + " are unfinished. Mend the participants, or move them: holdfast move takeover --do");
-                options.print(lines, Map.of("unfinished", open.stream().map(one -> Map.of("gid", one.gid(), "movable",
-                        one.isMovable(), "text", one.text())).toList()));
+                options.print(lines, new Listing(
+                        open.stream().map(one -> new Entry(one.gid(), one.isMovable(), one.text())).toList()));
                 return open.isEmpty() ? ExitCode.OK : MoveCommand.FOUND;
             }
             Map<String, String> ended = takeover.take(open);

@@ -1,7 +1,7 @@
 package io.holdfast.move;
 
 import com.sun.net.httpserver.HttpServer;
-import io.holdfast.router.json.Json;
+import io.holdfast.move.json.JsonCodec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,7 +29,7 @@ public final class EngineMock implements AutoCloseable {
                 String path = exchange.getRequestURI().toString().replaceFirst(".*/api/dtmsvr/", "");
                 requests.add(exchange.getRequestMethod() + " " + path + " " + exchange.getRequestHeaders().getFirst(
                         "Authorization"));
-                byte[] body = Json.write(answers.getOrDefault(path, Map.of("dtm_result", "SUCCESS")))
+                byte[] body = JsonCodec.write(answers.getOrDefault(path, Map.of("dtm_result", "SUCCESS")))
                         .getBytes(StandardCharsets.UTF_8);
                 exchange.sendResponseHeaders(status, body.length);
                 exchange.getResponseBody().write(body);

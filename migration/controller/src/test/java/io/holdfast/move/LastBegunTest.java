@@ -3,7 +3,7 @@ package io.holdfast.move;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.router.engine.DtmTransactions;
+import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.router.engine.Http;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +32,7 @@ class LastBegunTest {
     }
 
     private Set<String> lately() throws Exception {
-        return new LastBegun(new DtmTransactions(new Http(engine.url(), ""), List.of())).flowsWithin(DAY);
+        return new LastBegun(new DtmClient(new Http(engine.url(), ""), List.of())).flowsWithin(DAY);
     }
 
     private static Map<String, Object> transaction(String gid, int hoursAgo) {

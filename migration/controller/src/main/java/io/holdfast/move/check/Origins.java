@@ -1,12 +1,11 @@
 package io.holdfast.move.check;
 
+import io.holdfast.move.dtm.DtmClient;
+import io.holdfast.move.dtm.DtmDetails;
+import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.move.settings.Settings;
-import io.holdfast.router.engine.DtmTransactions;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.journal.JournalId;
-import io.holdfast.router.json.Json;
-import java.time.DateTimeException;
-import java.time.OffsetDateTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,7 @@ public final class Origins implements Checker.Missing {
         void seen(String flow, long agoMillis);
     }
 
-    private final DtmTransactions engine;
+    private final DtmClient engine;
     private final String service;
     private final String upstream;
     private final List<String> flows;
@@ -39,7 +38,7 @@ public final class Origins implements Checker.Missing {
      * @param flows     paths of the first steps that belong to the service
      * @param strangers hears of transactions that came without the library
      */
-    public Origins(DtmTransactions engine, Settings settings, String upstream, List<String> flows,
+    public Origins(DtmClient engine, Settings settings, String upstream, List<String> flows,
             Strangers strangers) {
         this.engine = engine;
         this.service = settings.service();
@@ -55,17 +54,16 @@ public final class Origins implements Checker.Missing {
         if (!isOwn && flows.isEmpty() && !isSample()) {
             return false;
         }
-        Map<String, Object> found = engine.query(gid);
-        Map<String, Object> transaction = Json.object(found.get("transaction"));
-        if (transaction.isEmpty()) {
+        DtmDetails found = engine.query(gid);
+        if (!found.isKnown()) {
             return false;
         }
         // Its row cannot have been deleted by its age: the transaction may have begun later than the row.
-        long agoMillis = agoMillis(transaction, engine.http().get("/api/dtmsvr/version").atMillis());
+        long agoMillis = agoMillis(found.transaction(), engine.nowMillis());
         if (agoMillis >= keepMillis / 2) {
             return false;
         }
-        String flow = DtmTransactions.steps(found).stream().findFirst().orElse("");
+        String flow = found.flow();
         if (!isOwn && !flow.isEmpty()) {
             see(flow, agoMillis);
         }
@@ -106,12 +104,7 @@ public final class Origins implements Checker.Missing {
     }
 
     /** 0 if the engine does not tell its age. */
-    private static long agoMillis(Map<String, Object> transaction, long nowMillis) {
-        try {
-            return Math.max(0, nowMillis - OffsetDateTime.parse(Json.text(transaction, "create_time")).toInstant()
-                    .toEpochMilli());
-        } catch (DateTimeException e) {
-            return 0;
-        }
+    private static long agoMillis(DtmTransaction transaction, long nowMillis) {
+        return Math.max(0, nowMillis - DtmTransaction.epochMillis(transaction.createTime()).orElse(nowMillis));
     }
 }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Judges a picture. It knows nothing else. */
+/** Evaluates the gates as a pure function of their inputs. */
 public final class GateRules {
 
     /** So many failures more than expected are no accident: five standard deviations, and three for small numbers. */
@@ -21,7 +21,7 @@ public final class GateRules {
     }
 
     /** What each gate says. Without a step only those about processes and requests that wait for a person. */
-    public static List<Verdict> judge(Gates gates, Picture now) {
+    public static List<Verdict> judge(Gates gates, GateInputs now) {
         List<Verdict> verdicts = new ArrayList<>();
         Step step = now.step();
         verdicts.add(mismatches(gates, now));
@@ -45,7 +45,7 @@ public final class GateRules {
     }
 
     /** What the old side has done wrong is no reason to send it more. */
-    private static Verdict mismatches(Gates gates, Picture now) {
+    private static Verdict mismatches(Gates gates, GateInputs now) {
         return now.freshMismatches() > gates.mismatches()
                 ? new Verdict("mismatches", Level.BAD_AT_ONCE, now.freshMismatches()
                         + " requests of the new side wait for a person")
@@ -82,7 +82,7 @@ public final class GateRules {
                 fresh.left() + " of " + all + " requests were not taken by the new engine");
     }
 
-    private static Verdict copies(Gates gates, Picture now) {
+    private static Verdict copies(Gates gates, GateInputs now) {
         return now.copies().compared() < gates.least()
                 ? new Verdict("differs", Level.WAIT, now.copies().compared() + " of " + gates.least()
                         + " copies are compared")

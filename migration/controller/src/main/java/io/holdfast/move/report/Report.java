@@ -1,7 +1,9 @@
 package io.holdfast.move.report;
 
 import io.holdfast.move.data.Evidence;
-import io.holdfast.router.json.Json;
+import io.holdfast.move.json.JsonCodec;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +16,10 @@ public final class Report {
 
     /** One figure. The SQL can be run as it stands. */
     private record Figure(String name, String sql) {}
+
+    record Result(String name, List<Map<String, Object>> rows, String sql) {}
+
+    record Document(String service, long databaseTimeMillis, List<Result> figures) {}
 
     private static final List<Figure> FIGURES = List.of(
             new Figure("requests in the journal", "select upstream, coalesce(told, '-') as told, count(*) as requests"
@@ -48,25 +54,19 @@ public final class Report {
     /** The report as JSON. It reads every row. */
     public static String write(Evidence journal, String service) {
         Evidence evidence = journal.patient();
-        List<Object> figures = new ArrayList<>();
+        List<Result> results = new ArrayList<>();
         for (Figure figure : FIGURES) {
             String sql = figure.sql().replace(SERVICE, service.replace("'", "''"));
-            Map<String, Object> json = new LinkedHashMap<>();
-            json.put("name", figure.name());
-            json.put("rows", evidence.rows(sql, row -> {
-                Map<String, Object> values = new LinkedHashMap<>();
-                for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
-                    values.put(row.getMetaData().getColumnLabel(i), row.getObject(i));
-                }
-                return values;
-            }));
-            json.put("sql", sql);
-            figures.add(json);
+            results.add(new Result(figure.name(), evidence.rows(sql, Report::columns), sql));
         }
-        Map<String, Object> report = new LinkedHashMap<>();
-        report.put("service", service);
-        report.put("databaseTimeMillis", evidence.now());
-        report.put("figures", figures);
-        return Json.write(report);
+        return JsonCodec.write(new Document(service, evidence.now(), results));
+    }
+
+    private static Map<String, Object> columns(ResultSet row) throws SQLException {
+        Map<String, Object> columns = new LinkedHashMap<>();
+        for (int i = 1; i <= row.getMetaData().getColumnCount(); i++) {
+            columns.put(row.getMetaData().getColumnLabel(i), row.getObject(i));
+        }
+        return columns;
     }
 }

@@ -1,11 +1,14 @@
 package io.holdfast.move.route;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import io.holdfast.move.json.JsonCodec;
 import io.holdfast.move.route.RouteServer.Reply;
 import io.holdfast.router.Request;
 import io.holdfast.router.Router;
 import io.holdfast.router.Router.Fixed;
 import io.holdfast.router.Told;
-import io.holdfast.router.json.Json;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -38,6 +41,14 @@ final class DtmForwarder {
     private static final int MOST_REMEMBERED = 100_000;
     private static final Set<String> EVERYWHERE = Set.of("newGid", "version", "ping");
 
+    /** The fields that determine the route. The body itself is forwarded unchanged, and the engine validates it. */
+    @JsonNaming(SnakeCaseStrategy.class)
+    record Envelope(String gid, String transType, String protocol, @Nullable JsonNode waitResult) {
+        boolean waitsForResult() {
+            return waitResult != null && waitResult.booleanValue();
+        }
+    }
+
     private final Router<Void> router;
     private final Map<String, String> engines;
     private final String token;
@@ -58,8 +69,8 @@ final class DtmForwarder {
 
     Reply forward(String method, URI uri, String body) throws IOException {
         String verb = uri.getPath().substring(uri.getPath().lastIndexOf('/') + 1);
-        Map<String, Object> given = body.isBlank() ? Map.of() : Json.readObject(body);
-        String gid = Json.text(given, "gid").isEmpty() ? query(uri, "gid") : Json.text(given, "gid");
+        Envelope given = JsonCodec.read(body.isBlank() ? "{}" : body, Envelope.class);
+        String gid = given.gid().isEmpty() ? query(uri, "gid") : given.gid();
         if (gid.isEmpty()) {
             return withoutTransaction(method, verb, uri, body);
         }
@@ -93,9 +104,9 @@ final class DtmForwarder {
     }
 
     /** Whether a request begins a transaction that either engine can run. Others stay with the old one. */
-    private static boolean begins(String verb, Map<String, Object> given) {
-        String type = Json.text(given, "trans_type");
-        String protocol = Json.text(given, "protocol");
+    private static boolean begins(String verb, Envelope given) {
+        String type = given.transType();
+        String protocol = given.protocol();
         return (protocol.isEmpty() || protocol.equals("http"))
                 && (verb.equals("prepare") && type.equals("tcc") || verb.equals("submit") && type.equals("saga"));
     }
@@ -132,12 +143,12 @@ final class DtmForwarder {
     }
 
     /** What a decided TCC and a Saga that was waited for tell their caller. The check learns the rest from the engine. */
-    private void note(String verb, Map<String, Object> given, Fixed fixed, Reply reply) {
-        boolean isTcc = Json.text(given, "trans_type").equals("tcc");
+    private void note(String verb, Envelope given, Fixed fixed, Reply reply) {
+        boolean isTcc = given.transType().equals("tcc");
         if (reply.status() != 200) {
             return;
         }
-        if (verb.equals("submit") && (isTcc || Boolean.TRUE.equals(given.get("wait_result")))) {
+        if (verb.equals("submit") && (isTcc || given.waitsForResult())) {
             var unused = router.told(fixed, Told.yes(), "", 0);
         } else if (verb.equals("abort")) {
             var unused = router.told(fixed, Told.no("aborted"), "", 0);

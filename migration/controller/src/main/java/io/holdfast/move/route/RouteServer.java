@@ -1,5 +1,9 @@
 package io.holdfast.move.route;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.move.json.JsonCodec;
 import io.holdfast.move.web.ListenOptions;
 import io.holdfast.move.web.WebServer;
 import io.holdfast.router.Request;
@@ -7,13 +11,12 @@ import io.holdfast.router.Router;
 import io.holdfast.router.Router.Fixed;
 import io.holdfast.router.Told;
 import io.holdfast.router.journal.JournalException;
-import io.holdfast.router.json.Json;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,14 +36,36 @@ public final class RouteServer implements AutoCloseable {
     /** An answer to an HTTP request. */
     record Reply(int status, String body) {
 
-        static Reply of(int status, Map<String, ?> body) {
-            return new Reply(status, Json.write(body));
+        static Reply of(int status, Record body) {
+            return new Reply(status, JsonCodec.write(body));
         }
 
         static Reply error(int status, String message) {
-            return of(status, Map.of("message", message));
+            return of(status, new ErrorBody(message));
         }
     }
+
+    record RouteRequest(String service, String id, String key, String merchant, String domain) {}
+
+    record RouteResponse(String upstream, String gid, @JsonUnwrapped @Nullable Outcome outcome) {}
+
+    record OutcomeReport(String told, String reason, String facts, @Nullable JsonNode tookMillis) {
+        /** A latency that is not a number must not prevent the outcome from being recorded. */
+        long millis() {
+            return tookMillis == null ? 0 : tookMillis.longValue();
+        }
+    }
+
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    record Outcome(String told, String reason) {
+        static Outcome of(Told told) {
+            return new Outcome(told.answer().name().toLowerCase(Locale.ROOT), told.reason());
+        }
+    }
+
+    record Health(String status) {}
+
+    record ErrorBody(String message) {}
 
     private final String service;
     private final Router<Void> router;
@@ -76,15 +101,16 @@ public final class RouteServer implements AutoCloseable {
                 return dtm.forward(request.method(), request.uri(), request.body());
             }
             if (path.equals("/health")) {
-                return Reply.of(200, Map.of("status", "live"));
+                return Reply.of(200, new Health("live"));
             }
             boolean isTold = path.startsWith(REQUESTS + "/") && path.endsWith(TOLD);
             if (!request.method().equals("POST") || !isTold && !path.equals(REQUESTS)) {
                 return Reply.error(404,
                         "allowed: POST " + REQUESTS + ", POST " + REQUESTS + "/GID/told, /api/dtmsvr/...");
             }
-            Map<String, Object> given = Json.readObject(request.body());
-            return isTold ? told(path, given) : fix(given);
+            return isTold
+                    ? told(path, JsonCodec.read(request.body(), OutcomeReport.class))
+                    : fix(JsonCodec.read(request.body(), RouteRequest.class));
         } catch (IOException e) {
             return Reply.error(400, "the request is no JSON: " + e.getMessage());
         } catch (IllegalArgumentException e) {
@@ -97,31 +123,18 @@ public final class RouteServer implements AutoCloseable {
         }
     }
 
-    private Reply fix(Map<String, Object> given) {
-        String asked = Json.text(given, "service");
+    private Reply fix(RouteRequest given) {
+        String asked = given.service();
         if (!asked.isEmpty() && !asked.equals(service)) {
             return Reply.error(400, "service is \"" + asked + "\"; allowed: " + service);
         }
-        Fixed fixed = router.fix(Request.id(Json.text(given, "id")).key(Json.text(given, "key"))
-                .merchant(Json.text(given, "merchant")).domain(Json.text(given, "domain")));
-        Map<String, Object> answer = new LinkedHashMap<>();
-        answer.put("upstream", fixed.upstream());
-        answer.put("gid", fixed.gid());
+        Fixed fixed = router.fix(Request.id(given.id()).key(given.key())
+                .merchant(given.merchant()).domain(given.domain()));
         Told told = fixed.told();
-        if (told != null) {
-            putTold(answer, told);
-        }
-        return Reply.of(200, answer);
+        return Reply.of(200, new RouteResponse(fixed.upstream(), fixed.gid(), told == null ? null : Outcome.of(told)));
     }
 
-    private static void putTold(Map<String, Object> answer, Told told) {
-        answer.put("told", told.answer().name().toLowerCase(Locale.ROOT));
-        if (!told.reason().isEmpty()) {
-            answer.put("reason", told.reason());
-        }
-    }
-
-    private Reply told(String path, Map<String, Object> given) {
+    private Reply told(String path, OutcomeReport given) {
         // A plus is a plus in a path.
         String gid = URLDecoder.decode(path.substring(REQUESTS.length() + 1, Math.max(REQUESTS.length() + 1,
                 path.length() - TOLD.length())).replace("+", "%2B"), StandardCharsets.UTF_8);
@@ -129,27 +142,24 @@ public final class RouteServer implements AutoCloseable {
         if (fixed == null) {
             return Reply.error(404, "the journal has no request " + gid);
         }
-        Told told = switch (Json.text(given, "told")) {
+        Told told = switch (given.told()) {
             case "yes" -> Told.yes();
-            case "no" -> Told.no(text(given, "reason", MAX_REASON));
+            case "no" -> Told.no(text(given.reason(), "reason", MAX_REASON));
             case "later" -> Told.later();
             case "unknown" -> Told.unknown();
-            default -> throw new IllegalArgumentException("told is \"" + Json.text(given, "told")
+            default -> throw new IllegalArgumentException("told is \"" + given.told()
                     + "\"; allowed: yes, no, later, unknown");
         };
-        String facts = text(given, "facts", MAX_FACTS);
-        long millis = given.get("tookMillis") instanceof Number number ? number.longValue() : 0;
+        String facts = text(given.facts(), "facts", MAX_FACTS);
+        long millis = given.millis();
         if (millis < 0) {
             throw new IllegalArgumentException("tookMillis is " + millis + "; allowed: from 0 on");
         }
-        Map<String, Object> answer = new LinkedHashMap<>();
-        putTold(answer, router.told(fixed, told, facts, millis));
-        return Reply.of(200, answer);
+        return Reply.of(200, Outcome.of(router.told(fixed, told, facts, millis)));
     }
 
     /** The journal has no room for more. */
-    private static String text(Map<String, Object> given, String name, int most) {
-        String text = Json.text(given, name);
+    private static String text(String text, String name, int most) {
         if (text.length() > most) {
             throw new IllegalArgumentException(name + " has " + text.length() + " characters; allowed: " + most);
         }

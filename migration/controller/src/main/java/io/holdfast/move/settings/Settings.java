@@ -1,13 +1,10 @@
 package io.holdfast.move.settings;
 
 import io.holdfast.api.Mode;
+import io.holdfast.move.json.JsonCodec;
 import io.holdfast.router.engine.Engine;
-import io.holdfast.router.json.Json;
-import java.math.BigDecimal;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -103,44 +100,6 @@ public record Settings(String service, String journal, Old old, Fresh fresh, Lis
 
     /** The text that {@link MoveFile#parse} reads. It is kept with the rules, so that every guard uses the same. */
     public String toJson() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("service", service);
-        json.put("journal", shownJournal());
-        Map<String, Object> oldSide = new LinkedHashMap<>();
-        oldSide.put("name", old.name());
-        oldSide.put("type", old.mode().name().toLowerCase(Locale.ROOT));
-        oldSide.put("engine", old.engine());
-        oldSide.put("reading", old.isReading());
-        oldSide.put("flows", old.flows());
-        json.put("old", oldSide);
-        Map<String, Object> newSide = new LinkedHashMap<>(Map.of("name", fresh.name(), "engine", fresh.engine()));
-        if (!fresh.flows().isEmpty()) {
-            newSide.put("flows", fresh.flows());
-        }
-        json.put("new", newSide);
-        json.put("steps", steps);
-        Map<String, Object> times = new LinkedHashMap<>();
-        hold.forEach((step, time) -> times.put(step, time.toMillis() + "ms"));
-        json.put("hold", times);
-        json.put("forward", isAuto ? "auto" : "by hand");
-        json.put("keep", keep.toMillis() + "ms");
-        Map<String, Object> bounds = new LinkedHashMap<>();
-        bounds.put("window", gates.window().toMillis() + "ms");
-        bounds.put("least", gates.least());
-        bounds.put("mismatches", gates.mismatches());
-        bounds.put("failed", percent(gates.failed()));
-        bounds.put("slow", percent(gates.slow()));
-        bounds.put("changedOver", percent(gates.changedOver()));
-        bounds.put("differs", percent(gates.differs()));
-        bounds.put("contested", gates.contested());
-        bounds.put("sql", gates.sql());
-        bounds.put("ask", gates.ask());
-        json.put("gates", bounds);
-        return Json.write(json);
-    }
-
-    /** Exactly as it was read, without the error of a multiplication. */
-    private static String percent(double share) {
-        return BigDecimal.valueOf(share).movePointRight(2).toPlainString() + "%";
+        return JsonCodec.write(StoredSettings.of(this));
     }
 }

@@ -2,11 +2,13 @@ package io.holdfast.move.takeover;
 
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.Records;
-import io.holdfast.router.engine.DtmTransactions;
+import io.holdfast.move.dtm.DtmClient;
+import io.holdfast.move.dtm.DtmDetails;
+import io.holdfast.move.dtm.DtmRequest;
+import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.engine.Http;
 import io.holdfast.router.journal.JournalId;
-import io.holdfast.router.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +28,6 @@ import org.slf4j.LoggerFactory;
 public final class Takeover {
 
     private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
-    private static final String ROOT = "/api/dtmsvr/";
     private static final int AT_ONCE = 16;
     private static final long LOOK_MILLIS = 200;
     /** A stop that came into a pass is undone or followed by calls within this time. */
@@ -34,8 +35,8 @@ public final class Takeover {
     /** Participants that answer "ongoing" leave no visible pause. After this time it is stopped without one. */
     private static final long WAIT_MILLIS = 90_000;
 
-    private final DtmTransactions dtm;
-    private final Http holdfast;
+    private final DtmClient dtm;
+    private final DtmClient holdfast;
     private final Evidence evidence;
     private final Records records;
     private final String old;
@@ -47,7 +48,7 @@ public final class Takeover {
      * @param old      name of the upstream in the journal
      * @param fresh    name of the new one
      */
-    public Takeover(DtmTransactions dtm, Http holdfast, Evidence evidence, Records records, String old, String fresh) {
+    public Takeover(DtmClient dtm, DtmClient holdfast, Evidence evidence, Records records, String old, String fresh) {
         this.dtm = dtm;
         this.holdfast = holdfast;
         this.evidence = evidence;
@@ -66,18 +67,18 @@ public final class Takeover {
     /** What dtm has not ended, after it was told to try again at once. */
     public List<Open> list() throws EngineException {
         List<Open> open = new ArrayList<>();
-        long now = dtm.http().get(ROOT + "version").atMillis();
-        for (Map<String, Object> transaction : dtm.unfinished()) {
-            open.add(open(Json.text(transaction, "gid"), now));
+        long now = dtm.nowMillis();
+        for (DtmTransaction transaction : dtm.unfinished()) {
+            open.add(open(transaction.gid(), now));
         }
         return open;
     }
 
     private Open open(String gid, long nowMillis) throws EngineException {
-        Map<String, Object> found = dtm.query(gid);
+        DtmDetails found = dtm.query(gid);
         Unfinished transaction = new Unfinished(found);
         String obstacle = transaction.obstacle(nowMillis);
-        if (obstacle == null && evidence.find(JournalId.ofGid(gid)) == null && !dtm.belong(gid)) {
+        if (obstacle == null && evidence.find(JournalId.ofGid(gid)) == null && !dtm.belongsToService(gid)) {
             obstacle = "of another service: its first step is not in old.flows";
         }
         return new Open(gid, obstacle == null, obstacle == null ? transaction.trouble() : obstacle);
@@ -86,7 +87,7 @@ public final class Takeover {
     /** Tells dtm to make the next pass of each now: its pauses double without limit. */
     public void wake(List<Open> open) throws EngineException {
         for (Open one : open) {
-            dtm.http().post(ROOT + "resetNextCronTime", Map.of("gid", one.gid()));
+            dtm.send(new DtmRequest.RetryNow(one.gid()));
         }
     }
 
@@ -150,14 +151,14 @@ public final class Takeover {
             records.update("update holdfast_journal set taken = null where id = ?", id);
             return "ended by dtm";
         }
-        for (Unfinished.Order order : stopped.orders(decision, holdfast.url())) {
-            Http.Answer answer = holdfast.post(ROOT + order.verb(), order.body());
+        for (DtmRequest request : stopped.requests(decision, holdfast.url())) {
+            Http.Answer answer = holdfast.send(request);
             // 409 is said of what an earlier run has begun or ended there.
             if (!answer.isSuccess() && answer.status() != 409) {
-                throw new IllegalStateException("Holdfast refuses " + order.verb() + ": " + answer.text());
+                throw new IllegalStateException("Holdfast refuses " + request.endpoint() + ": " + answer.text());
             }
         }
-        if (!new Unfinished(holdfast.get(ROOT + "query?gid=" + Http.encoded(gid)).json()).isKnown()) {
+        if (!holdfast.query(gid).isKnown()) {
             throw new IllegalStateException("Holdfast has not begun it");
         }
         // Another run of this command may have noted it.
@@ -192,7 +193,7 @@ public final class Takeover {
     private Unfinished stop(String gid, String decision) throws EngineException, InterruptedException {
         while (true) {
             boolean isResting = awaitRest(gid);
-            dtm.http().post(ROOT + "forceStop", Map.of("gid", gid));
+            dtm.send(new DtmRequest.ForceStop(gid));
             Unfinished now = new Unfinished(dtm.query(gid));
             Thread.sleep(isResting ? AFTER_STOP_MILLIS : now.longestPassMillis());
             Unfinished later = new Unfinished(dtm.query(gid));
@@ -207,8 +208,8 @@ public final class Takeover {
     private boolean awaitRest(String gid) throws EngineException, InterruptedException {
         long end = System.nanoTime() + WAIT_MILLIS * 1_000_000;
         while (System.nanoTime() - end < 0) {
-            Http.Answer answer = dtm.http().get(ROOT + "query?gid=" + Http.encoded(gid));
-            Unfinished now = new Unfinished(answer.json());
+            DtmClient.Timed<DtmDetails> answer = dtm.timedQuery(gid);
+            Unfinished now = new Unfinished(answer.value());
             if (!now.isOpen() || now.isResting(answer.atMillis())) {
                 return true;
             }

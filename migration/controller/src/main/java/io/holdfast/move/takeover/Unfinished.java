@@ -1,17 +1,20 @@
 package io.holdfast.move.takeover;
 
-import io.holdfast.router.json.Json;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.move.dtm.DtmDetails;
+import io.holdfast.move.dtm.DtmOptions;
+import io.holdfast.move.dtm.DtmRequest;
+import io.holdfast.move.dtm.DtmTransaction;
+import io.holdfast.move.dtm.DtmTransaction.SagaStep;
+import io.holdfast.move.json.JsonCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.DateTimeException;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A transaction as dtm's {@code query} shows it: what is owed, and whether dtm works at it now. Immutable. */
@@ -41,34 +44,47 @@ final class Unfinished {
         }
     }
 
-    /** A request on dtm's interface of Holdfast. */
-    record Order(String verb, Map<String, Object> body) {}
+    /** The part of a Saga's custom data that dtm interprets. Callers may store any other text there. */
+    record SagaLayout(@Nullable JsonNode concurrent, @Nullable JsonNode orders) {
+        static final SagaLayout SEQUENTIAL = new SagaLayout(null, null);
 
-    private final Map<String, Object> transaction;
-    private final Map<String, Object> options;
+        boolean isConcurrent() {
+            return concurrent != null && concurrent.booleanValue();
+        }
+
+        /** Returns the indexes of the steps that must succeed before this one starts. */
+        IntStream predecessors(int step) {
+            if (!isConcurrent()) {
+                return IntStream.range(0, step);
+            }
+            return orders == null
+                    ? IntStream.empty()
+                    : orders.path(Integer.toString(step)).valueStream().mapToInt(JsonNode::intValue);
+        }
+    }
+
+    private final DtmTransaction transaction;
+    private final DtmOptions options;
+    private final SagaLayout layout;
     private final Map<String, Call> calls = new HashMap<>();
     private final List<String> branches;
 
-    /** @param found the answer of {@code query} */
-    Unfinished(Map<String, Object> found) {
-        transaction = Json.object(found.get("transaction"));
-        options = parse(Json.text(transaction, "options"));
-        TreeSet<String> ids = new TreeSet<>();
-        for (Map<String, Object> branch : Json.objects(found.get("branches"))) {
-            String id = Json.text(branch, "branch_id");
-            ids.add(id);
-            calls.put(id + " " + Json.text(branch, "op"), new Call(Json.text(branch, "status"),
-                    Json.text(branch, "url"),
-                    new String(Base64.getDecoder().decode(Json.text(branch, "bin_data")), StandardCharsets.UTF_8)));
+    Unfinished(DtmDetails found) {
+        transaction = found.transaction();
+        options = parse(transaction.options(), DtmOptions.class, DtmOptions.NONE);
+        layout = parse(transaction.customData(), SagaLayout.class, SagaLayout.SEQUENTIAL);
+        for (DtmDetails.Branch branch : found.branches()) {
+            calls.put(branch.branchId() + " " + branch.op(), new Call(branch.status(), branch.url(),
+                    new String(Base64.getDecoder().decode(branch.binData()), StandardCharsets.UTF_8)));
         }
-        branches = List.copyOf(ids);
+        branches = found.branches().stream().map(DtmDetails.Branch::branchId).distinct().sorted().toList();
     }
 
-    private static Map<String, Object> parse(String json) {
+    private static <T extends Record> T parse(String json, Class<T> type, T otherwise) {
         try {
-            return Json.readObject(json);
+            return JsonCodec.read(json, type);
         } catch (IOException e) {
-            return Map.of();
+            return otherwise;
         }
     }
 
@@ -77,15 +93,15 @@ final class Unfinished {
     }
 
     String gid() {
-        return Json.text(transaction, "gid");
+        return transaction.gid();
     }
 
     String status() {
-        return Json.text(transaction, "status");
+        return transaction.status();
     }
 
     boolean isTcc() {
-        return Json.text(transaction, "trans_type").equals("tcc");
+        return transaction.transType().equals("tcc");
     }
 
     /** Whether the engine has it. */
@@ -95,38 +111,33 @@ final class Unfinished {
 
     /** Whether dtm still works at it. */
     boolean isOpen() {
-        return List.of("prepared", "submitted", "aborting").contains(status());
+        return DtmTransaction.OPEN_STATUSES.contains(status());
     }
 
-    private long seconds(String option, long usual) {
-        Object value = options.get(option);
-        return value instanceof Number number && number.longValue() > 0 ? number.longValue() : usual;
+    private static long seconds(@Nullable JsonNode option, long otherwise) {
+        return option != null && option.longValue() > 0 ? option.longValue() : otherwise;
     }
 
-    private long time(String field) {
-        try {
-            return OffsetDateTime.parse(Json.text(transaction, field)).toInstant().toEpochMilli();
-        } catch (DateTimeException e) {
-            return 0;
-        }
+    private static long time(String timestamp) {
+        return DtmTransaction.epochMillis(timestamp).orElse(0);
     }
 
     /** How long one pass over it can take, in milliseconds. */
     long longestPassMillis() {
-        return Math.max(30, (branches.size() + 1) * seconds("request_timeout", CALL_SECONDS)) * 1_000;
+        return Math.max(30, (branches.size() + 1) * seconds(options.requestTimeout(), CALL_SECONDS)) * 1_000;
     }
 
     /** Why it cannot be moved; null if it can. */
     @Nullable
     String obstacle(long nowMillis) {
-        String type = Json.text(transaction, "trans_type");
+        String type = transaction.transType();
         if (!type.equals("saga") && !type.equals("tcc")) {
             return "of type " + type + ": dtm has to end it";
         }
         if (isTcc() && status().equals("prepared")) {
             return "undecided: dtm cancels it soon";
         }
-        if (nowMillis - time("create_time") < YOUNG_MILLIS) {
+        if (nowMillis - time(transaction.createTime()) < YOUNG_MILLIS) {
             return "younger than two minutes";
         }
         boolean isHttp = calls.values().stream()
@@ -143,7 +154,7 @@ final class Unfinished {
                         : "action";
         String url = branches.stream().map(branch -> call(branch, operation)).filter(call -> !call.isDone())
                 .map(Call::url).filter(address -> !address.isEmpty()).findFirst().orElse("nothing");
-        return operation + " at " + url + ", next pause " + Json.text(transaction, "next_cron_interval") + " s";
+        return operation + " at " + url + ", next pause " + transaction.nextCronInterval() + " s";
     }
 
     /**
@@ -153,18 +164,17 @@ final class Unfinished {
      * @param nowMillis by dtm's clock
      */
     boolean isResting(long nowMillis) {
-        long first = Math.max(FIRST_PAUSE_SECONDS, seconds("retry_interval", 0));
-        Object interval = transaction.get("next_cron_interval");
-        long pause = interval instanceof Number number ? number.longValue() : 0;
-        long next = time("next_cron_time");
-        long changed = time("update_time");
+        long first = Math.max(FIRST_PAUSE_SECONDS, seconds(options.retryInterval(), 0));
+        long pause = transaction.nextCronInterval();
+        long next = time(transaction.nextCronTime());
+        long changed = time(transaction.updateTime());
         return pause >= 2 * first && Math.abs(next - changed - pause * 1_000) <= SAME_MILLIS
                 && next - nowMillis > AWAY_MILLIS
-                && nowMillis - changed > (PASS_SECONDS + seconds("request_timeout", CALL_SECONDS)) * 1_000;
+                && nowMillis - changed > (PASS_SECONDS + seconds(options.requestTimeout(), CALL_SECONDS)) * 1_000;
     }
 
     private boolean isRollingBack() {
-        return !Json.text(transaction, "rollback_reason").isEmpty() || status().equals("aborting")
+        return !transaction.rollbackReason().isEmpty() || status().equals("aborting")
                 || branches.stream().anyMatch(branch -> call(branch, "action").status().equals("failed"));
     }
 
@@ -188,22 +198,10 @@ final class Unfinished {
      * succeeded, and that one too.
      */
     private List<String> owedCompensations() {
-        Map<String, Object> custom = parse(Json.text(transaction, "custom_data"));
-        boolean isConcurrent = Boolean.TRUE.equals(custom.get("concurrent"));
-        Map<String, Object> orders = Json.object(custom.get("orders"));
         List<String> owed = new ArrayList<>();
         for (int i = 0; i < branches.size(); i++) {
-            List<Integer> before = new ArrayList<>();
-            if (isConcurrent) {
-                if (orders.get(Integer.toString(i)) instanceof List<?> list) {
-                    list.forEach(one -> before.add(((Number) one).intValue()));
-                }
-            } else {
-                for (int earlier = 0; earlier < i; earlier++) {
-                    before.add(earlier);
-                }
-            }
-            boolean mayHaveRun = before.stream().allMatch(earlier -> call(branches.get(earlier), "action").isDone());
+            boolean mayHaveRun = layout.predecessors(i)
+                    .allMatch(earlier -> call(branches.get(earlier), "action").isDone());
             if (mayHaveRun && !call(branches.get(i), "compensate").isDone()) {
                 owed.add(branches.get(i));
             }
@@ -211,66 +209,47 @@ final class Unfinished {
         return owed;
     }
 
-    private Map<String, Object> body() {
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("gid", gid());
-        body.put("trans_type", isTcc() ? "tcc" : "saga");
-        for (String option : List.of("request_timeout", "retry_interval", "branch_headers")) {
-            Object value = options.get(option);
-            if (value != null) {
-                body.put(option, value);
-            }
-        }
-        return body;
+    /**
+     * Returns the requests that make Holdfast perform dtm's pending calls under the same IDs. Completed calls get an empty URL.
+     *
+     * @param decision the status recorded before the transaction was stopped
+     * @param holdfast Holdfast's address; a step that calls a missing path there forces a Saga to roll back
+     */
+    List<DtmRequest> requests(String decision, String holdfast) {
+        DtmRequest.Header header = new DtmRequest.Header(gid(), isTcc() ? "tcc" : "saga", options);
+        return isTcc() ? tccRequests(header, decision) : List.of(sagaRequest(header, holdfast));
     }
 
-    /**
-     * The requests that let Holdfast do what dtm owes, under the same ids. What is recorded as done has no address.
-     *
-     * @param decision as it was noted before the stop
-     * @param holdfast its address: one of its own paths, which does not exist, makes a Saga roll back
-     */
-    List<Order> orders(String decision, String holdfast) {
-        List<Order> orders = new ArrayList<>();
-        if (isTcc()) {
-            Map<String, Object> prepare = body();
-            prepare.put("timeout_to_fail", LONG_SECONDS);
-            orders.add(new Order("prepare", prepare));
-            for (String branch : branches) {
-                Map<String, Object> register = body();
-                register.put("branch_id", branch);
-                register.put("data", call(branch, "confirm").body());
-                register.put("confirm", call(branch, "confirm").left());
-                register.put("cancel", call(branch, "cancel").left());
-                orders.add(new Order("registerBranch", register));
-            }
-            orders.add(new Order(decision.equals("submitted") ? "submit" : "abort", body()));
-            return orders;
-        }
-        boolean isBack = isRollingBack();
-        List<String> owed = isBack ? owedCompensations() : branches;
-        List<Object> steps = new ArrayList<>();
-        List<Object> payloads = new ArrayList<>();
+    private List<DtmRequest> tccRequests(DtmRequest.Header header, String decision) {
+        List<DtmRequest> requests = new ArrayList<>();
+        requests.add(new DtmRequest.Prepare(header, LONG_SECONDS));
         for (String branch : branches) {
-            steps.add(Map.of("action", isBack ? "" : call(branch, "action").left(), "compensate",
-                    owed.contains(branch) ? call(branch, "compensate").url() : ""));
+            Call confirm = call(branch, "confirm");
+            requests.add(new DtmRequest.RegisterBranch(header, branch, confirm.body(), confirm.left(),
+                    call(branch, "cancel").left()));
+        }
+        requests.add(decision.equals("submitted") ? new DtmRequest.Confirm(header) : new DtmRequest.Cancel(header));
+        return requests;
+    }
+
+    private DtmRequest sagaRequest(DtmRequest.Header header, String holdfast) {
+        boolean isRollback = isRollingBack();
+        List<String> compensated = isRollback ? owedCompensations() : branches;
+        List<SagaStep> steps = new ArrayList<>();
+        List<String> payloads = new ArrayList<>();
+        for (String branch : branches) {
+            steps.add(new SagaStep(isRollback ? "" : call(branch, "action").left(),
+                    compensated.contains(branch) ? call(branch, "compensate").url() : ""));
             payloads.add(call(branch, "action").body());
         }
-        Map<String, Object> submit = body();
-        if (isBack) {
-            steps.add(Map.of("action", holdfast + "/no-such-path", "compensate", ""));
+        if (isRollback) {
+            steps.add(new SagaStep(holdfast + "/no-such-path", ""));
             payloads.add("{}");
-            submit.put("timeout_to_fail", 1);
-        } else {
-            String custom = Json.text(transaction, "custom_data");
-            if (!custom.isEmpty()) {
-                submit.put("custom_data", custom);
-                submit.put("concurrent", Boolean.TRUE.equals(parse(custom).get("concurrent")));
-            }
+            return new DtmRequest.SubmitSaga(header, 1, null, null, steps, payloads);
         }
-        submit.put("steps", steps);
-        submit.put("payloads", payloads);
-        orders.add(new Order("submit", submit));
-        return orders;
+        String customData = transaction.customData();
+        return customData.isEmpty()
+                ? new DtmRequest.SubmitSaga(header, null, null, null, steps, payloads)
+                : new DtmRequest.SubmitSaga(header, null, customData, layout.isConcurrent(), steps, payloads);
     }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.move.EngineMock;
+import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.settings.MoveFile;
 import io.holdfast.move.settings.Settings;
-import io.holdfast.router.engine.DtmTransactions;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.engine.Http;
 import io.holdfast.router.journal.JournalId;
@@ -31,7 +31,7 @@ class OriginsTest {
     @BeforeEach
     void open() throws Exception {
         engine = new EngineMock();
-        DtmTransactions transactions = new DtmTransactions(new Http(engine.url(), ""), List.of());
+        DtmClient transactions = new DtmClient(new Http(engine.url(), ""), List.of());
         origins = new Origins(transactions, SETTINGS, "dtm", List.of("/sell"),
                 (flow, agoMillis) -> strangers.add(flow));
     }

@@ -25,32 +25,33 @@ class GateRulesTest {
         return new Side(name, requests, failed, 0, left, new TreeMap<>(java.util.Map.of(bucket, requests)));
     }
 
-    private static Picture picture(Side old, Side fresh) {
-        return new Picture(Step.parse("5%"), old, fresh, 1_000, 0, 0, 0, new Copies(0, 0),
+    private static GateInputs inputs(Side old, Side fresh) {
+        return new GateInputs(Step.parse("5%"), old, fresh, 1_000, 0, 0, 0, new Copies(0, 0),
                 List.of(new Instance("a", 7, 10)), 7);
     }
 
-    private static String bad(Picture picture) {
-        return GateRules.judge(GATES, picture).stream().filter(verdict -> verdict.level() != Level.GOOD)
+    private static String bad(GateInputs inputs) {
+        return GateRules.judge(GATES, inputs).stream().filter(verdict -> verdict.level() != Level.GOOD)
                 .map(verdict -> verdict.gate() + " " + verdict.level()).collect(Collectors.joining(", "));
     }
 
     @Test
     void eachGateHasItsBound() {
         Side old = side("old", 10_000, 10, 0, 60);
-        assertThat(bad(picture(old, side("new", 1_000, 5, 5, 60)))).isEmpty();
-        assertThat(bad(picture(old, side("new", 1_000, 40, 0, 60)))).isEqualTo("failed BAD_AT_ONCE");
-        assertThat(bad(picture(old, side("new", 1_000, 0, 0, 75)))).as("twice as slow").isEqualTo("slow BAD");
-        assertThat(bad(picture(old, side("new", 1_000, 0, 50, 60)))).isEqualTo("changedOver BAD");
-        assertThat(bad(new Picture(Step.parse("5%"), old, side("new", 1_000, 0, 0, 60), 100, 1, 1, 2, new Copies(0, 0),
-                List.of(new Instance("a", 6, 10)), 7)))
+        assertThat(bad(inputs(old, side("new", 1_000, 5, 5, 60)))).isEmpty();
+        assertThat(bad(inputs(old, side("new", 1_000, 40, 0, 60)))).isEqualTo("failed BAD_AT_ONCE");
+        assertThat(bad(inputs(old, side("new", 1_000, 0, 0, 75)))).as("twice as slow").isEqualTo("slow BAD");
+        assertThat(bad(inputs(old, side("new", 1_000, 0, 50, 60)))).isEqualTo("changedOver BAD");
+        assertThat(
+                bad(new GateInputs(Step.parse("5%"), old, side("new", 1_000, 0, 0, 60), 100, 1, 1, 2, new Copies(0, 0),
+                        List.of(new Instance("a", 6, 10)), 7)))
                 .isEqualTo("mismatches BAD_AT_ONCE, least WAIT, callers WAIT, instances WAIT");
     }
 
     @Test
     void whatTheOldSideDidWrongSendsItNothingBack() {
         Side side = side("old", 1_000, 0, 0, 60);
-        assertThat(bad(new Picture(Step.parse("5%"), side, side, 1_000, 0, 1, 0, new Copies(0, 0), List.of(), 7)))
+        assertThat(bad(new GateInputs(Step.parse("5%"), side, side, 1_000, 0, 1, 0, new Copies(0, 0), List.of(), 7)))
                 .isEqualTo("mismatches WAIT");
     }
 
@@ -58,16 +59,16 @@ class GateRulesTest {
     @Test
     void aRateFromFewRequestsIsNoProof() {
         Side few = side("old", 200, 0, 0, 60);
-        assertThat(bad(picture(few, side("new", 60_000, 600, 0, 60)))).isEmpty();
-        assertThat(bad(picture(few, side("new", 60_000, 3_000, 0, 60)))).isEqualTo("failed BAD_AT_ONCE");
-        assertThat(bad(picture(side("old", 60_000, 60, 0, 60), side("new", 60_000, 600, 0, 60))))
+        assertThat(bad(inputs(few, side("new", 60_000, 600, 0, 60)))).isEmpty();
+        assertThat(bad(inputs(few, side("new", 60_000, 3_000, 0, 60)))).isEqualTo("failed BAD_AT_ONCE");
+        assertThat(bad(inputs(side("old", 60_000, 60, 0, 60), side("new", 60_000, 600, 0, 60))))
                 .isEqualTo("failed BAD_AT_ONCE");
     }
 
     @Test
     void copiesCountAtTheirStepOnly() {
         Side old = side("old", 1_000, 0, 0, 60);
-        Picture shadow = new Picture(Step.parse("shadow"), old, Side.empty("new"), 1_000, 0, 0, 0,
+        GateInputs shadow = new GateInputs(Step.parse("shadow"), old, Side.empty("new"), 1_000, 0, 0, 0,
                 new Copies(1_000, 20), List.of(), 7);
         assertThat(bad(shadow)).isEqualTo("differs WAIT");
     }
@@ -83,7 +84,7 @@ class GateRulesTest {
                 failed += random.nextInt(1_000) == 0 ? 1 : 0;
             }
             Side fresh = side("new", 200, failed, 0, 60);
-            alarms += bad(picture(side("old", 10_000, 10, 0, 60), fresh)).isEmpty() ? 0 : 1;
+            alarms += bad(inputs(side("old", 10_000, 10, 0, 60), fresh)).isEmpty() ? 0 : 1;
         }
         assertThat(alarms).isLessThanOrEqualTo(1);
     }

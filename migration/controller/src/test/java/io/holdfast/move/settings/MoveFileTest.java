@@ -89,4 +89,15 @@ class MoveFileTest {
         assertThatThrownBy(() -> MoveFile.parse("move.yaml", LEAST + line)).isInstanceOf(ConfigException.class)
                 .hasMessageContaining(message);
     }
+
+    @Test
+    void storedSettingsKeepTheirFormat() {
+        assertThat(MoveFile.parse("move.yaml", LEAST + "steps: [0.5%, drain]").toJson()).isEqualTo("""
+                {"service":"order-service","journal":"jdbc:mariadb://10.0.0.6/mall_order",\
+                "old":{"name":"dtm","type":"saga","engine":"http://10.0.0.7:36789","reading":false,"flows":[]},\
+                "new":{"name":"holdfast","engine":"http://10.0.0.9:36789"},"steps":["0.5%","drain"],\
+                "hold":{"0%":"600000ms","20%":"86400000ms"},"forward":"by hand","keep":"172800000ms",\
+                "gates":{"window":"60000ms","least":200,"mismatches":0,"failed":"0.1%","slow":"10%",\
+                "changedOver":"1%","differs":"1%","contested":[],"sql":[],"ask":[]}}""");
+    }
 }

@@ -8,7 +8,7 @@ import io.holdfast.move.EngineMock;
 import io.holdfast.move.TestJournal.Kind;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.Records;
-import io.holdfast.router.engine.DtmTransactions;
+import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.router.engine.Http;
 import io.holdfast.router.journal.Database;
 import io.holdfast.router.journal.JournalId;
@@ -53,8 +53,9 @@ class TakeoverTwiceIT {
                         + " where gid = 'gid-twice'");
             });
 
-            Map<String, String> ended = new Takeover(new DtmTransactions(new Http(dtm.url(), ""), List.of()),
-                    new Http(holdfast.url(), ""), evidence, records, "dtm", "holdfast").take(List.of());
+            Map<String, String> ended = new Takeover(new DtmClient(new Http(dtm.url(), ""), List.of()),
+                    new DtmClient(new Http(holdfast.url(), ""), List.of()), evidence, records, "dtm", "holdfast")
+                    .take(List.of());
             other.join();
 
             assertThat(ended).containsExactly(Map.entry("gid-twice", "moved"));

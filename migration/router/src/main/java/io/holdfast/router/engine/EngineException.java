@@ -5,11 +5,11 @@ public final class EngineException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    EngineException(String message, Throwable cause) {
+    public EngineException(String message, Throwable cause) {
         super(message, cause);
     }
 
-    EngineException(String message) {
+    public EngineException(String message) {
         super(message);
     }
 }

@@ -95,8 +95,13 @@ public final class Http {
 
     /** Sends JSON. */
     public Answer post(String path, Map<String, ?> body) throws EngineException {
+        return postJson(path, Json.write(body));
+    }
+
+    /** Sends a body that is already serialized. */
+    public Answer postJson(String path, String json) throws EngineException {
         return send(request(path).header("Content-Type", "application/json")
-                .POST(BodyPublishers.ofString(Json.write(body))));
+                .POST(BodyPublishers.ofString(json)));
     }
 
     private HttpRequest.Builder request(String path) {

@@ -18,5 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param instances       processes with requests since the last change of the rules
  * @param revision        of the rules
  */
-public record Picture(@Nullable Step step, Side old, Side fresh, long sinceStep, long freshMismatches, long mismatches,
+public record GateInputs(@Nullable Step step, Side old, Side fresh, long sinceStep, long freshMismatches,
+        long mismatches,
         long adopted, Copies copies, List<Instance> instances, long revision) {}

@@ -1,0 +1,44 @@
+package io.holdfast.move.dtm;
+
+import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import java.net.URI;
+import java.util.List;
+import java.util.Objects;
+
+/** The response to dtm's {@code query}. For an unknown gid all fields of the transaction are empty. */
+public record DtmDetails(DtmTransaction transaction, List<Branch> branches) {
+
+    /** One operation of a branch, with its payload in Base64. */
+    @JsonNaming(SnakeCaseStrategy.class)
+    public record Branch(String branchId, String op, String status, String url, String binData) {}
+
+    public DtmDetails {
+        transaction = Objects.requireNonNullElse(transaction, DtmTransaction.UNKNOWN);
+    }
+
+    /** Returns whether the engine has the transaction. */
+    public boolean isKnown() {
+        return !transaction.gid().isEmpty();
+    }
+
+    /** Returns the URL paths of the actions or, if dtm reports no steps, of all branch operations. */
+    public List<String> paths() {
+        return transaction.steps().isEmpty()
+                ? branches.stream().map(branch -> path(branch.url())).distinct().toList()
+                : transaction.steps().stream().map(step -> path(step.action())).toList();
+    }
+
+    /** Returns the first path, which identifies the business flow; empty if there is none. */
+    public String flow() {
+        return paths().stream().findFirst().orElse("");
+    }
+
+    private static String path(String url) {
+        try {
+            return Objects.requireNonNullElse(URI.create(url).getPath(), "");
+        } catch (IllegalArgumentException e) {
+            return url;
+        }
+    }
+}

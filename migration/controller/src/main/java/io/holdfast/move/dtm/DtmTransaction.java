@@ -1,0 +1,39 @@
+package io.holdfast.move.dtm;
+
+import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * A global transaction as dtm reports it.
+ *
+ * @param options          JSON text of {@link DtmOptions}
+ * @param customData       text supplied by the caller; for a concurrent Saga it holds the dependencies between steps
+ * @param nextCronInterval the current retry interval in seconds
+ * @param steps            empty on dtm's SQL stores
+ */
+@JsonNaming(SnakeCaseStrategy.class)
+public record DtmTransaction(String gid, String transType, String status, String rollbackReason, String options,
+        String customData, String createTime, String updateTime, String nextCronTime, long nextCronInterval,
+        List<SagaStep> steps) {
+
+    /** The statuses of transactions that dtm is still processing. */
+    public static final List<String> OPEN_STATUSES = List.of("prepared", "submitted", "aborting");
+
+    static final DtmTransaction UNKNOWN = new DtmTransaction("", "", "", "", "", "", "", "", "", 0, List.of());
+
+    /** The URLs of a Saga step. An empty URL succeeds without a call. */
+    public record SagaStep(String action, String compensate) {}
+
+    /** Converts a timestamp field to epoch milliseconds; empty if it is missing or malformed. */
+    public static OptionalLong epochMillis(String timestamp) {
+        try {
+            return OptionalLong.of(OffsetDateTime.parse(timestamp).toInstant().toEpochMilli());
+        } catch (DateTimeException e) {
+            return OptionalLong.empty();
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.holdfast.move.json;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+
+/**
+ * Maps records to and from JSON. Reading ignores unknown fields, preserves the precision of numbers, and turns a missing or null string
+ * or list into an empty one, because dtm omits empty values. Thread-safe.
+ */
+public final class JsonCodec {
+
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+            .withConfigOverride(List.class, list -> list.setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY)))
+            .addModule(new SimpleModule().addDeserializer(String.class, new AnyValueAsString())).build();
+
+    private JsonCodec() {
+    }
+
+    /** @throws IOException if the text is not a JSON object of the expected shape */
+    public static <T extends Record> T read(String text, Class<T> type) throws IOException {
+        JsonNode tree = MAPPER.readTree(text);
+        if (!tree.isObject()) {
+            throw new IOException("expected a JSON object");
+        }
+        return MAPPER.treeToValue(tree, type);
+    }
+
+    /** Serializes a record, or a map whose keys are data. */
+    public static String write(Object value) {
+        try {
+            return MAPPER.writeValueAsString(value);
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Callers send IDs as numbers or objects too. Journal keys are hashes of this text, so its form must not change. */
+    private static final class AnyValueAsString extends JsonDeserializer<String> {
+        @Override
+        public String deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+            return parser.currentToken().isScalarValue()
+                    ? parser.getText()
+                    : String.valueOf(context.readValue(parser, Object.class));
+        }
+
+        @Override
+        public String getNullValue(DeserializationContext context) {
+            return "";
+        }
+    }
+}
