@@ -1,35 +1,36 @@
 import static io.holdfast.api.Mode.SAGA;
 import static io.holdfast.api.Mode.TCC;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.zaxxer.hikari.*;
 import io.holdfast.router.*;
 import io.holdfast.router.engine.Engine;
-import io.holdfast.router.json.Json;
 import java.io.*;
 import java.net.URI;
 import java.net.http.*;
 import java.time.Duration;
 import java.util.*;
 
-/** Places each line of its input, "ID USER ITEM", with the old engine or the new one. Arguments: journal, dtm, Holdfast, shop. */
+/** Places an order for each input line, "ID USER ITEM", on the old or the new engine. Arguments are the URLs of journal, dtm, Holdfast, shop. */
 record Orders(String dtm, String holdfast, String shop) {
 
     static final HttpClient HTTP = HttpClient.newHttpClient();
+    static final ObjectMapper JSON = new ObjectMapper();
 
     static int post(String url, Map<String, ?> body) throws IOException, InterruptedException {
         return HTTP.send(HttpRequest.newBuilder(URI.create(url)).timeout(Duration.ofSeconds(5))
-                .POST(HttpRequest.BodyPublishers.ofString(Json.write(body))).header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body))).header("Content-Type", "application/json")
                 .build(), HttpResponse.BodyHandlers.discarding()).statusCode();
     }
 
-    /** As it was before, but for the gid. */
+    /** The existing flow. Only the gid now comes from the router. */
     Told bySaga(String item, Attempt attempt) throws Exception {
         attempt.fact("item", item);
         int status = post(dtm + "/api/dtmsvr/submit", Map.of("gid", attempt.gid(), "trans_type", "saga", "wait_result", true,
                 "steps", List.of(Map.of("action", shop + "/sell", "compensate", shop + "/takeBack")),
-                "payloads", List.of(Json.write(Map.of("item", item))),
-                "custom_data", Json.write(Map.of("facts", attempt.facts()))));
-        return status == 200 ? Told.yes() : status == 409 ? Told.no("sold_out") : Told.unknown();
+                "payloads", List.of(JSON.writeValueAsString(Map.of("item", item))),
+                "custom_data", JSON.writeValueAsString(Map.of("facts", attempt.facts()))));
+        return status == 200 ? Told.committed() : status == 409 ? Told.rejected("sold_out") : Told.unknown();
     }
 
     Told byTcc(String item, Attempt attempt) throws Exception {
@@ -47,12 +48,12 @@ record Orders(String dtm, String holdfast, String shop) {
             throw new NotBegun(new IOException("status " + begun));
         }
         if (begun / 100 != 2) {
-            return Told.later(); // too many, or it has ended: a hold would stay for ever
+            return Told.pending(); // overloaded or already finished: a reservation would never be released
         }
-        boolean isHeld = post(shop + "/hold?gid=" + attempt.gid() + "&branch_id=stock&op=try", Map.of("item", item)) == 200;
+        boolean isReserved = post(shop + "/hold?gid=" + attempt.gid() + "&branch_id=stock&op=try", Map.of("item", item)) == 200;
         int status = post(transactions + "/" + attempt.gid() + "/decision",
-                isHeld ? Map.of("decision", "confirm") : Map.of("decision", "cancel", "reason", "sold_out"));
-        return status / 100 != 2 ? Told.unknown() : isHeld ? Told.yes() : Told.no("sold_out");
+                isReserved ? Map.of("decision", "confirm") : Map.of("decision", "cancel", "reason", "sold_out"));
+        return status / 100 != 2 ? Told.unknown() : isReserved ? Told.committed() : Told.rejected("sold_out");
     }
 
     public static void main(String[] arguments) throws Exception {
@@ -71,7 +72,7 @@ record Orders(String dtm, String holdfast, String shop) {
                     Told told = router.place(order[2], Request.id(order[0]).key(order[1]));
                     System.out.println(order[0] + " " + told.answer());
                 } catch (RuntimeException e) {
-                    System.out.println(order[0] + " 503"); // its client repeats it with the same id
+                    System.out.println(order[0] + " 503"); // the client retries with the same ID
                 }
             }
         }

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** One run of a flow. For one thread. */
+/** The context of one execution of a {@link Flow}. Not thread-safe. */
 public final class Attempt {
 
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_]{0,30}");
@@ -29,32 +29,44 @@ public final class Attempt {
         this.isShadow = isShadow;
     }
 
-    /** The gid to begin with: the same in every attempt of a request. */
+    /** Returns the gid that the flow must use. It is the same for every attempt of a request on this upstream. */
     public String gid() {
         return gid;
     }
 
-    /** The upstream that the rules have chosen. */
+    /** Returns the name of the selected upstream. */
     public String upstream() {
         return upstream;
     }
 
-    /** Whether this is a copy for the stage: take its addresses, and end as {@link #original} says. */
+    /**
+     * Returns whether this is a shadow request. If so, the flow must call only staging systems, and commit or roll back as the {@link
+     * #original} did.
+     */
     public boolean shadow() {
         return isShadow;
     }
 
-    /** What the client of the original was told. Only a copy has one. */
+    /** Returns the outcome of the production request if this is a shadow request; otherwise {@link Told#unknown}. */
     public Told original() {
         return original;
     }
 
-    /** Names a whole number that both engines have to agree about, for example {@code cents}. */
+    /**
+     * Records a business value, such as an amount in cents, that reconciliation compares between the journal and the engine.
+     *
+     * @param name up to 31 lowercase letters, digits and underscores, starting with a letter
+     * @throws IllegalArgumentException if the name is invalid or all facts together exceed 200 characters
+     */
     public Attempt fact(String name, long value) {
         return put(name, Long.toString(value));
     }
 
-    /** Names a short text without blanks that both engines have to agree about. No times and no fractions: they are written in many ways. */
+    /**
+     * Records a text value; see {@link #fact(String, long)}. Avoid timestamps and decimals, because values are compared as text.
+     *
+     * @param value 1 to 64 characters without whitespace or {@code =}
+     */
     public Attempt fact(String name, String value) {
         if (!VALUE.matcher(value).matches()) {
             throw new IllegalArgumentException("fact " + name + "=\"" + value
@@ -76,7 +88,10 @@ public final class Attempt {
         return this;
     }
 
-    /** All facts in one text: the value of the label {@code facts} at Holdfast, and of the field {@code facts} in dtm's custom data. */
+    /**
+     * Returns all facts as one string. Pass it to Holdfast as the label {@code facts}, or to dtm as the field {@code facts} of {@code
+     * custom_data}.
+     */
     public String facts() {
         StringBuilder text = new StringBuilder();
         facts.forEach(

@@ -2,7 +2,19 @@ package io.holdfast.router;
 
 import org.jspecify.annotations.Nullable;
 
-/** The request that this thread serves. Set by the filter. */
+/**
+ * Binds a {@link Request} to the current thread for {@link Router#place(Object)}. Servlet applications use {@code RouterFilter}
+ * instead.
+ *
+ * <pre>{@code
+ * Request previous = CurrentRequest.set(Request.id(messageId));
+ * try {
+ *     handler.handle(message);
+ * } finally {
+ *     CurrentRequest.set(previous);
+ * }
+ * }</pre>
+ */
 public final class CurrentRequest {
 
     private static final ThreadLocal<@Nullable Request> CURRENT = new ThreadLocal<>();
@@ -19,12 +31,7 @@ public final class CurrentRequest {
         return request;
     }
 
-    /**
-     * Sets it.
-     *
-     * @param request null for none
-     * @return what was set before
-     */
+    /** Binds a request, or removes the binding if it is null. Returns the previous binding. */
     public static @Nullable Request set(@Nullable Request request) {
         Request before = CURRENT.get();
         if (request == null) {

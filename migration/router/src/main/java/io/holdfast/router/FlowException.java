@@ -1,6 +1,6 @@
 package io.holdfast.router;
 
-/** A flow has thrown a checked exception, which is the cause. Other exceptions leave the router as they are. */
+/** Wraps a checked exception thrown by a {@link Flow}. The outcome is unknown, so the client should retry with the same ID. */
 public final class FlowException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -1,6 +1,9 @@
 package io.holdfast.router;
 
-/** Thrown by a flow whose engine has begun nothing, before any Try or action was called. The request then goes to the other engine. */
+/**
+ * Thrown by a {@link Flow} that could not begin its transaction and has called no Try or action. The first attempt of a TCC then fails
+ * over to the default upstream. A Saga never fails over, because a delayed submit would still run it.
+ */
 public final class NotBegun extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -6,7 +6,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the router needs to know about a request. Immutable.
+ * The identity and routing attributes of a request. Immutable: each setter returns a copy.
+ *
+ * <pre>{@code
+ * Request request = Request.id(idempotencyKey).key(userId).merchant("m_1001");
+ * }</pre>
  */
 public final class Request {
 
@@ -34,8 +38,10 @@ public final class Request {
     }
 
     /**
-     * A request with the id that its client repeats at each attempt, usually the {@code Idempotency-Key}. After a no the next attempt has a
-     * new one.
+     * Creates a request with the ID that the client sends on every retry, usually its {@code Idempotency-Key}. After a rejection the
+     * client must use a new ID to try again.
+     *
+     * @throws IllegalArgumentException if the ID is blank or longer than 512 characters
      */
     public static Request id(String id) {
         if (id.isBlank() || id.length() > MAX_CHARS) {
@@ -45,7 +51,11 @@ public final class Request {
         return new Request(id, null, null, null, null, false);
     }
 
-    /** A request of a program that chooses the gid itself, as clients of dtm do. The gid stays as it is. */
+    /**
+     * Creates a request whose caller chooses the gid, as dtm clients do. The gid is used unchanged.
+     *
+     * @throws IllegalArgumentException if the gid is invalid
+     */
     public static Request gid(String gid) {
         String problem = Ids.gidProblem(gid);
         if (!problem.isEmpty()) {
@@ -54,12 +64,15 @@ public final class Request {
         return new Request(gid, null, null, null, null, true);
     }
 
-    /** The user: all requests with one key go to the same side. Null or empty for none; then each request stands for itself. */
+    /**
+     * Sets the routing key, usually the user ID. A rule sends all requests with the same key to the same upstream. If it is null or
+     * blank, the request ID is used.
+     */
     public Request key(@Nullable String user) {
         return new Request(id, given(user), merchant, domain, tenant, hasOwnGid);
     }
 
-    /** The merchant, for rules of its own; null or empty for none. */
+    /** Sets the merchant, which selects merchant rules and is part of the request's identity. Null or blank means none. */
     public Request merchant(@Nullable String name) {
         String given = given(name);
         if (given != null && given.indexOf('\n') >= 0) {
@@ -69,12 +82,15 @@ public final class Request {
         return new Request(id, key, given, domain, tenant, hasOwnGid);
     }
 
-    /** The domain, for rules of its own; null or empty for none. */
+    /** Sets the domain, which selects domain rules. Null or blank means none. */
     public Request domain(@Nullable String name) {
         return new Request(id, key, merchant, given(name), tenant, hasOwnGid);
     }
 
-    /** The tenant that stands before the gid; null or empty for none. */
+    /**
+     * Sets the tenant that prefixes the gid. It is not part of the request's identity, so IDs must be unique across tenants. Null or
+     * blank means none.
+     */
     public Request tenant(@Nullable String name) {
         String given = given(name);
         if (given != null && !TENANT.matcher(given).matches()) {

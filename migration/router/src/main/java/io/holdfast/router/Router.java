@@ -4,6 +4,11 @@ import io.holdfast.api.Mode;
 import io.holdfast.router.engine.Engine;
 import io.holdfast.router.engine.Finding;
 import io.holdfast.router.engine.Status;
+import io.holdfast.router.internal.CircuitBreaker;
+import io.holdfast.router.internal.CurrentRules;
+import io.holdfast.router.internal.Reasons;
+import io.holdfast.router.internal.RulesFromEtcd;
+import io.holdfast.router.internal.Spans;
 import io.holdfast.router.journal.Database;
 import io.holdfast.router.journal.Journal;
 import io.holdfast.router.journal.JournalException;
@@ -26,10 +31,21 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends each request of a service to the old or to the new engine, as the rules say, and keeps it there: a repeated request gets the one
- * answer, whatever the rules say then. Thread-safe.
+ * Routes the requests of a service to the old or the new transaction engine during a migration. The first attempt pins a request to
+ * one engine in the journal, so a retry receives the same outcome even if the rules have changed.
  *
- * @param <T> the request as the service knows it
+ * <pre>{@code
+ * Router<Order> router = Router.<Order>of("order-service").journal(journalPool)
+ *         .upstream("dtm", Mode.SAGA, Engine.dtm("http://10.0.0.7:36789"), this::placeBySaga)
+ *         .upstream("holdfast", Mode.TCC, Engine.holdfast("https://10.0.0.9:36789", token), this::placeByTcc)
+ *         .open();
+ *
+ * Told outcome = router.place(order, Request.id(idempotencyKey).key(userId));
+ * }</pre>
+ *
+ * <p>Thread-safe. Create one router per service and close it on shutdown. A router with a single upstream uses no journal.
+ *
+ * @param <T> the application's request type
  */
 public final class Router<T> implements AutoCloseable {
 
@@ -53,7 +69,7 @@ public final class Router<T> implements AutoCloseable {
     /** What only a router with two upstreams needs. */
     private record Parts(Database database, Journal journal, Notes notes, Verdicts verdicts, CurrentRules rules,
             Shadows shadows,
-            Detour detour, @Nullable EtcdKey etcd) {}
+            CircuitBreaker breaker, @Nullable EtcdKey etcd) {}
 
     private Router(Builder<T> builder) {
         service = builder.service;
@@ -78,15 +94,19 @@ public final class Router<T> implements AutoCloseable {
                 : new EtcdKey(builder.rules, "/router/rules/" + service, new RulesFromEtcd(table)::take);
         Notes notes = new Notes(journal);
         parts = new Parts(database, journal, notes, new Verdicts(journal, notes, troubles), rules, new Shadows(notes),
-                new Detour(), etcd);
+                new CircuitBreaker(), etcd);
     }
 
-    /** Begins to describe the router of a service. */
+    /**
+     * Returns a builder for the router of a service.
+     *
+     * @param service 1 to 64 characters; must equal {@code service} in {@code move.yaml}
+     */
     public static <T> Builder<T> of(String service) {
         return new Builder<>(service);
     }
 
-    /** Collects what a router needs. */
+    /** Configures a {@link Router}. Not thread-safe. */
     public static final class Builder<T> {
         private static final int MAX_SERVICE = 64;
 
@@ -106,19 +126,26 @@ public final class Router<T> implements AutoCloseable {
             this.service = service;
         }
 
-        /** A connection pool that nothing else uses, with auto-commit and READ COMMITTED, on the primary of the database. */
+        /**
+         * Sets the journal's connection pool. It must be dedicated to the router, connect to the primary database, and use auto-commit
+         * and READ COMMITTED.
+         */
         public Builder<T> journal(DataSource pool) {
             journal = pool;
             return this;
         }
 
-        /** Takes rules from etcd too, for example {@code etcd://10.0.0.5:2379}, under the key {@code /router/rules/SERVICE}. */
+        /**
+         * Also imports rule changes from the etcd key {@code /router/rules/SERVICE}.
+         *
+         * @param etcd an address such as {@code etcd://10.0.0.5:2379,10.0.0.6:2379}; use {@code etcds} for TLS
+         */
         public Builder<T> rules(String etcd) {
             rules = etcd;
             return this;
         }
 
-        /** Names this process; without it process id and host do. */
+        /** Sets the name of this instance in the journal. The default is the process ID and the host name. */
         public Builder<T> instance(String name) {
             instance = name;
             return this;
@@ -131,10 +158,12 @@ public final class Router<T> implements AutoCloseable {
         }
 
         /**
-         * Adds a way to carry out requests. The first one gets those that no rule sends elsewhere.
+         * Adds an upstream: an engine and the flow that uses it. Add the old engine first, because the first upstream receives all
+         * traffic when there are no rules and after a rollback.
          *
-         * @param name as in the rules
-         * @param mode of the transactions that the flow begins
+         * @param name the name used in the rules and in {@code move.yaml}
+         * @param mode the mode of the transactions that the flow begins
+         * @throws IllegalArgumentException if the name is invalid or already in use
          */
         public Builder<T> upstream(String name, Mode mode, Engine engine, Flow<T> flow) {
             if (upstreams.put(name, new Upstream<>(name, mode, engine, flow)) != null) {
@@ -144,9 +173,10 @@ public final class Router<T> implements AutoCloseable {
         }
 
         /**
-         * Opens it.
+         * Connects to the journal, loads the rules and returns the router.
          *
-         * @throws io.holdfast.router.journal.JournalException if the journal cannot be used; the message says why
+         * @throws JournalException if the journal is unavailable or its pool is misconfigured
+         * @throws IllegalStateException if there is no upstream, or there are several and no journal
          */
         public Router<T> open() {
             if (upstreams.isEmpty()) {
@@ -157,15 +187,24 @@ public final class Router<T> implements AutoCloseable {
         }
     }
 
-    /** As {@link #place(Object, Request)}, for the HTTP request that {@link io.holdfast.router.servlet.RouterFilter} has seen on this thread. */
+    /**
+     * Calls {@link #place(Object, Request)} with the request that {@link io.holdfast.router.servlet.RouterFilter} bound to this
+     * thread.
+     *
+     * @throws IllegalStateException if no request is bound
+     */
     public Told place(T order) {
         return place(order, CurrentRequest.get());
     }
 
     /**
-     * Carries out a request, or tells what became of it if it came before.
+     * Runs the flow of the selected upstream on the calling thread. A retry returns the outcome of the earlier attempt, and waits
+     * about two seconds if that is undecided. Unchecked exceptions from the flow propagate unchanged; the client should then retry
+     * with the same ID.
      *
-     * @throws io.holdfast.router.journal.JournalException if the journal does not answer: this call has ordered nothing, so answer with 503
+     * @throws JournalException if the journal is unavailable; this call has executed nothing, so respond with 503
+     * @throws FlowException if the flow throws a checked exception
+     * @throws NotBegun if the flow could not begin and the request cannot fail over
      */
     public Told place(T order, Request request) {
         if (parts == null) {
@@ -222,7 +261,7 @@ public final class Router<T> implements AutoCloseable {
         Upstream<T> fallback = fallback(now);
         String name = choice.upstream();
         Upstream<T> chosen = name == null ? first : upstream(name);
-        boolean isPassedOver = !chosen.equals(fallback) && chosen.mode() == Mode.TCC && parts.detour().isOpen();
+        boolean isPassedOver = !chosen.equals(fallback) && chosen.mode() == Mode.TCC && parts.breaker().isOpen();
         String to = (isPassedOver ? fallback : chosen).name();
         return new Journal.Fixing(id, request.gid(to, id), to, isPassedOver ? chosen.name() : null, now.followed(),
                 now.seen());
@@ -245,7 +284,7 @@ public final class Router<T> implements AutoCloseable {
         try {
             Told told = carryOut(parts, order, row, upstream, began);
             if (upstream.mode() == Mode.TCC) {
-                parts.detour().worked();
+                parts.breaker().worked();
             }
             return told;
         } catch (NotBegun e) {
@@ -253,7 +292,7 @@ public final class Router<T> implements AutoCloseable {
             if (upstream.equals(fallback) || upstream.mode() == Mode.SAGA) {
                 throw notBegun(parts, row, e, began);
             }
-            parts.detour().failed();
+            parts.breaker().failed();
             String gid = request.gid(fallback.name(), row.id());
             if (!parts.journal().changeOver(row.id(), upstream.name(), fallback.name(), gid)) {
                 withdraw(parts, row);
@@ -352,7 +391,12 @@ public final class Router<T> implements AutoCloseable {
         };
     }
 
-    /** What became of a request. It begins nothing, and a request that is told no will never begin. */
+    /**
+     * Returns the outcome of a request without running a flow. The ID and merchant must match those passed to {@code place}: a request
+     * that is not in the journal is recorded as rejected, so that a delayed attempt cannot execute it.
+     *
+     * @throws JournalException if the journal is unavailable
+     */
     public Told ask(Request request) {
         if (parts == null) {
             Finding finding = troubles.find(first, request.gid(first.name(), request.journalId(service)));
@@ -392,13 +436,27 @@ public final class Router<T> implements AutoCloseable {
     }
 
     /**
-     * Where a request is fixed, for gateways that forward it instead of carrying it out.
+     * The upstream and gid to which a request is pinned.
      *
-     * @param told what its client is told already; null if it is to be forwarded
+     * @param id the key of the journal entry
+     * @param told the outcome to return to the client; null if the request must be forwarded
      */
     public record Fixed(String id, String upstream, String gid, @Nullable Told told) {}
 
-    /** Fixes a request without carrying it out. */
+    /**
+     * Pins a request without running a flow, for gateways that forward requests themselves.
+     *
+     * <pre>{@code
+     * Router.Fixed pinned = router.fix(request);
+     * Told outcome = pinned.told();
+     * if (outcome == null) {
+     *     Reply reply = forward(pinned.upstream(), pinned.gid());
+     *     outcome = router.told(pinned, reply.outcome(), "", reply.millis());
+     * }
+     * }</pre>
+     *
+     * @throws JournalException if the journal is unavailable
+     */
     public Fixed fix(Request request) {
         String id = request.journalId(service);
         if (parts == null) {
@@ -422,7 +480,7 @@ public final class Router<T> implements AutoCloseable {
         return decided == null && !mayRunAgain(upstream, request, row, finding) ? Told.later() : decided;
     }
 
-    /** Where the request with this gid is fixed; null if the journal does not have it. */
+    /** Returns where the request with this gid is pinned, or null if it is not in the journal. */
     public @Nullable Fixed find(String gid) {
         if (parts == null) {
             return new Fixed(JournalId.ofGid(gid), first.name(), gid, null);
@@ -434,9 +492,10 @@ public final class Router<T> implements AutoCloseable {
     }
 
     /**
-     * Sends a request elsewhere whose engine has certainly begun nothing: nobody has taken the connection.
+     * Fails a request over to the default upstream. Call this only if its engine has certainly not received it, for example because
+     * the connection was refused.
      *
-     * @return null if it has to stay: it is where the rules send the rest, or it has come more than once
+     * @return the new assignment; null if the request is already on the default upstream or has been attempted more than once
      */
     public @Nullable Fixed changeOver(Fixed fixed, Request request) {
         if (parts == null) {
@@ -450,10 +509,10 @@ public final class Router<T> implements AutoCloseable {
     }
 
     /**
-     * Notes what the client of a forwarded request is to be told.
+     * Records the outcome and latency of a forwarded request.
      *
-     * @param facts as {@link Attempt#facts}; empty for none, and 200 characters at most
-     * @return what it may be told: a no that is not final yet is {@link Told#later}
+     * @param facts up to 200 characters in the format of {@link Attempt#facts}; empty for none
+     * @return the outcome to return to the client; a rejection that is not final yet becomes {@link Told#pending}
      */
     public Told told(Fixed fixed, Told told, String facts, long tookMillis) {
         if (facts.length() > Note.MAX_FACTS) {
@@ -468,12 +527,15 @@ public final class Router<T> implements AutoCloseable {
                 System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(tookMillis));
     }
 
-    /** How many notes and copies were dropped because there was no room. Neither costs an order. */
+    /**
+     * Returns how many outcome records and shadow requests were dropped under overload or journal failure. Business transactions are
+     * not affected.
+     */
     public long dropped() {
         return parts == null ? 0 : parts.notes().lost() + parts.shadows().dropped();
     }
 
-    /** Writes the notes that wait. The pool belongs to its owner. */
+    /** Flushes queued outcome records and stops the background threads. Does not close the connection pool. */
     @Override
     public void close() {
         if (parts == null) {

@@ -4,21 +4,29 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the client of a request hears.
+ * The outcome of a request, as reported to its client.
  *
- * @param reason of a no; empty otherwise. Its first 64 characters count: a repeated request hears the same ones
+ * <pre>{@code
+ * int status = switch (router.place(order, request).answer()) {
+ *     case YES -> 200;
+ *     case NO -> 409;
+ *     case LATER, UNKNOWN -> 202; // the client retries with the same ID
+ * };
+ * }</pre>
+ *
+ * @param reason the reason for a rejection, truncated to 64 characters; otherwise empty
  */
 public record Told(Answer answer, String reason) {
 
-    /** The answers there are. */
+    /** The kinds of outcome. */
     public enum Answer {
-        /** It takes effect. */
+        /** Committed. */
         YES,
-        /** It has no effect, and never will have. */
+        /** Rejected. This is final for the request ID. */
         NO,
-        /** It is not decided yet: ask again, with the same id. */
+        /** Pending. Retry with the same ID. */
         LATER,
-        /** The flow does not know: ask again, with the same id. */
+        /** The flow could not determine the outcome. Retry with the same ID. */
         UNKNOWN;
 
         String word() {
@@ -35,36 +43,51 @@ public record Told(Answer answer, String reason) {
         reason = reason.length() > MAX_REASON ? reason.substring(0, MAX_REASON) : reason;
     }
 
-    /** It takes effect. */
-    public static Told yes() {
+    /** Returns the outcome of a request whose transaction is decided to commit. */
+    public static Told committed() {
         return YES;
     }
 
     /**
-     * It has no effect.
+     * Returns the outcome of a request that was rejected and leaves no effect.
      *
-     * @param reason a word for programs, for example {@code insufficient_stock}; null for none
+     * @param reason a machine-readable code such as {@code insufficient_stock}; null for none
      */
-    public static Told no(@Nullable String reason) {
+    public static Told rejected(@Nullable String reason) {
         return new Told(Answer.NO, reason == null ? "" : reason);
     }
 
-    /** Not decided yet. */
-    public static Told later() {
+    /** Returns the outcome of a request that is not decided yet. */
+    public static Told pending() {
         return LATER;
     }
 
-    /** The flow does not know. */
+    /** Alias of {@link #committed}. */
+    public static Told yes() {
+        return committed();
+    }
+
+    /** Alias of {@link #rejected}. */
+    public static Told no(@Nullable String reason) {
+        return rejected(reason);
+    }
+
+    /** Alias of {@link #pending}. */
+    public static Told later() {
+        return pending();
+    }
+
+    /** Returns the outcome of a request whose result could not be determined, for example after a timeout. */
     public static Told unknown() {
         return UNKNOWN;
     }
 
-    /** Whether it takes effect. */
+    /** Returns whether the request is committed. False does not imply a rejection. */
     public boolean isYes() {
         return answer == Answer.YES;
     }
 
-    /** Whether it has no effect. */
+    /** Returns whether the request is rejected. */
     public boolean isNo() {
         return answer == Answer.NO;
     }

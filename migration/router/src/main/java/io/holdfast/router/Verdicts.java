@@ -2,6 +2,7 @@ package io.holdfast.router;
 
 import io.holdfast.router.engine.Finding;
 import io.holdfast.router.engine.Status;
+import io.holdfast.router.internal.Reasons;
 import io.holdfast.router.journal.Journal;
 import io.holdfast.router.journal.JournalException;
 import io.holdfast.router.journal.Note;

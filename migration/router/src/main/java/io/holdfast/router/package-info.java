@@ -1,4 +1,4 @@
-/** Sends each request of a service to one of two engines, and keeps it there. */
+/** Routes requests between two transaction engines during a migration. Start with {@link io.holdfast.router.Router}. */
 @NullMarked
 package io.holdfast.router;
 

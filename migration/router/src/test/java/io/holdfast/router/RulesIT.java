@@ -3,6 +3,8 @@ package io.holdfast.router;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.router.internal.CurrentRules;
+import io.holdfast.router.internal.RulesFromEtcd;
 import io.holdfast.router.journal.Database;
 import io.holdfast.router.journal.JournalException;
 import io.holdfast.router.journal.RulesRow;

@@ -6,7 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What dtm's interface tells about single transactions. Thread-safe. */
+/**
+ * What dtm's interface tells about single transactions. Thread-safe.
+ *
+ * @deprecated Not intended for applications. Use {@link Engine#dtm}.
+ */
+@Deprecated
 public final class DtmTransactions {
 
     /** The most that every server takes. */

@@ -2,56 +2,65 @@ package io.holdfast.router.engine;
 
 import io.holdfast.api.Mode;
 
-/** Asks an engine about its transactions. Thread-safe; the methods wait three seconds at most. */
+/**
+ * Queries a transaction engine, so that the router can resolve retries and verify rejections.
+ *
+ * <pre>{@code
+ * Engine engine = Engine.holdfast("https://10.0.0.9:36789", token);
+ * boolean committed = engine.find(gid).status().isCommit();
+ * }</pre>
+ *
+ * <p>Implementations must be thread-safe. The built-in ones time out after three seconds per HTTP request.
+ */
 public interface Engine {
 
-    /** A dtm, for example {@code http://10.0.0.7:36789}. */
+    /** Returns a client for the dtm server at an address such as {@code http://10.0.0.7:36789}. */
     static Engine dtm(String url) {
         return new DtmEngine(new Http(url, ""), true);
     }
 
-    /** A Holdfast without a token, for example {@code http://10.0.0.9:36789}. */
+    /** Returns a client for a Holdfast server that requires no token. */
     static Engine holdfast(String url) {
         return holdfast(url, "");
     }
 
-    /** @param token of a role that may read transactions; to {@link #forbid} also one that may begin them */
+    /** Returns a client for a Holdfast server that authenticates with a bearer token. */
     static Engine holdfast(String url, String token) {
         return new HoldfastEngine(new Http(url, token));
     }
 
     /**
-     * Any engine with a program that answers dtm's two reading requests, {@code query} and {@code all}. That it does not know a gid proves
-     * nothing, so a person decides about such requests.
+     * Returns a client for a read-only adapter that serves dtm's {@code query} and {@code all} endpoints, such as the Seata reader. An
+     * unknown gid proves nothing there, so such a request needs manual review unless its outcome is in the journal.
      */
     static Engine reading(String url) {
         return new DtmEngine(new Http(url, ""), false);
     }
 
-    /** What it knows about a transaction. */
+    /** Returns the state of a transaction, with {@link Status#UNKNOWN} if the engine has no record of it. */
     Finding find(String gid) throws EngineException;
 
     /**
-     * The newest transactions.
+     * Lists transactions, newest first if the engine's store supports that order.
      *
-     * @param position {@link Page#next} of the page before; empty for the first one
+     * @param position {@link Page#next} of the previous page; empty for the first page
      */
     Page newest(String position, int limit) throws EngineException;
 
     /**
-     * Makes an unknown gid unusable, so that a late attempt is refused.
+     * Blocks an unused gid, so that the engine rejects a delayed attempt.
      *
-     * @param mode of the flow that would use it
-     * @return false if the gid is in use meanwhile: look again
+     * @param mode the mode of the flow that would use the gid
+     * @return false if the gid could not be blocked; query it again
      */
     boolean forbid(String gid, Mode mode) throws EngineException;
 
-    /** Whether an unknown gid has never begun, as long as the engine refuses the gids of what has ended. */
+    /** Returns whether an unknown gid proves that no such transaction began within the engine's retention period. */
     boolean provesAbsence();
 
-    /** Whether a flow may run again while its transaction is undecided. At others a second begin disturbs the first one. */
+    /** Returns whether beginning is idempotent, so that a flow may run again while its transaction is undecided. */
     boolean takesUpAgain();
 
-    /** The address, for people. */
+    /** Returns the engine's address, for diagnostics. */
     String url();
 }

@@ -1,6 +1,6 @@
 package io.holdfast.router.engine;
 
-/** An engine has not answered, or not with what was asked. */
+/** Thrown when an engine is unreachable or its response is unexpected. It implies nothing about the outcome of a transaction. */
 public final class EngineException extends Exception {
 
     private static final long serialVersionUID = 1L;

@@ -1,10 +1,10 @@
 package io.holdfast.router.engine;
 
 /**
- * What an engine knows about a transaction.
+ * The state of a transaction on an engine.
  *
- * @param reason why it was rolled back or is broken; empty for none
- * @param facts  what its flow has said about it, as {@code cents=450 sku=7}; empty for none
+ * @param reason why the transaction was rolled back or is incomplete; otherwise empty
+ * @param facts the business values recorded by the flow, such as {@code cents=450 sku=7}; empty for none
  */
 public record Finding(String gid, Status status, String reason, String facts) {
 

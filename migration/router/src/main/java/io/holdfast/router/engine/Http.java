@@ -21,7 +21,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-/** Requests to an engine. Thread-safe; the methods wait three seconds at most. */
+/**
+ * Requests to an engine. Thread-safe; the methods wait three seconds at most.
+ *
+ * @deprecated Not intended for applications. Use {@link Engine} to query an engine.
+ */
+@Deprecated
 public final class Http {
 
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);

@@ -3,9 +3,9 @@ package io.holdfast.router.engine;
 import java.util.List;
 
 /**
- * A page of an engine's list, the newest transactions first.
+ * A page of an engine's transaction list.
  *
- * @param next where the next page begins; empty after the last one
+ * @param next the position of the next page; empty after the last page
  */
 public record Page(List<Finding> findings, String next) {
 

@@ -1,28 +1,28 @@
 package io.holdfast.router.engine;
 
-/** What an engine says about a transaction. */
+/** The engine-independent status of a transaction. */
 public enum Status {
-    /** The engine does not know the gid. */
+    /** The engine has no record of the gid. */
     UNKNOWN,
-    /** Nothing is decided. */
+    /** In progress, without a decision. */
     UNDECIDED,
-    /** Decided to commit, with calls that are still owed. */
+    /** Decided to commit; participant calls are pending. */
     COMMITTING,
-    /** Committed, and nothing is owed. */
+    /** Committed; all participant calls have completed. */
     COMMITTED,
-    /** Decided to roll back, with calls that are still owed. */
+    /** Decided to roll back; participant calls are pending. */
     ROLLING_BACK,
-    /** Rolled back, and nothing is owed. */
+    /** Rolled back; all participant calls have completed. */
     ROLLED_BACK,
-    /** Stopped half way: some calls were made and others never will be. */
+    /** Terminated with participant calls that will never be made. Needs manual review. */
     BROKEN;
 
-    /** Whether it will take effect. */
+    /** Returns whether the decision is to commit. */
     public boolean isCommit() {
         return this == COMMITTING || this == COMMITTED;
     }
 
-    /** Whether nothing of it will stay. */
+    /** Returns whether the decision is to roll back. */
     public boolean isRollback() {
         return this == ROLLING_BACK || this == ROLLED_BACK;
     }

@@ -1,4 +1,4 @@
-/** What the engines know about a transaction. */
+/** Queries the state of transactions on dtm, Holdfast and other engines. */
 @NullMarked
 package io.holdfast.router.engine;
 

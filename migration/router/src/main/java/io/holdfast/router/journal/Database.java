@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The database of the journal. Nobody waits longer than two seconds for it, whatever its driver and its pool do. Thread-safe.
+ *
+ * @deprecated Not intended for applications. {@code holdfast migrate plan} prints the statements that create the tables.
  */
+@Deprecated
 public final class Database implements AutoCloseable {
 
     /** How long a request waits for the journal. */

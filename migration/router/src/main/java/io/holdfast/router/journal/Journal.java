@@ -9,7 +9,12 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The requests of one service: where each is fixed, and what its client was told. Thread-safe. */
+/**
+ * The requests of one service: where each is fixed, and what its client was told. Thread-safe.
+ *
+ * @deprecated Not intended for applications. Use {@code Router} to record and query requests.
+ */
+@Deprecated
 public final class Journal {
 
     private static final String TOLD = """

@@ -1,6 +1,9 @@
 package io.holdfast.router.journal;
 
-/** The journal cannot be read or written, so no request is placed: a repeated one could be on the other side. Answer with 503. */
+/**
+ * Thrown when the journal is unavailable. The router then executes nothing, because the request may already be pinned to the other
+ * engine. Respond with 503.
+ */
 public final class JournalException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

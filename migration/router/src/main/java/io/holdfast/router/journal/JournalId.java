@@ -4,7 +4,12 @@ import io.holdfast.router.rules.Rules;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The keys of the journal: 16 characters that each process computes in the same way. */
+/**
+ * The keys of the journal: 16 characters that each process computes in the same way.
+ *
+ * @deprecated Not intended for applications. Use {@code Router} to record and query requests.
+ */
+@Deprecated
 public final class JournalId {
 
     private static final String BASE32 = "abcdefghijklmnopqrstuvwxyz234567";

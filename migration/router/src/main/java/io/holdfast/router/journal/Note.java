@@ -6,7 +6,9 @@ package io.holdfast.router.journal;
  * @param told   {@code yes}, {@code no}, {@code later} or {@code unknown}
  * @param facts  what is compared with the engine
  * @param shadow whether this was the copy on the stage
+ * @deprecated Not intended for applications. Use {@code Router} to record and query requests.
  */
+@Deprecated
 public record Note(String id, String upstream, String told, String reason, String facts, long tookMillis,
         boolean shadow) {
 

@@ -12,7 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Writes down what clients were told, after they were told: their answers do not wait for it. What finds no room is lost, and counted. That
  * costs evidence, and no order: the engine still has the decision.
+ *
+ * @deprecated Not intended for applications. Use {@code Router} to record and query requests.
  */
+@Deprecated
 public final class Notes implements AutoCloseable {
 
     private static final Logger LOG = System.getLogger(Notes.class.getName());

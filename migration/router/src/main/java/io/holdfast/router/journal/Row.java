@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param reason    of a no; null for none
  * @param isTaken   whether an operator moves it to another engine now
  * @param ageMillis since its first attempt
+ * @deprecated Not intended for applications. Use {@code Router} to record and query requests.
  */
+@Deprecated
 public record Row(String id, String gid, String upstream, int attempts, RowState state, @Nullable String told,
         @Nullable String reason, boolean isTaken, long ageMillis) {}

@@ -1,6 +1,11 @@
 package io.holdfast.router.journal;
 
-/** How far the journal knows a request. */
+/**
+ * How far the journal knows a request.
+ *
+ * @deprecated Not intended for applications. Use {@code Router} to record and query requests.
+ */
+@Deprecated
 public enum RowState {
     /** It is fixed, and its client was not told. */
     WRITING,

@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
  * @param etcd       the state of etcd that it came from; null if it came from elsewhere
  * @param changedAt milliseconds of the database's clock
  * @param isStep    whether it came with settings, as a step of a move does
+ * @deprecated Not intended for applications. Use {@code holdfast migrate rules}.
  */
+@Deprecated
 public record RulesRow(long revision, String document, @Nullable String etcd, String changedBy, String reason,
         long changedAt, boolean isStep) {
 

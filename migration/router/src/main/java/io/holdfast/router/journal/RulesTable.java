@@ -7,7 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The documents of rules. The one with the highest revision counts. A change is a new row, so that of two writers one wins. Thread-safe. */
+/**
+ * The documents of rules. The one with the highest revision counts. A change is a new row, so that of two writers one wins. Thread-safe.
+ *
+ * @deprecated Not intended for applications. Use {@code holdfast migrate rules}.
+ */
+@Deprecated
 public final class RulesTable {
 
     private static final String COLUMNS = "select revision, document, etcd, changed_by, reason, changed_at_millis,"

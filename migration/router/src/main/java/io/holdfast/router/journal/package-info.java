@@ -1,4 +1,4 @@
-/** The tables in the database of the caller. */
+/** Database access of the router. Applications need only {@link io.holdfast.router.journal.JournalException}. */
 @NullMarked
 package io.holdfast.router.journal;
 

@@ -13,7 +13,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** JSON as maps, lists, texts, numbers and booleans. */
+/**
+ * JSON as maps, lists, texts, numbers and booleans.
+ *
+ * @deprecated Not intended for applications. Use a JSON library.
+ */
+@Deprecated
 public final class Json {
 
     private static final JsonFactory FACTORY = new JsonFactory();

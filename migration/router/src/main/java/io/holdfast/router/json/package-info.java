@@ -1,4 +1,4 @@
-/** JSON without a mapper. */
+/** JSON support of the router. Not intended for applications. */
 @NullMarked
 package io.holdfast.router.json;
 

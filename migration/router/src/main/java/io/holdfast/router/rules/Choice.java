@@ -3,16 +3,16 @@ package io.holdfast.router.rules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a request goes, and why.
+ * The result of applying the rules to a request.
  *
- * @param upstream the name; null for the one that the code names first
- * @param match    what the rule was for, for example {@code merchant m_1001}; empty if there is no rule
- * @param share    of the rule; null if there is no rule
- * @param bucket   of the key, from 0 to 9999: it goes to the upstream of the rule if the weight is larger
+ * @param upstream the selected upstream; null for the router's first upstream
+ * @param match the condition that matched, such as {@code merchant m_1001}; empty if no rule matched
+ * @param share the upstream and weight of the matching rule; null if no rule matched
+ * @param bucket the bucket of the key, 0 to 9,999; the rule's upstream is selected if it is less than the weight
  */
 public record Choice(@Nullable String upstream, String match, @Nullable Share share, int bucket) {
 
-    /** One sentence for people. */
+    /** Returns a human-readable explanation. */
     public String why() {
         Share rule = share;
         if (rule == null) {

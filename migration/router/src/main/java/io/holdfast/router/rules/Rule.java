@@ -2,12 +2,7 @@ package io.holdfast.router.rules;
 
 import java.util.List;
 
-/**
- * One rule of a document. It is for some merchants, for some domains, or for all requests that have no such rule.
- *
- * @param merchants the merchants that it is for; empty for none
- * @param domains   the domains that it is for; empty for none
- */
+/** A routing rule for a list of merchants or a list of domains. If both are empty, it is the catch-all rule. */
 public record Rule(List<String> merchants, List<String> domains, Share share) {
 
     public Rule {
@@ -15,7 +10,7 @@ public record Rule(List<String> merchants, List<String> domains, Share share) {
         domains = List.copyOf(domains);
     }
 
-    /** Whether it is for all. */
+    /** Returns whether this is the catch-all rule. */
     public boolean isForAll() {
         return merchants.isEmpty() && domains.isEmpty();
     }

@@ -15,14 +15,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which share of the requests of a service goes where. One rule decides about a request: that for its merchant, or else that for its domain,
- * or else that for all. What is beyond the weight of this rule goes to the default. Immutable.
+ * A routing rules document. Exactly one rule applies to a request: the rule for its merchant, else the rule for its domain, else the
+ * catch-all rule. Traffic beyond that rule's weight goes to the default upstream. Immutable.
+ *
+ * <p>The router loads the rules itself. Use this class to test a document before applying it:
+ *
+ * <pre>{@code
+ * Rules rules = Rules.parse(Files.readString(Path.of("rules.json")));
+ * String upstream = rules.choose("order-service", "u17", "m_1001", null).upstream();
+ * }</pre>
  */
 public final class Rules {
 
-    /** Sends every request to the upstream that the code names first. */
+    /** The empty document, which sends all traffic to the router's first upstream. */
     public static final Rules NONE = new Rules("", List.of(), null, null);
-    /** The longest document: 100,000 merchants fit. */
+    /** The maximum length of a document; sufficient for 100,000 merchants. */
     public static final int MAX_CHARS = 16_000_000;
 
     private static final long BUCKETS = 10_000;
@@ -36,10 +43,12 @@ public final class Rules {
     private @Nullable Share forAll;
 
     /**
-     * @param version  for people
-     * @param fallback the upstream for requests without a rule; null for the one that the code names first
-     * @param shadow   the share that is also run on a stage; null for none
-     * @throws IllegalArgumentException if there are two rules for one merchant, for one domain or for all
+     * Creates a document.
+     *
+     * @param version a free-form label
+     * @param fallback the default upstream; null for the router's first upstream
+     * @param shadow the traffic that is mirrored to staging; null for none
+     * @throws IllegalArgumentException if two rules match the same merchant or domain, or there are two catch-all rules
      */
     public Rules(String version, List<Rule> rules, @Nullable String fallback, @Nullable Share shadow) {
         this.version = version;
@@ -68,17 +77,15 @@ public final class Rules {
         return new IllegalArgumentException("there are two rules for " + what + "; allowed: one");
     }
 
-    /** Reads a document. An empty one is {@link #NONE}. */
+    /** Parses a JSON document. Blank text yields {@link #NONE}. */
     public static Rules parse(String document) throws RulesException {
         return new RulesReader(document).read();
     }
 
     /**
-     * Where a request goes.
+     * Selects the upstream for a request.
      *
-     * @param key      of the user, or else of the request: one key stays on its side
-     * @param merchant null for none
-     * @param domain   null for none
+     * @param key the routing key, or the request ID if there is none
      */
     public Choice choose(String service, String key, @Nullable String merchant, @Nullable String domain) {
         String match = "merchant " + merchant;
@@ -98,14 +105,14 @@ public final class Rules {
         return new Choice(bucket < share.weight() ? share.upstream() : fallback, match, share, bucket);
     }
 
-    /** Whether a request is also run on the stage. */
+    /** Returns whether requests with this key are mirrored to staging. */
     public boolean isShadowed(String service, String key) {
         return shadow != null && bucket(service, key) < shadow.weight();
     }
 
     /**
-     * The place of a key between 0 and 9,999: the first four bytes of SHA-256 over service, line feed and key, scaled. Every language
-     * computes the same.
+     * Returns the bucket of a key, from 0 to 9,999: the first four bytes of the SHA-256 of service, line feed and key, scaled to that
+     * range.
      */
     public static int bucket(String service, String key) {
         byte[] hash = sha256(service + "\n" + key);
@@ -113,7 +120,7 @@ public final class Rules {
         return (int) (first * BUCKETS >> Integer.SIZE);
     }
 
-    /** SHA-256 of a text in UTF-8. */
+    /** Returns the SHA-256 digest of a text in UTF-8. */
     public static byte[] sha256(String text) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
@@ -122,32 +129,32 @@ public final class Rules {
         }
     }
 
-    /** For people; empty if the document has none. */
+    /** Returns the version label; empty if there is none. */
     public String version() {
         return version;
     }
 
-    /** All rules in their order. */
+    /** Returns the rules in document order. */
     public List<Rule> rules() {
         return all;
     }
 
-    /** The share of the requests without a rule of their own; null if there is no such rule. */
+    /** Returns the upstream and weight of the catch-all rule; null if there is none. */
     public @Nullable Share forAll() {
         return forAll;
     }
 
-    /** The upstream for what no rule takes; null for the one that the code names first. */
+    /** Returns the default upstream; null for the router's first upstream. */
     public @Nullable String fallback() {
         return fallback;
     }
 
-    /** The share that is also run on a stage; null for none. */
+    /** Returns the traffic that is mirrored to staging; null for none. */
     public @Nullable Share shadow() {
         return shadow;
     }
 
-    /** Every upstream that the document names. */
+    /** Returns the names of all upstreams that the document refers to. */
     public Set<String> upstreams() {
         Set<String> names = new LinkedHashSet<>();
         all.forEach(rule -> names.add(rule.share().upstream()));
@@ -160,7 +167,7 @@ public final class Rules {
         return names;
     }
 
-    /** The same with another share for all. */
+    /** Returns a copy that keeps the merchant and domain rules and replaces everything else. */
     public Rules with(String newVersion, @Nullable Share share, @Nullable String newFallback,
             @Nullable Share newShadow) {
         List<Rule> rules = new ArrayList<>(all.stream().filter(rule -> !rule.isForAll()).toList());
@@ -170,7 +177,7 @@ public final class Rules {
         return new Rules(newVersion, rules, newFallback, newShadow);
     }
 
-    /** The document, which {@link #parse} reads. */
+    /** Serializes the document in the format that {@link #parse} accepts. */
     public String toJson() {
         Map<String, Object> json = new LinkedHashMap<>();
         if (!version.isEmpty()) {

@@ -1,6 +1,6 @@
 package io.holdfast.router.rules;
 
-/** A document of rules is refused. The message names the line, the field and what is allowed. */
+/** Thrown for an invalid rules document. The message gives the line, the field and the allowed values. */
 public final class RulesException extends IllegalArgumentException {
 
     private static final long serialVersionUID = 1L;

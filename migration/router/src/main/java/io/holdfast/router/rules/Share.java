@@ -3,31 +3,29 @@ package io.holdfast.router.rules;
 import java.math.BigDecimal;
 
 /**
- * A part of the requests.
+ * A percentage of traffic and the upstream that receives it.
  *
- * @param upstream where it goes
- * @param weight   in hundredths of a percent: 500 is 5 %
+ * @param weight hundredths of a percent: 500 is 5%
  */
 public record Share(String upstream, int weight) {
 
-    /** All of them. */
+    /** The weight for 100%. */
     public static final int ALL = 10_000;
 
-    /** The weight as people write it, for example {@code 5} or {@code 0.05}. */
+    /** Returns the weight as a percentage, such as {@code 5} or {@code 0.05}. */
     public String percent() {
         return percent(weight);
     }
 
-    /** A weight as people write it, for example {@code 5} or {@code 0.05}. */
+    /** Formats a weight as a percentage, such as {@code 5} or {@code 0.05}. */
     public static String percent(int weight) {
         return BigDecimal.valueOf(weight, 2).stripTrailingZeros().toPlainString();
     }
 
     /**
-     * Reads a percentage such as {@code 5}, {@code 0.05} or {@code 20 %}.
+     * Parses a percentage such as {@code 5}, {@code 0.05} or {@code 20%} into a weight.
      *
-     * @return the weight
-     * @throws IllegalArgumentException if it is none; the message says what is allowed
+     * @throws IllegalArgumentException unless it is between 0 and 100 with at most two decimals
      */
     public static int weight(String text) {
         String number = text.strip();

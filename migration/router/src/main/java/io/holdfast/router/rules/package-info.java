@@ -1,4 +1,4 @@
-/** Which share of the requests goes where. */
+/** Parses and evaluates routing rules. */
 @NullMarked
 package io.holdfast.router.rules;
 

@@ -18,23 +18,30 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes id, user, merchant and domain from HTTP requests, so that {@code router.place(order)} is enough. In Spring it is one bean. It reads
- * the header {@code Idempotency-Key}, the user of the session, the parameter {@code mid} and the header {@code X-Domain}. Without a key the
- * request gets one, and a repeated one is another request.
+ * Derives a {@link Request} from each HTTP request, so that handlers can call {@code router.place(order)}, once per HTTP request.
+ *
+ * <pre>{@code
+ * servletContext.addFilter("router", new RouterFilter()).addMappingForUrlPatterns(null, true, "/orders");
+ * }</pre>
+ *
+ * <p>In Spring Boot, declare the filter as a bean. The ID comes from the {@code Idempotency-Key} header, the routing key from the
+ * authenticated user, the merchant from the query parameter {@code mid}, and the domain from the {@code X-Domain} header. A request
+ * without an idempotency key gets a random ID, so its retries are not deduplicated. The filter responds with 400 to invalid values and
+ * with 503 if the journal is unavailable. Thread-safe.
  */
 public final class RouterFilter implements Filter {
 
-    /** How ids begin that clients have not sent. */
+    /** The prefix of generated request IDs. */
     public static final String MADE = "made-";
 
     private final Function<HttpServletRequest, @Nullable String> user;
 
-    /** Takes the user that the container has authenticated. */
+    /** Creates a filter that routes by the user whom the container has authenticated. */
     public RouterFilter() {
         this(HttpServletRequest::getRemoteUser);
     }
 
-    /** @param user names the user of a request; null for none */
+    /** Creates a filter that obtains the routing key from {@code user}, which may return null. */
     public RouterFilter(Function<HttpServletRequest, @Nullable String> user) {
         this.user = user;
     }

@@ -1,4 +1,4 @@
-/** Requests that come over HTTP. */
+/** Integrates the router with Jakarta Servlet applications. */
 @NullMarked
 package io.holdfast.router.servlet;
 

@@ -27,7 +27,10 @@ import java.util.regex.Pattern;
 /**
  * One key in etcd, over the JSON gateway that every etcd has. An event of the watch only causes a new read, and it is read every five seconds
  * anyway: so a compacted, restored or broken watch loses nothing.
+ *
+ * @deprecated Not intended for applications. Use {@code Router.Builder.rules}.
  */
+@Deprecated
 public final class EtcdKey implements AutoCloseable {
 
     private static final Logger LOG = System.getLogger(EtcdKey.class.getName());

@@ -9,5 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision of the whole store when it was read
  * @param changed  the revision of the last change of the key; 0 if it is absent
  * @param value    null if it is absent
+ * @deprecated Not intended for applications. Use {@code Router.Builder.rules}.
  */
+@Deprecated
 public record Reading(String cluster, long revision, long changed, @Nullable String value) {}

@@ -1,4 +1,4 @@
-/** Settings that are kept in etcd. */
+/** The etcd client of the router. Not intended for applications. */
 @NullMarked
 package io.holdfast.router.source;
 

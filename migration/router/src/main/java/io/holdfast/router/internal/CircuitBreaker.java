@@ -1,10 +1,10 @@
-package io.holdfast.router;
+package io.holdfast.router.internal;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** After three begins in a row without an engine, new requests pass it over for a second. Thread-safe. */
-final class Detour {
+/** Opens for one second after three consecutive failures to begin, so that new requests skip the engine. Thread-safe. */
+public final class CircuitBreaker {
 
     private static final int IN_A_ROW = 3;
     private static final long NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -12,19 +12,19 @@ final class Detour {
     private final AtomicInteger failures = new AtomicInteger();
     private volatile long sinceNanos = System.nanoTime() - NANOS;
 
-    void failed() {
+    public void failed() {
         if (failures.incrementAndGet() >= IN_A_ROW) {
             sinceNanos = System.nanoTime();
         }
     }
 
-    void worked() {
+    public void worked() {
         if (failures.get() != 0) {
             failures.set(0);
         }
     }
 
-    boolean isOpen() {
+    public boolean isOpen() {
         return System.nanoTime() - sinceNanos < NANOS;
     }
 }

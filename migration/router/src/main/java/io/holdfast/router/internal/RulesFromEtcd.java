@@ -1,4 +1,4 @@
-package io.holdfast.router;
+package io.holdfast.router.internal;
 
 import io.holdfast.router.journal.RulesRow;
 import io.holdfast.router.journal.RulesTable;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Enters each change of a key in etcd into the table of rules, once, whichever process sees it first. The row notes the state of etcd: the
  * cluster, the revision of the change, and whether the key was deleted.
  */
-final class RulesFromEtcd {
+public final class RulesFromEtcd {
 
     private static final Logger LOG = System.getLogger(RulesFromEtcd.class.getName());
     private static final String BY = "etcd";
@@ -24,7 +24,7 @@ final class RulesFromEtcd {
     /** The cluster with which this process has dealt; empty before the first one. */
     private String followed = "";
 
-    RulesFromEtcd(RulesTable table) {
+    public RulesFromEtcd(RulesTable table) {
         this.table = table;
     }
 
@@ -51,7 +51,7 @@ final class RulesFromEtcd {
     }
 
     /** For one thread. */
-    void take(Reading reading) {
+    public void take(Reading reading) {
         // In this order: if another process enters a row after the first line, the row of this one is refused.
         RulesRow newest = table.latest();
         Mark entered = Mark.parse(table.latestOfEtcd().etcd());

@@ -1,4 +1,4 @@
-package io.holdfast.router;
+package io.holdfast.router.internal;
 
 import io.holdfast.api.Mode;
 import io.opentelemetry.api.GlobalOpenTelemetry;

@@ -1,10 +1,10 @@
-package io.holdfast.router;
+package io.holdfast.router.internal;
 
 import io.holdfast.api.Mode;
 import java.util.concurrent.Callable;
 
 /** Puts a span around a flow, where the application has OpenTelemetry. */
-final class Spans {
+public final class Spans {
 
     private static final boolean HAS_OPEN_TELEMETRY = isPresent("io.opentelemetry.api.GlobalOpenTelemetry");
 
@@ -20,7 +20,7 @@ final class Spans {
         }
     }
 
-    static <T> T around(Mode mode, String gid, Callable<T> flow) throws Exception {
+    public static <T> T around(Mode mode, String gid, Callable<T> flow) throws Exception {
         return HAS_OPEN_TELEMETRY ? OpenTelemetrySpans.around(mode, gid, flow) : flow.call();
     }
 }

@@ -1,4 +1,4 @@
-package io.holdfast.router;
+package io.holdfast.router.internal;
 
 import io.holdfast.router.journal.Database;
 import io.holdfast.router.journal.JournalException;
@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** The rules that this process follows. Thread-safe. */
-final class CurrentRules {
+public final class CurrentRules {
 
     private static final Logger LOG = System.getLogger(CurrentRules.class.getName());
 
@@ -22,7 +22,7 @@ final class CurrentRules {
      * @param seen     the newest revision that was read
      * @param followed that of the rules: smaller if this process cannot follow the newest
      */
-    record Now(long seen, long followed, Rules rules) {}
+    public record Now(long seen, long followed, Rules rules) {}
 
     private final RulesTable table;
     private final Set<String> upstreams;
@@ -30,13 +30,13 @@ final class CurrentRules {
     private volatile Now now = new Now(0, 0, Rules.NONE);
 
     /** @param upstreams those that this process has */
-    CurrentRules(RulesTable table, Set<String> upstreams) {
+    public CurrentRules(RulesTable table, Set<String> upstreams) {
         this.table = table;
         this.upstreams = upstreams;
         readAfter(0);
     }
 
-    Now now() {
+    public Now now() {
         return now;
     }
 
@@ -45,7 +45,7 @@ final class CurrentRules {
      *
      * @throws JournalException if they cannot be read in time
      */
-    void readAfter(long seen) {
+    public void readAfter(long seen) {
         boolean isMine;
         try {
             // Threads that wait for each other's turns would add up their limits while the journal does not answer.
