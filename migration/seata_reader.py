@@ -1,9 +1,9 @@
-"""Shows the transactions of a Seata server to `holdfast move`, which reads them as those of a dtm. It changes nothing.
+"""Read-only adapter that exposes Seata's transactions to `holdfast migrate` through dtm's protocol.
 
 SEATA_DB=mysql://USER:PASSWORD@HOST:3306/seata python3 seata_reader.py [ADDRESS:]PORT
 
-It answers dtm's two reading requests, /api/dtmsvr/query?gid= and /api/dtmsvr/all?limit=&position=, from the tables global_table and
-branch_table. Without ADDRESS only programs on this machine reach it. It needs PyMySQL (Debian: python3-pymysql).
+Serves /api/dtmsvr/query?gid= and /api/dtmsvr/all?limit=&position= from the tables global_table and branch_table.
+ADDRESS defaults to 127.0.0.1. Requires PyMySQL (Debian: python3-pymysql).
 """
 import datetime
 import json
@@ -28,7 +28,7 @@ COLUMNS = "select xid, status, transaction_name, begin_time from global_table "
 def connect():
     url = urllib.parse.urlsplit(os.environ.get("SEATA_DB", ""))
     if url.scheme != "mysql" or not url.hostname or not url.path.strip("/"):
-        sys.exit("SEATA_DB is missing or wrong; allowed: for example mysql://seata:secret@10.0.0.6:3306/seata")
+        sys.exit("SEATA_DB is missing or invalid; allowed: for example mysql://seata:secret@10.0.0.6:3306/seata")
     return pymysql.connect(host=url.hostname, port=url.port or 3306, user=urllib.parse.unquote(url.username or ""),
                            password=urllib.parse.unquote(url.password or ""), database=url.path.strip("/"),
                            connect_timeout=2, read_timeout=2)

@@ -95,7 +95,8 @@ public final class YamlText {
         try {
             return Unit.MILLIS.read(text);
         } catch (ArithmeticException | NumberFormatException e) {
-            throw new IllegalArgumentException("\"" + text + "\" is no time; allowed: for example 60s, 10m, 24h or 2d",
+            throw new IllegalArgumentException(
+                    "\"" + text + "\" is not a duration; allowed: for example 60s, 10m, 24h or 2d",
                     e);
         }
     }

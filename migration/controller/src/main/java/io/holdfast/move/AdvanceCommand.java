@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Goes to the next step. */
-@Command(name = "advance", description = "Goes to the next step, if the gates allow it.", mixinStandardHelpOptions = true)
+@Command(name = "advance", description = "Advances to the next step if all gates pass.", mixinStandardHelpOptions = true)
 final class AdvanceCommand implements Callable<Integer> {
 
     record Blocked(boolean changed, List<String> obstacles) {}
@@ -22,10 +22,10 @@ final class AdvanceCommand implements Callable<Integer> {
     @Mixin
     private final MoveOptions options = new MoveOptions();
 
-    @Parameters(paramLabel = "STEP", arity = "0..1", description = "Another step, for example 5%%. The present one takes changed settings from the file.")
+    @Parameters(paramLabel = "STEP", arity = "0..1", description = "Target step, for example 5%%. Specify the current step to apply changed settings without shifting traffic.")
     private @Nullable String step;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Goes on although a gate is not met. It is kept with the rules.")
+    @Option(names = "--reason", paramLabel = "TEXT", description = "Advances even if a gate fails. The reason is recorded in the rule history.")
     private @Nullable String reason;
 
     @Override
@@ -36,19 +36,21 @@ final class AdvanceCommand implements Callable<Integer> {
             Situation now = Situation.of(context);
             Step to = named == null ? context.settings().after(now.step()) : named;
             if (to == null) {
-                throw new MoveException("there is no step after " + now.step() + " in steps. Then: holdfast move "
-                        + (now.step() != null && now.step().kind() == Step.Kind.DRAIN
-                                ? "finish --key FILE"
-                                : "advance drain"));
+                throw new MoveException(
+                        "there is no step after " + now.step() + " in the configured steps. Next: holdfast migrate "
+                                + (now.step() != null && now.step().kind() == Step.Kind.DRAIN
+                                        ? "finish --key FILE"
+                                        : "advance drain"));
             }
             List<String> obstacles = now.obstacles(to);
             if (!obstacles.isEmpty() && reason == null) {
                 List<String> lines = new ArrayList<>(obstacles);
                 if (now.step() != null && !context.settings().judgesAs(now.settings())) {
-                    lines.add("The gates are those of the last advance, not of the file. To use the file: holdfast move"
+                    lines.add("The settings file has changed since the last advance. To apply it: holdfast migrate"
                             + " advance " + now.step());
                 }
-                lines.add("Nothing was changed. To go on all the same: holdfast move advance " + to + " --reason TEXT");
+                lines.add("Nothing was changed. To override the gates: holdfast migrate advance " + to
+                        + " --reason TEXT");
                 options.print(lines, new Blocked(false, obstacles));
                 return MoveCommand.FOUND;
             }
@@ -57,8 +59,8 @@ final class AdvanceCommand implements Callable<Integer> {
             long switched = Changes.awaitSwitch(context, revision);
             options.print(List.of(context.settings().service() + " is at " + to + " (revision " + revision + "). "
                     + (switched < 0
-                            ? "No request has come yet."
-                            : "The last request by older rules came " + switched + " ms after the change.")),
+                            ? "No request has used the new rules yet."
+                            : "The previous rules were last used " + switched + " ms after the change.")),
                     new Advanced(true, to.toString(), revision, switched));
             return ExitCode.OK;
         }

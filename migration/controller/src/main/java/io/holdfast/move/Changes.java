@@ -45,8 +45,10 @@ final class Changes {
     private static void requireNothingStays(Rules rules, String fresh) {
         for (Rule rule : rules.rules()) {
             if (!rule.isForAll() && (!rule.share().upstream().equals(fresh) || rule.share().weight() < Share.ALL)) {
-                throw new MoveException("a rule keeps requests on the old side: merchants " + rule.merchants()
-                        + ", domains " + rule.domains() + ". Change it first: holdfast move rules FILE");
+                throw new MoveException(
+                        "cannot advance to 100% while a rule keeps traffic on the old engine: merchants "
+                                + rule.merchants()
+                                + ", domains " + rule.domains() + ". Change it first: holdfast migrate rules FILE");
             }
         }
     }
@@ -71,8 +73,8 @@ final class Changes {
     static long enter(Context context, long after, String document, @Nullable String settings, String by,
             String reason) {
         if (!context.rules().enter(after, document, settings, null, by, reason)) {
-            throw new MoveException("the rules have changed at this moment, so nothing was entered."
-                    + " Look at them (holdfast move status), and repeat");
+            throw new MoveException("the rules were changed concurrently, so this change was not applied. Check "
+                    + "holdfast migrate status and retry");
         }
         return after + 1;
     }

@@ -55,8 +55,8 @@ final class Context implements AutoCloseable {
         try {
             pool = new HikariDataSource(config);
         } catch (RuntimeException e) {
-            throw new ConfigException("journal is " + settings.shownJournal()
-                    + ", for which there is no driver; allowed: jdbc:postgresql://..., jdbc:mariadb://...");
+            throw new ConfigException("no JDBC driver supports the journal URL " + settings.shownJournal()
+                    + "; allowed: jdbc:postgresql://..., jdbc:mariadb://...");
         }
         try {
             database = new Database(pool);
@@ -77,7 +77,7 @@ final class Context implements AutoCloseable {
         } catch (ConfigException e) {
             // Of another version. A guard that judges by its file is better than none.
             if (!isWarned.getAndSet(true)) {
-                LOG.warn("{}; the settings of the file are used", e.getMessage());
+                LOG.warn("{}; using the settings file instead", e.getMessage());
             }
             return settings;
         }

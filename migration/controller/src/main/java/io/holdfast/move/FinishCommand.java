@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Says whether the old engine can be switched off, and writes the report. */
-@Command(name = "finish", description = "Checks that nothing needs the old engine any more, and writes the signed report.", mixinStandardHelpOptions = true)
+@Command(name = "finish", description = "Verifies that the old engine is idle and writes a signed migration report.", mixinStandardHelpOptions = true)
 final class FinishCommand implements Callable<Integer> {
 
     private static final int LOOKS = 3;
@@ -36,19 +36,19 @@ final class FinishCommand implements Callable<Integer> {
     @Mixin
     private final MoveOptions options = new MoveOptions();
 
-    @Option(names = "--key", paramLabel = "FILE", required = true, description = "Private key: openssl genpkey -algorithm ed25519 -out FILE")
+    @Option(names = "--key", paramLabel = "FILE", required = true, description = "Ed25519 signing key. Create one with: openssl genpkey -algorithm ed25519 -out FILE")
     private Path key = Path.of("");
 
-    @Option(names = "--out", paramLabel = "FILE", defaultValue = "report.json", description = "The report (default: ${DEFAULT-VALUE}). Its signature gets .sig behind the name.")
+    @Option(names = "--out", paramLabel = "FILE", defaultValue = "report.json", description = "Report file (default: ${DEFAULT-VALUE}). The signature is written to FILE.sig.")
     private Path out = Path.of("report.json");
 
-    @Option(names = "--quiet", paramLabel = "TIME", defaultValue = "24h", description = "No transaction may have begun at the old engine within this time (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--quiet", paramLabel = "TIME", defaultValue = "24h", description = "Required period without new transactions on the old engine (default: ${DEFAULT-VALUE}).")
     private String quiet = "24h";
 
-    @Option(names = "--look", paramLabel = "TIME", defaultValue = "1m", description = "The old engine is asked three times, with this pause (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--look", paramLabel = "TIME", defaultValue = "1m", description = "Interval between the three checks for unfinished transactions (default: ${DEFAULT-VALUE}).")
     private String look = "1m";
 
-    @Option(names = "--moved", paramLabel = "FLOW", description = "A flow of the old engine that has moved, or is not needed any more. Can be repeated.")
+    @Option(names = "--moved", paramLabel = "FLOW", description = "Confirms that a flow which bypassed the router has been migrated or retired. Repeatable.")
     private List<String> moved = List.of();
 
     private final List<String> missing = new ArrayList<>();
@@ -65,7 +65,7 @@ final class FinishCommand implements Callable<Integer> {
             try {
                 oldEngine(context, pause, silence);
             } catch (EngineException e) {
-                missing.add("the old engine does not answer: " + e.getMessage());
+                missing.add("cannot query the old engine: " + e.getMessage());
             } catch (MoveException e) {
                 missing.add(String.valueOf(e.getMessage()));
             }
@@ -85,12 +85,14 @@ final class FinishCommand implements Callable<Integer> {
             Path signature = out.resolveSibling(out.getFileName() + ".sig");
             Files.write(out, report);
             Files.write(signature, Signature.of(report, signer));
-            options.print(List.of("Nothing needs " + context.settings().old().name() + " any more. The report is " + out
-                    + ". To verify it:",
+            options.print(List.of(
+                    "The migration from " + context.settings().old().name() + " is complete. The report is in " + out
+                            + ". To verify it:",
                     "  openssl pkeyutl -verify -pubin -inkey PUBLIC_KEY -rawin -in " + out
                             + " -sigfile " + signature,
-                    "Delete in this order:", "  1. the router in all instances: they need the tables until then",
-                    "  2. the key in etcd, if there is one",
+                    "Remove the following, in this order:",
+                    "  1. the router, from every service instance (it requires the tables)",
+                    "  2. the rules key in etcd, if used",
                     "  3. the tables holdfast_rules, holdfast_journal, holdfast_sums, holdfast_guard, holdfast_flows",
                     "  4. " + context.settings().old().name()),
                     new Finished(out.toString(), signature.toString()));
@@ -109,7 +111,7 @@ final class FinishCommand implements Callable<Integer> {
         Path directory = out.toAbsolutePath().getParent();
         if (Files.isDirectory(out) || directory != null && !Files.isWritable(directory)) {
             throw new IOException("the report cannot be written to " + out + "; allowed: --out with a file in a"
-                    + " directory where this user may write");
+                    + " writable directory");
         }
     }
 
@@ -118,33 +120,35 @@ final class FinishCommand implements Callable<Integer> {
         Step step = now.step();
         Settings settings = now.settings();
         if (step == null || step.kind() != Step.Kind.DRAIN) {
-            missing.add("the move is at " + (step == null ? "the old side" : step) + ", and not at drain: holdfast move"
+            missing.add((step == null ? "all traffic is on the old engine" : "the migration is at " + step)
+                    + ", but finish requires the drain step: holdfast migrate"
                     + " advance" + (step != null && step.weight() == Share.ALL ? " drain" : ""));
             return;
         }
         long hold = settings.holdAt(step).toMillis();
-        require(now.sinceMillis() >= hold, "drain has lasted for " + Text.time(now.sinceMillis()) + " of "
+        require(now.sinceMillis() >= hold, "drain has lasted for " + Text.time(now.sinceMillis()) + " of the required "
                 + Text.time(hold));
-        require(now.guard().isAlive(), "no guard runs, so nothing compares the requests: holdfast move guard");
+        require(now.guard().isAlive(), "no controller is running, so requests are not being reconciled. Start one: "
+                + "holdfast migrate guard");
         now.instances().stream().filter(one -> one.rules() < now.row().revision()).forEach(one -> missing
-                .add("the process " + one.name() + " does not follow the present rules"));
+                .add("instance " + one.name() + " is using outdated rules"));
     }
 
     private void journal(Context context) {
         String name = context.settings().old().name();
         long old = context.evidence().openByUpstream().getOrDefault(name, 0L);
-        require(old == 0, old + " requests of the old side are open in the journal");
+        require(old == 0, old + " requests on the old engine are still open in the journal");
         int taken = context.evidence().taken(name).size();
-        require(taken == 0, taken + " requests are half taken over: holdfast move takeover --do");
+        require(taken == 0, taken + " requests have an incomplete takeover. Resume it: holdfast migrate takeover --do");
         long mismatches = context.evidence().mismatches(name).all();
-        require(mismatches == 0, mismatches + " requests need a person: holdfast move status");
+        require(mismatches == 0, mismatches + " requests need manual review: holdfast migrate status");
         // A monthly job is silent for long.
         List<Evidence.Flow> strangers = context.evidence().flowsWithoutLibrary().stream()
                 .filter(flow -> !moved.contains(flow.path())).toList();
-        require(strangers.isEmpty(), "these flows have begun at " + name + " without the library since the move began: "
+        require(strangers.isEmpty(), "these flows bypassed the router and ran on " + name + " during the migration: "
                 + strangers.stream().map(flow -> flow.path() + " (" + Text.time(flow.agoMillis()) + " ago)")
                         .collect(Collectors.joining(", "))
-                + ". For each that has moved or is not needed any more: --moved FLOW");
+                + ". Confirm each migrated or retired flow with --moved FLOW");
     }
 
     /** Nothing unfinished in three looks, and nothing begun for long. */
@@ -156,12 +160,12 @@ final class FinishCommand implements Callable<Integer> {
             }
             int left = context.oldTransactions().unfinished().size();
             if (left > 0) {
-                missing.add("the old engine has " + left + " unfinished transactions: holdfast move takeover");
+                missing.add("the old engine has " + left + " unfinished transactions: holdfast migrate takeover");
                 return;
             }
         }
         Set<String> flows = new LastBegun(context.oldTransactions()).flowsWithin(silence);
-        require(flows.isEmpty(), "these flows have begun at the old engine within " + quiet + ": "
+        require(flows.isEmpty(), "these flows started transactions on the old engine in the last " + quiet + ": "
                 + String.join("; ", flows));
     }
 }

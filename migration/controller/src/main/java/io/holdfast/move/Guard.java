@@ -57,11 +57,11 @@ final class Guard implements AutoCloseable {
     }
 
     void start() {
-        var unused = threads.scheduleWithFixedDelay(() -> safely("the requests cannot be compared", checker::round), 0,
+        var unused = threads.scheduleWithFixedDelay(() -> safely("reconciliation failed", checker::round), 0,
                 CHECK_MILLIS, TimeUnit.MILLISECONDS);
-        unused = threads.scheduleWithFixedDelay(() -> safely("the gates cannot be judged", this::judge), 0,
+        unused = threads.scheduleWithFixedDelay(() -> safely("gate evaluation failed", this::judge), 0,
                 JUDGE_MILLIS, TimeUnit.MILLISECONDS);
-        unused = threads.scheduleWithFixedDelay(() -> safely("old rows cannot be deleted", this::forget), JUDGE_MILLIS,
+        unused = threads.scheduleWithFixedDelay(() -> safely("journal cleanup failed", this::forget), JUDGE_MILLIS,
                 JUDGE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -90,7 +90,7 @@ final class Guard implements AutoCloseable {
     private void say(String what, String problem) {
         String before = problem.isEmpty() ? problems.remove(what) : problems.put(what, problem);
         if (problem.isEmpty() && before != null) {
-            LOG.info("over: {}", what);
+            LOG.info("resolved: {}", what);
         } else if (!problem.isEmpty() && before == null) {
             LOG.warn("{}", problem);
         }
@@ -112,17 +112,17 @@ final class Guard implements AutoCloseable {
         if (now.sendsToNew() && isTimeToGoBack) {
             String why = now.verdicts().stream().filter(verdict -> verdict.level() == now.level())
                     .map(verdict -> verdict.text()).findFirst().orElse("");
-            safely("the way back is judged again", () -> {
+            safely("rollback deferred to the next evaluation", () -> {
                 long revision = Changes.back(context, judged, Changes.GUARD, why);
-                LOG.warn("everything goes to {} again (revision {}): {}", now.settings().old().name(), revision, why);
+                LOG.warn("rolled back all traffic to {} (revision {}): {}", now.settings().old().name(), revision, why);
             });
             return;
         }
         Step next = now.settings().after(step);
         if (now.settings().isAuto() && now.row().isStep() && next != null && now.obstacles(next).isEmpty()) {
-            safely("step " + next + " has to wait", () -> {
+            safely("cannot advance to " + next, () -> {
                 long revision = Changes.go(context, judged, now.settings(), next, true, Changes.GUARD,
-                        "the gates are good");
+                        "all gates passed");
                 LOG.info("{} is at {} (revision {})", now.settings().service(), next, revision);
             });
         }

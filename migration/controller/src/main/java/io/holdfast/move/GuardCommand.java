@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Runs a guard until it is stopped. */
-@Command(name = "guard", description = "Watches a move until it is stopped: compares both engines with the journal, judges the gates, and goes back by itself.", mixinStandardHelpOptions = true)
+@Command(name = "guard", description = "Runs the migration controller, which reconciles the journal with both engines, evaluates the gates and rolls back automatically.", mixinStandardHelpOptions = true)
 final class GuardCommand implements Callable<Integer> {
 
     record Listening(String url) {}
@@ -23,7 +23,7 @@ final class GuardCommand implements Callable<Integer> {
     @Mixin
     private final ListenOptions listen = new ListenOptions();
 
-    @Option(names = "--port", defaultValue = "36800", paramLabel = "PORT", description = "Port of its page and its metrics (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--port", defaultValue = "36800", paramLabel = "PORT", description = "Port for the status page and metrics (default: ${DEFAULT-VALUE}).")
     private int port;
 
     @Override

@@ -41,7 +41,7 @@ final class GuardPage implements AutoCloseable {
         }
         Situation now = guard.latest();
         if (now == null) {
-            return text(503, "nothing was judged lately. " + MoveOptions.clean(guard.problem()));
+            return text(503, "no recent gate evaluation is available. " + MoveOptions.clean(guard.problem()));
         }
         try {
             return show(path, now);

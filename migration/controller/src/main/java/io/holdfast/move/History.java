@@ -127,7 +127,7 @@ final class History {
             unknown.removeAll(context.settings().upstreams());
             return unknown.isEmpty()
                     ? new Known(rules, "", Step.of(rules, fresh), !rules.rules().isEmpty(), Step.sendsTo(rules, fresh))
-                    : new Known(null, "it names " + String.join(", ", unknown) + "; allowed: "
+                    : new Known(null, "unknown upstream " + String.join(", ", unknown) + "; allowed: "
                             + String.join(", ", context.settings().upstreams()), null, false, false);
         } catch (RulesException e) {
             return new Known(null, String.valueOf(e.getMessage()), null, false, false);

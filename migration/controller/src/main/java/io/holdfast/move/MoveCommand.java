@@ -8,8 +8,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Gathers the commands of a move. */
-@Command(name = "move", description = "Moves a platform from another engine to Holdfast, step by step.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
-        PlanCommand.class, StatusCommand.class, AdvanceCommand.class, BackCommand.class, RulesCommand.class,
+@Command(name = "migrate", aliases = "move", description = "Gradually migrates live traffic from another transaction engine to Holdfast.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = {
+        PlanCommand.class, StatusCommand.class, AdvanceCommand.class, RollbackCommand.class, RulesCommand.class,
         SettleCommand.class, GuardCommand.class, TakeoverCommand.class, FinishCommand.class})
 public final class MoveCommand implements Runnable {
 

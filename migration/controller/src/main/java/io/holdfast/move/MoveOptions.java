@@ -24,7 +24,8 @@ final class MoveOptions {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec spec;
 
-    @Option(names = {"-f", "--file"}, paramLabel = "FILE", description = "Settings of the move (default: move.yaml).")
+    @Option(names = {"-f",
+            "--file"}, paramLabel = "FILE", description = "Migration settings file (default: move.yaml).")
     private Path file = MoveCommand.DEFAULT_FILE;
 
     @Option(names = "--json", description = "Prints JSON.")
@@ -40,7 +41,7 @@ final class MoveOptions {
         try {
             if (!new Tables(context).missing().isEmpty()) {
                 throw new MoveException("tables are missing in " + context.settings().shownJournal()
-                        + "; this prints them: holdfast move plan");
+                        + ". To print their definitions: holdfast migrate plan");
             }
             return context;
         } catch (RuntimeException e) {
@@ -85,7 +86,7 @@ final class MoveOptions {
     /** Refuses a reason without text: it explains a decision to the next operator. */
     void requireText(@Nullable String reason) {
         if (reason != null && reason.isBlank()) {
-            throw usage("--reason is empty; allowed: a text");
+            throw usage("--reason is empty; allowed: a non-blank explanation");
         }
     }
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 
 /** Says what is missing for a move. */
-@Command(name = "plan", description = "Says what is missing, what cannot move, and how long the steps take. Changes nothing.", mixinStandardHelpOptions = true)
+@Command(name = "plan", description = "Checks the prerequisites, samples the old engine's transactions and warns about slow steps. Read-only.", mixinStandardHelpOptions = true)
 final class PlanCommand implements Callable<Integer> {
 
     private static final int SAMPLE = 100;
@@ -39,7 +39,7 @@ final class PlanCommand implements Callable<Integer> {
             old(context);
             fresh(context);
             if (missing.isEmpty()) {
-                lines.add("Nothing is missing. Then: holdfast move advance");
+                lines.add("All checks passed. Next: holdfast migrate advance");
             }
             options.print(lines, new Plan(missing, lines));
             return missing.isEmpty() ? ExitCode.OK : MoveCommand.FOUND;
@@ -55,7 +55,7 @@ final class PlanCommand implements Callable<Integer> {
         String journal = context.settings().shownJournal();
         List<String> sql = new Tables(context).missing();
         if (!sql.isEmpty()) {
-            miss("the tables of the journal. Run in " + journal + ":");
+            miss("journal tables. Run these statements in " + journal + ":");
             lines.addAll(sql);
             return;
         }
@@ -63,10 +63,11 @@ final class PlanCommand implements Callable<Integer> {
         for (String query : context.settings().gates().sql()) {
             try {
                 if (context.evidence().hasRow(query)) {
-                    lines.add("note: this query of gates.sql returns a row already: " + query);
+                    lines.add(
+                            "note: this gates.sql query already returns a row and would trigger a rollback: " + query);
                 }
             } catch (JournalException e) {
-                miss("a query of gates.sql that works: " + query + " (" + e.getMessage() + ")");
+                miss("a valid query in gates.sql: " + query + " (" + e.getMessage() + ")");
             }
         }
         speed(context);
@@ -78,17 +79,17 @@ final class PlanCommand implements Callable<Integer> {
         long requests = context.evidence().count(context.settings().old().name(), context.evidence().now() - window,
                 Integer.MAX_VALUE);
         if (requests == 0) {
-            lines.add("note: no request came within " + Text.time(window)
-                    + " through the library, so the time of the steps is unknown");
+            lines.add("note: the router received no requests in the last " + Text.time(window)
+                    + ", so step durations cannot be estimated");
             return;
         }
         double aMinute = requests * 60_000.0 / window;
         for (Step step : context.settings().steps()) {
             double minutes = context.settings().gates().least() * 10_000.0 / (aMinute * Math.max(1, step.weight()));
             if (step.weight() > 0 && minutes > MINUTES_A_DAY) {
-                lines.add("note: step " + step + " takes " + Math.round(minutes / MINUTES_A_DAY)
-                        + " days until it has " + context.settings().gates().least()
-                        + " requests. Set gates.least lower, or leave the step out");
+                lines.add("note: step " + step + " needs about " + Math.round(minutes / MINUTES_A_DAY)
+                        + " days to collect " + context.settings().gates().least()
+                        + " requests. Lower gates.least or remove the step");
             }
         }
     }
@@ -102,29 +103,30 @@ final class PlanCommand implements Callable<Integer> {
                 flows.merge(type + " " + String.join(" ", found.paths()), 1, Integer::sum);
             }
         } catch (EngineException e) {
-            miss("the old engine: " + e.getMessage());
+            miss("access to the old engine: " + e.getMessage());
             return;
         }
-        lines.add("ok: the old engine answers at " + context.settings().old().engine() + ". Its last transactions:");
+        lines.add("ok: the old engine is reachable at " + context.settings().old().engine() + ". Recent transactions:");
         new LinkedHashMap<>(flows).forEach((flow, count) -> {
             boolean moves = MOVES.contains(flow.substring(0, flow.indexOf(' ')));
-            lines.add("    " + count + " x " + flow + (moves ? "" : "   <- cannot move: end these callers first"));
+            lines.add("    " + count + " x " + flow
+                    + (moves ? "" : "   <- cannot be migrated gradually: switch these callers separately"));
         });
         if (context.settings().old().flows().isEmpty()) {
-            lines.add("note: old.flows is empty, so callers that bypass the library are not found."
-                    + " Name the paths of your first steps there");
+            lines.add("note: old.flows is empty, so callers that bypass the router are not "
+                    + "detected. List the URL path of the first step of each flow");
         }
         context.settings().old().flows().stream().filter(flow -> !flow.startsWith("/")).forEach(flow -> lines
-                .add("note: old.flows has " + flow
-                        + ", which no step matches; allowed: a path, for example /order/create"));
+                .add("note: old.flows entry " + flow
+                        + " cannot match any step; allowed: a URL path, for example /order/create"));
     }
 
     private void fresh(Context context) {
         try {
             context.fresh().newest("", 1);
-            lines.add("ok: Holdfast answers at " + context.settings().fresh().engine());
+            lines.add("ok: Holdfast is reachable at " + context.settings().fresh().engine());
         } catch (EngineException e) {
-            miss("Holdfast: " + e.getMessage());
+            miss("access to Holdfast: " + e.getMessage());
         }
     }
 }

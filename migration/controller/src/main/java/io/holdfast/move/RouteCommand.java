@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Runs the router as a process beside callers in other languages. */
-@Command(name = "route", description = "Runs the router for callers in other languages. Clients of dtm use its address instead of dtm's.", mixinStandardHelpOptions = true)
+@Command(name = "route", description = "Runs the migration router as an HTTP proxy for dtm clients and non-Java callers.", mixinStandardHelpOptions = true)
 public final class RouteCommand implements Callable<Integer> {
 
     record Listening(String url) {}
@@ -30,7 +30,7 @@ public final class RouteCommand implements Callable<Integer> {
     @Mixin
     private final ListenOptions listen = new ListenOptions();
 
-    @Option(names = "--port", defaultValue = "36801", paramLabel = "PORT", description = "Port (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--port", defaultValue = "36801", paramLabel = "PORT", description = "Port to listen on (default: ${DEFAULT-VALUE}).")
     private int port;
 
     /** For the command line. */

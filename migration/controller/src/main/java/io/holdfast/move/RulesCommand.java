@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Shows or enters a document of rules. */
-@Command(name = "rules", description = "Shows the rules, or enters those of a file.", mixinStandardHelpOptions = true)
+@Command(name = "rules", description = "Prints the routing rules, or replaces them with those in a file.", mixinStandardHelpOptions = true)
 final class RulesCommand implements Callable<Integer> {
 
     record Current(long revision, String document) {}
@@ -28,10 +28,10 @@ final class RulesCommand implements Callable<Integer> {
     @Mixin
     private final MoveOptions options = new MoveOptions();
 
-    @Parameters(paramLabel = "FILE", arity = "0..1", description = "JSON with the new rules.")
+    @Parameters(paramLabel = "FILE", arity = "0..1", description = "JSON file with the new rules.")
     private @Nullable Path file;
 
-    @Option(names = "--reason", paramLabel = "TEXT", defaultValue = "rules", description = "Kept with the rules.")
+    @Option(names = "--reason", paramLabel = "TEXT", defaultValue = "rules", description = "Reason to record in the rule history.")
     private String reason = "rules";
 
     @Override
@@ -47,8 +47,8 @@ final class RulesCommand implements Callable<Integer> {
             Rules rules = parse(context, file, document);
             long revision = Changes.enter(context, row.revision(), document, null, MoveOptions.user(), reason);
             String fresh = context.settings().fresh().name();
-            options.print(List.of("revision " + revision + " is in force"
-                    + (Step.sendsTo(rules, fresh) ? "" : ", and sends no request to " + fresh)),
+            options.print(List.of("revision " + revision + " is active"
+                    + (Step.sendsTo(rules, fresh) ? "" : "; it routes no traffic to " + fresh)),
                     new Applied(revision));
             return ExitCode.OK;
         }
@@ -60,7 +60,7 @@ final class RulesCommand implements Callable<Integer> {
             List<String> known = context.settings().upstreams();
             for (String upstream : rules.upstreams()) {
                 if (!known.contains(upstream)) {
-                    throw new MoveException(file + " names the upstream " + upstream + "; allowed: "
+                    throw new MoveException(file + " refers to the unknown upstream " + upstream + "; allowed: "
                             + String.join(", ", known));
                 }
             }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Closes a request that needs a person. */
-@Command(name = "settle", description = "Closes a request that the journal and the engine see differently, after you have looked.", mixinStandardHelpOptions = true)
+@Command(name = "settle", description = "Marks a mismatch between the journal and an engine as resolved after manual review.", mixinStandardHelpOptions = true)
 final class SettleCommand implements Callable<Integer> {
 
     record Settled(String gid, boolean settled) {}
@@ -21,10 +21,10 @@ final class SettleCommand implements Callable<Integer> {
     @Mixin
     private final MoveOptions options = new MoveOptions();
 
-    @Parameters(paramLabel = "REQUEST", description = "The gid, as status shows it.")
+    @Parameters(paramLabel = "REQUEST", description = "The gid reported by status.")
     private String gid = "";
 
-    @Option(names = "--reason", paramLabel = "TEXT", required = true, description = "What you have found. It is in the report.")
+    @Option(names = "--reason", paramLabel = "TEXT", required = true, description = "Result of the review, included in the final report.")
     private String reason = "";
 
     @Override
@@ -37,10 +37,10 @@ final class SettleCommand implements Callable<Integer> {
                 throw new MoveException("the journal has no request " + MoveOptions.clean(gid));
             }
             if (row.problem() == null && !row.isTaken()) {
-                throw new MoveException("nothing is wrong with " + gid + ": its row is " + row.state());
+                throw new MoveException(gid + " does not need manual review; its journal state is " + row.state());
             }
             context.records().settle(id, MoveOptions.user() + ": " + reason, isCommitted(context, row));
-            options.print(List.of(gid + " is settled. No business was changed."), new Settled(gid, true));
+            options.print(List.of(gid + " is settled. Business data was not changed."), new Settled(gid, true));
             return ExitCode.OK;
         }
     }
@@ -54,8 +54,8 @@ final class SettleCommand implements Callable<Integer> {
         try {
             return engine.find(row.gid()).status().isCommit();
         } catch (EngineException e) {
-            throw new MoveException("the client of " + row.gid() + " was told nothing yet, and " + row.upstream()
-                    + " has to say what it will hear: " + e.getMessage());
+            throw new MoveException("cannot settle " + row.gid() + ": the journal has no outcome for it, and "
+                    + row.upstream() + " cannot be queried: " + e.getMessage());
         }
     }
 }

@@ -73,13 +73,13 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
                 instances, row.revision());
         List<Verdict> verdicts = new ArrayList<>(GateRules.judge(settings.gates(), inputs));
         if (!present.problem().isEmpty()) {
-            verdicts.add(new Verdict("rules", Level.WAIT, "no process follows revision " + row.revision()
-                    + " of the rules, and the ones before stay: " + present.problem()));
+            verdicts.add(new Verdict("rules", Level.WAIT, "rules revision " + row.revision()
+                    + " is invalid, so the previous rules remain active: " + present.problem()));
         }
         if (step != null) {
             settings.gates().sql().forEach(sql -> verdicts.add(sql(evidence, sql)));
             settings.gates().ask().forEach(url -> verdicts.add(new Verdict("ask", isFine(url) ? Level.GOOD : Level.BAD,
-                    url + " does not answer with 200")));
+                    "health check " + url + " must respond with status 200")));
         }
         return new Situation(settings, row, present.rules(), step, present.sendsToNew(), now - since,
                 row.changedAt() == 0 ? -1 : evidence.switchMillis(row.revision(), row.changedAt()),
@@ -145,9 +145,9 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
     private static Verdict sql(Evidence evidence, String sql) {
         try {
             return new Verdict("sql", evidence.hasRow(sql) ? Level.BAD_AT_ONCE : Level.GOOD,
-                    "this query returns a row: " + sql);
+                    "this query must return no rows: " + sql);
         } catch (JournalException e) {
-            return new Verdict("sql", Level.WAIT, "this query cannot be judged: " + sql + " (" + e.getMessage() + ")");
+            return new Verdict("sql", Level.WAIT, "this query failed: " + sql + " (" + e.getMessage() + ")");
         }
     }
 
@@ -195,16 +195,17 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
         }
         if (silentMillis > 0) {
             return List.of(
-                    "no request has come to " + (now.weight() == 0 ? settings.old().name() : settings.fresh().name())
-                            + " for " + Text.time(silentMillis) + ", so there is nothing to judge");
+                    "no request has reached " + (now.weight() == 0 ? settings.old().name() : settings.fresh().name())
+                            + " for " + Text.time(silentMillis) + ", so the gates cannot be evaluated");
         }
         long hold = settings.holdAt(now).toMillis();
         if (hold > 0 && !guard.isAlive()) {
-            return List.of("no guard runs, and the gates have to be good for " + Text.time(hold)
-                    + ". Start one: holdfast move guard");
+            return List.of("no controller is running to verify that the gates pass for " + Text.time(hold)
+                    + ". Start one: holdfast migrate guard");
         }
         return goodMillis() >= hold
                 ? List.of()
-                : List.of("the gates are good for " + Text.time(goodMillis()) + " of " + Text.time(hold));
+                : List.of(
+                        "the gates have passed for " + Text.time(goodMillis()) + " of the required " + Text.time(hold));
     }
 }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Shows where a move stands. */
-@Command(name = "status", description = "Shows both sides, the gates and what to do next. Changes nothing.", mixinStandardHelpOptions = true)
+@Command(name = "status", description = "Shows the traffic on both engines, failing gates and the next step. Read-only.", mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
 
     private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -28,10 +28,10 @@ final class StatusCommand implements Callable<Integer> {
     @Mixin
     private final MoveOptions options = new MoveOptions();
 
-    @Option(names = "--follow", description = "Shows it again every two seconds.")
+    @Option(names = "--follow", description = "Refreshes every two seconds.")
     private boolean follows;
 
-    @Option(names = "--key", paramLabel = "USER", description = "Says where this user goes, and why.")
+    @Option(names = "--key", paramLabel = "USER", description = "Shows which engine this routing key selects, and by which rule.")
     private @Nullable String key;
 
     @Option(names = "--merchant", paramLabel = "ID", description = "With --key: the merchant of the request.")
@@ -43,7 +43,7 @@ final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (key == null && (merchant != null || domain != null)) {
-            throw options.usage("--merchant and --domain need --key");
+            throw options.usage("--merchant and --domain require --key");
         }
         try (Context context = options.open()) {
             String user = key;
@@ -79,7 +79,7 @@ final class StatusCommand implements Callable<Integer> {
     private int where(Context context, String user) {
         Choice choice = context.history().read().rules().choose(context.settings().service(), user, merchant, domain);
         String upstream = choice.upstream() == null ? context.settings().old().name() : choice.upstream();
-        options.print(List.of(user + " goes to " + upstream + ": " + choice.why()),
+        options.print(List.of(user + " is routed to " + upstream + ": " + choice.why()),
                 new Route(user, upstream, choice.why()));
         return ExitCode.OK;
     }

@@ -22,16 +22,16 @@ final class StatusText {
     static List<String> lines(Situation now, List<OpenRow> problems) {
         List<String> lines = new ArrayList<>();
         Step step = now.step();
-        lines.add(now.settings().service() + "   " + (step == null ? "everything on the old side" : step) + "   "
+        lines.add(now.settings().service() + "   " + (step == null ? "all traffic on the old engine" : step) + "   "
                 + now.settings().old().name() + " -> " + now.settings().fresh().name()
                 + (now.row().revision() == 0
                         ? "   no rules yet"
-                        : (now.sinceMillis() == 0 ? "" : "   since " + Text.time(now.sinceMillis())) + "   revision "
+                        : (now.sinceMillis() == 0 ? "" : "   for " + Text.time(now.sinceMillis())) + "   revision "
                                 + now.row().revision() + " by " + by(now) + (now.switchMillis() < 0
                                         ? ""
                                         : ", last switch " + now.switchMillis() + " ms")));
         lines.add(String.format(Locale.ROOT, ROW, "", "requests/min", "failed", "p50", "p95", "undecided > 10 s",
-                "not taken"));
+                "failed over"));
         double minutes = now.settings().gates().window().toMillis() / 60_000.0;
         for (Side side : List.of(now.old(), now.fresh())) {
             lines.add(String.format(Locale.ROOT, ROW, side.name(), Text.count(Math.round(side.requests() / minutes)),
@@ -47,10 +47,11 @@ final class StatusText {
         causes.forEach((cause, rows) -> {
             lines.add("  ! " + rows.size() + " x " + cause);
             rows.stream().limit(EXAMPLES).forEach(row -> lines.add("      " + row.gid()
-                    + "   then: holdfast move settle " + Text.word(row.gid()) + " --reason TEXT"));
+                    + "   after review: holdfast migrate settle " + Text.word(row.gid()) + " --reason TEXT"));
         });
         if (!now.guard().isAlive()) {
-            lines.add("  ! no guard runs: nothing goes back by itself. Start one: holdfast move guard");
+            lines.add("  ! no controller is running, so there is no automatic rollback. Start one:"
+                    + " holdfast migrate guard");
         }
         lines.add(next(now));
         return lines;
@@ -65,11 +66,11 @@ final class StatusText {
         Step next = now.settings().after(now.step());
         if (next == null) {
             return now.step() != null && now.step().kind() == Step.Kind.DRAIN
-                    ? "next: holdfast move finish --key FILE"
-                    : "next: holdfast move advance drain";
+                    ? "next: holdfast migrate finish --key FILE"
+                    : "next: holdfast migrate advance drain";
         }
         List<String> obstacles = now.obstacles(next);
-        return "next: holdfast move advance (" + next + ")"
-                + (obstacles.isEmpty() ? "" : ", once this is over: " + obstacles.getFirst());
+        return "next: holdfast migrate advance (" + next + ")"
+                + (obstacles.isEmpty() ? "" : "; blocked: " + obstacles.getFirst());
     }
 }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Lists or moves what dtm does not finish. */
-@Command(name = "takeover", description = "Lists what dtm has not finished, after telling it to try again at once. With --do Holdfast finishes it.", mixinStandardHelpOptions = true)
+@Command(name = "takeover", description = "Triggers a retry of dtm's unfinished transactions and lists those that remain. With --do, transfers them to Holdfast.", mixinStandardHelpOptions = true)
 final class TakeoverCommand implements Callable<Integer> {
 
     private static final long WOKEN_MILLIS = 5_000;
@@ -25,15 +25,15 @@ final class TakeoverCommand implements Callable<Integer> {
     @Mixin
     private final MoveOptions options = new MoveOptions();
 
-    @Option(names = "--do", description = "Moves them. It can be stopped and repeated.")
+    @Option(names = "--do", description = "Transfers the transactions. If interrupted, run it again to resume.")
     private boolean isDone;
 
     @Override
     public Integer call() throws EngineException, InterruptedException {
         try (Context context = options.open()) {
             if (context.settings().old().isReading()) {
-                throw new MoveException("the old engine only answers reading requests (old.reading);"
-                        + " takeover works with dtm: let " + context.settings().old().name() + " end its transactions");
+                throw new MoveException("takeover requires dtm, but the old engine is read-only (old.reading). Let "
+                        + context.settings().old().name() + " finish its own transactions");
             }
             Takeover takeover = new Takeover(context.oldTransactions(), context.freshTransactions(),
                     context.evidence(), context.records(), context.settings().old().name(),
@@ -48,9 +48,10 @@ final class TakeoverCommand implements Callable<Integer> {
                 List<String> lines = new ArrayList<>();
                 open.forEach(one -> lines.add(one.gid() + "   " + one.text()));
                 lines.add(open.isEmpty()
-                        ? "dtm has nothing unfinished."
+                        ? "dtm has no unfinished transactions."
                         : open.size()
-                                + " are unfinished. Mend the participants, or move them: holdfast move takeover --do");
+                                + " transactions are unfinished. Fix the participants, or transfer the "
+                                + "transactions: holdfast migrate takeover --do");
                 options.print(lines, new Listing(
                         open.stream().map(one -> new Entry(one.gid(), one.isMovable(), one.text())).toList()));
                 return open.isEmpty() ? ExitCode.OK : MoveCommand.FOUND;
@@ -61,11 +62,11 @@ final class TakeoverCommand implements Callable<Integer> {
             List<Open> left = open.stream().filter(one -> !one.isMovable()).toList();
             left.forEach(one -> {
                 ended.put(one.gid(), one.text());
-                lines.add(one.gid() + "   stays: " + one.text());
+                lines.add(one.gid() + "   skipped: " + one.text());
             });
             lines.add(ended.isEmpty()
-                    ? "dtm has nothing unfinished."
-                    : ended.size() - left.size() + " were looked at, " + left.size() + " stay with dtm");
+                    ? "dtm has no unfinished transactions."
+                    : ended.size() - left.size() + " processed, " + left.size() + " left on dtm");
             options.print(lines, ended);
             return ended.values().stream().allMatch(how -> how.equals("moved") || how.equals("ended by dtm"))
                     ? ExitCode.OK

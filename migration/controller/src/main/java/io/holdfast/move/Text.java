@@ -35,7 +35,7 @@ final class Text {
     }
 
     static String percent(double share) {
-        return String.format(Locale.ROOT, "%.2f %%", share * 100);
+        return String.format(Locale.ROOT, "%.2f%%", share * 100);
     }
 
     static String count(long number) {

@@ -32,7 +32,7 @@ class GuardIT {
                 Guard guard = new Guard(journal.context);
                 GuardPage page = new GuardPage(guard, journal.context, new ListenOptions(), 0)) {
             URI address = URI.create(page.url());
-            assertThat(answer(HttpRequest.newBuilder(address))).startsWith("503 nothing was judged lately");
+            assertThat(answer(HttpRequest.newBuilder(address))).startsWith("503 no recent gate evaluation");
 
             journal.context.records().update("insert into holdfast_rules (service, revision, document) values"
                     + " ('own<b>', 1, '{\"rules\": [{\"merchant_id\": \"m\", \"upstream\": \"holdfast\","
@@ -50,7 +50,7 @@ class GuardIT {
             assertThat(journal.context.evidence().guard().isAlive()).isTrue();
             assertThat(guard.problem()).isEmpty();
             assertThat(journal.context.rules().latest().document()).isEqualTo("{}");
-            assertThat(journal.context.rules().latest().reason()).contains("failed on the new side");
+            assertThat(journal.context.rules().latest().reason()).contains("failed on the new engine");
             assertThat(answer(HttpRequest.newBuilder(address))).startsWith("200 ").contains("own&lt;b&gt;")
                     .doesNotContain("own<b>");
             assertThat(answer(HttpRequest.newBuilder(address).HEAD())).isEqualTo("200 ");

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Commands as an operator types them, right and wrong. */
@@ -43,12 +44,13 @@ class MoveCommandsIT {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"advance 7x | 2 | a share such as 5%", "back -5% | 2 | Unknown option",
-            "status --merchant m | 2 | need --key", "finish --key k --quiet soon | 2 | --quiet: \"soon\" is no time",
+    @CsvSource(delimiter = '|', value = {"advance 7x | 2 | a percentage such as 5%", "back -5% | 2 | Unknown option",
+            "status --merchant m | 2 | require --key",
+            "finish --key k --quiet soon | 2 | --quiet: \"soon\" is not a duration",
             "finish --key k | 1 | the key k cannot be read: no such file",
             "rules nothing.json | 1 | nothing.json cannot be read: no such file",
             "'settle g --reason ' | 2 | --reason is empty", "'advance --reason ' | 2 | --reason is empty",
-            "back 20% | 1 | 20% is no way back from the old side",
+            "back 20% | 1 | cannot roll back to 20%: all traffic is on the old engine",
             "settle g --reason r | 1 | the journal has no request g",
             "guard --port 99999 | 1 | port 99999 cannot be used"})
     void aMistakeIsNamed(String line, int code, String message) throws Exception {
@@ -67,12 +69,12 @@ class MoveCommandsIT {
 
             Ended refused = move("settings", changed, "advance");
             assertThat(refused.code()).isEqualTo(1);
-            assertThat(refused.out()).contains("5 of 20 requests", "To use the file: holdfast move advance 1%");
+            assertThat(refused.out()).contains("5 of 20 required requests", "To apply it: holdfast migrate advance 1%");
 
             assertThat(move("settings", changed, "advance", "1%").code()).isZero();
             assertThat(move("settings", changed, "advance").out()).contains("is at 5%");
             assertThat(move("settings", changed, "back", "20%").code()).isEqualTo(1);
-            assertThat(move("settings", changed, "back", "1%").out()).contains("Back at 1%");
+            assertThat(move("settings", changed, "back", "1%").out()).contains("Rolled back to 1%");
         }
     }
 
@@ -91,8 +93,8 @@ class MoveCommandsIT {
             Ended ended = move("early", GATES, "finish", "--key", key.toString(), "--out", report.toString());
 
             assertThat(ended.code()).isEqualTo(1);
-            assertThat(ended.out()).contains("no guard runs", "1 requests are half taken over",
-                    "the old engine does not answer", "No report was written");
+            assertThat(ended.out()).contains("no controller is running", "1 requests have an incomplete takeover",
+                    "cannot query the old engine", "No report was written");
             assertThat(report).doesNotExist();
         }
     }
@@ -105,8 +107,20 @@ class MoveCommandsIT {
         }
         Path rules = Files.writeString(directory.resolve("rules.json"), "{\"rules\": [{\"merchant_id\": [" + merchants
                 + "], \"upstream\": \"holdfast\", \"weight\": 100}]}");
-        assertThat(move("merchants", "", "rules", rules.toString()).out()).contains("revision 1 is in force");
+        assertThat(move("merchants", "", "rules", rules.toString()).out()).contains("revision 1 is active");
         assertThat(move("merchants", "", "status", "--key", "u", "--merchant", "merchant-99999").out())
-                .contains("u goes to holdfast");
+                .contains("u is routed to holdfast");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rollback", "back"})
+    void rollbackWorksUnderBothNames(String command) throws Exception {
+        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, command, GATES)) {
+            journal.go("20%");
+
+            assertThat(move(command, GATES, command, "--json"))
+                    .isEqualTo(new Ended(0, "{\"changed\":true,\"revision\":2}\n"));
+            assertThat(journal.context.rules().latest().document()).isEqualTo("{}");
+        }
     }
 }

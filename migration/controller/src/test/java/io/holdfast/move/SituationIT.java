@@ -43,7 +43,7 @@ class SituationIT {
             journal.requests("holdfast", 30, "yes", 10, HOUR / 2);
             Step next = Step.parse("50%");
             assertThat(Situation.of(journal.context).obstacles(next)).singleElement().asString()
-                    .contains("no request has come to holdfast for 30 min");
+                    .contains("no request has reached holdfast for 30 min");
 
             journal.requests("holdfast", 1, "yes", 10, 0);
             assertThat(Situation.of(journal.context).obstacles(next)).isEmpty();

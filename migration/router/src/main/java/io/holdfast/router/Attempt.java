@@ -70,20 +70,21 @@ public final class Attempt {
     public Attempt fact(String name, String value) {
         if (!VALUE.matcher(value).matches()) {
             throw new IllegalArgumentException("fact " + name + "=\"" + value
-                    + "\" is not allowed; allowed: 1 to 64 characters without blanks and =");
+                    + "\" is not allowed; allowed: 1 to 64 characters without whitespace or =");
         }
         return put(name, value);
     }
 
     private Attempt put(String name, String value) {
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("the name of a fact is \"" + name
-                    + "\"; allowed: small letters, digits and _, beginning with a letter, for example cents");
+            throw new IllegalArgumentException("invalid fact name \"" + name
+                    + "\"; allowed: up to 31 lowercase letters, digits and _, starting with a "
+                    + "letter, for example cents");
         }
         facts.put(name, value);
         if (facts().length() > Note.MAX_FACTS) {
-            throw new IllegalArgumentException("the facts of " + gid + " have over " + Note.MAX_FACTS
-                    + " characters together; allowed: " + Note.MAX_FACTS);
+            throw new IllegalArgumentException(
+                    "the facts of " + gid + " total " + facts().length() + " characters; allowed: " + Note.MAX_FACTS);
         }
         return this;
     }

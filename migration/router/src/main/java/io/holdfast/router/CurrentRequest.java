@@ -25,8 +25,8 @@ public final class CurrentRequest {
     static Request get() {
         Request request = CURRENT.get();
         if (request == null) {
-            throw new IllegalStateException("this thread serves no HTTP request that RouterFilter has seen:"
-                    + " add the filter, or use place(order, Request.id(...))");
+            throw new IllegalStateException("no request is bound to this thread: register RouterFilter, or call "
+                    + "place(order, Request.id(...))");
         }
         return request;
     }

@@ -6,6 +6,6 @@ public final class FlowException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     FlowException(Exception cause) {
-        super("the flow has failed: " + cause, cause);
+        super("the flow failed: " + cause, cause);
     }
 }

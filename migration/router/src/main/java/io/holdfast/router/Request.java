@@ -45,8 +45,8 @@ public final class Request {
      */
     public static Request id(String id) {
         if (id.isBlank() || id.length() > MAX_CHARS) {
-            throw new IllegalArgumentException("the id of a request has " + id.length() + " characters"
-                    + (id.isBlank() ? " and nothing else than blanks" : "") + "; allowed: 1 to " + MAX_CHARS);
+            throw new IllegalArgumentException("the request ID has " + id.length() + " characters"
+                    + (id.isBlank() ? " and is blank" : "") + "; allowed: 1 to " + MAX_CHARS);
         }
         return new Request(id, null, null, null, null, false);
     }
@@ -77,7 +77,7 @@ public final class Request {
         String given = given(name);
         if (given != null && given.indexOf('\n') >= 0) {
             // It would be the id of another request of another merchant.
-            throw new IllegalArgumentException("the merchant has a line feed; allowed: none");
+            throw new IllegalArgumentException("the merchant contains a line feed; allowed: a single line");
         }
         return new Request(id, key, given, domain, tenant, hasOwnGid);
     }

@@ -120,7 +120,7 @@ public final class Router<T> implements AutoCloseable {
 
         private Builder(String service) {
             if (service.isBlank() || service.length() > MAX_SERVICE) {
-                throw new IllegalArgumentException("the name of the service is \"" + service
+                throw new IllegalArgumentException("invalid service name \"" + service
                         + "\"; allowed: 1 to " + MAX_SERVICE + " characters");
             }
             this.service = service;
@@ -167,7 +167,7 @@ public final class Router<T> implements AutoCloseable {
          */
         public Builder<T> upstream(String name, Mode mode, Engine engine, Flow<T> flow) {
             if (upstreams.put(name, new Upstream<>(name, mode, engine, flow)) != null) {
-                throw new IllegalArgumentException("there are two upstreams " + name + "; allowed: one");
+                throw new IllegalArgumentException("duplicate upstream " + name + "; allowed: unique names");
             }
             return this;
         }
@@ -227,8 +227,8 @@ public final class Router<T> implements AutoCloseable {
     private Upstream<T> upstream(String name) {
         Upstream<T> upstream = upstreams.get(name);
         if (upstream == null) {
-            throw new IllegalStateException("this request belongs to upstream " + name
-                    + ", which this build lacks: send it to a build that has it");
+            throw new IllegalStateException("this request is pinned to upstream " + name
+                    + ", which this router does not define; retry on an instance that does");
         }
         return upstream;
     }
@@ -271,7 +271,7 @@ public final class Router<T> implements AutoCloseable {
         try {
             return Objects.requireNonNull(
                     Spans.around(upstream.mode(), attempt.gid(), () -> upstream.flow().run(order, attempt)),
-                    "the flow has returned null; allowed: yes, no, later, unknown");
+                    "the flow returned null; allowed: Told.committed, rejected, pending or unknown");
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {

@@ -41,7 +41,7 @@ final class Shadows implements AutoCloseable {
             try {
                 told = upstream.flow().run(order, attempt);
             } catch (Exception e) {
-                LOG.log(Level.DEBUG, "a copy has failed", e);
+                LOG.log(Level.DEBUG, "a shadow request failed", e);
                 told = new Told(Told.Answer.UNKNOWN, e.getClass().getSimpleName());
             }
             notes.add(new Note(journalId, upstream.name(), told.answer().word(), told.reason(), attempt.facts(),

@@ -27,13 +27,13 @@ final class Troubles {
         try {
             A answer = question.ask();
             if (!present.isEmpty() && present.remove(upstream) != null) {
-                LOG.log(Level.INFO, "{0} answers again", upstream);
+                LOG.log(Level.INFO, "{0} is reachable again", upstream);
             }
             return answer;
         } catch (EngineException e) {
             String problem = String.valueOf(e.getMessage());
             if (!problem.equals(present.put(upstream, problem))) {
-                LOG.log(Level.WARNING, "{0} cannot be asked about requests, and their clients have to ask again: {1}",
+                LOG.log(Level.WARNING, "cannot query {0}, so affected requests remain pending: {1}",
                         upstream, problem);
             }
             return null;

@@ -15,7 +15,7 @@ record Upstream<T>(String name, Mode mode, Engine engine, Flow<T> flow) {
 
     Upstream {
         if (!name.matches("[A-Za-z0-9_.-]{1," + MAX_CHARS + "}")) {
-            throw new IllegalArgumentException("the name of an upstream is \"" + name + "\"; allowed: 1 to " + MAX_CHARS
+            throw new IllegalArgumentException("invalid upstream name \"" + name + "\"; allowed: 1 to " + MAX_CHARS
                     + " characters A-Z a-z 0-9 _ . -");
         }
     }

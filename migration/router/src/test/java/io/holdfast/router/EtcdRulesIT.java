@@ -105,7 +105,7 @@ class EtcdRulesIT {
         etcd.forget();
         etcd.start();
         long end = System.nanoTime() + LIMIT_NANOS;
-        while (Journals.value(pool, "select count(*) from holdfast_rules where reason like 'etcd is new%'")
+        while (Journals.value(pool, "select count(*) from holdfast_rules where reason like 'new or restored etcd%'")
                 .equals("0")) {
             assertThat(System.nanoTime()).as("the empty store is noted").isLessThan(end);
             assertThat(upstream("m_1")).isEqualTo("new");

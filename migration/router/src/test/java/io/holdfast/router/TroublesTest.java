@@ -48,7 +48,7 @@ class TroublesTest {
             for (int i = 0; i < 3; i++) {
                 assertThat(troubles.ask("new", () -> engine.find("g"))).isNull();
             }
-            assertThat(said).singleElement().asString().endsWith("asks for a token");
+            assertThat(said).singleElement().asString().endsWith("requires a token");
         } finally {
             logger.removeHandler(handler);
             server.stop(0);

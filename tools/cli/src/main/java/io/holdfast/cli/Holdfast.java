@@ -43,6 +43,7 @@ public final class Holdfast implements Runnable {
 
     /** Set to 1 in the environment, it asks for stack traces like {@code --verbose}. */
     static final String DEBUG_VARIABLE = "HOLDFAST_DEBUG";
+    private static final Map<String, String> ALIASES = Map.of("move", "migrate");
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before it runs anything
@@ -75,7 +76,7 @@ public final class Holdfast implements Runnable {
         commands.put("tx", () -> TxCommands.commandLine());
         commands.put("cluster", () -> new ClusterCommand(Holdfast.class));
         commands.put("members", () -> new MembersCommands());
-        commands.put("move", () -> new MoveCommand());
+        commands.put("migrate", () -> new MoveCommand());
         commands.put("route", () -> new RouteCommand());
         commands.put("worker", () -> new WorkerCommand());
         commands.put("check-participant", () -> new CheckParticipantCommand());
@@ -97,8 +98,9 @@ public final class Holdfast implements Runnable {
         Holdfast holdfast = new Holdfast();
         CommandLine commandLine = new CommandLine(holdfast);
         Map<String, Supplier<Object>> commands = commands();
-        if (arguments.length > 0 && commands.containsKey(arguments[0]) && !arguments[0].equals("help")) {
-            commands.keySet().retainAll(Set.of(arguments[0]));
+        String name = arguments.length == 0 ? "" : ALIASES.getOrDefault(arguments[0], arguments[0]);
+        if (commands.containsKey(name) && !name.equals("help")) {
+            commands.keySet().retainAll(Set.of(name));
         }
         commands.values().forEach(command -> commandLine.addSubcommand(command.get()));
         return withLiteralValues(commandLine).setCaseInsensitiveEnumValuesAllowed(true)

@@ -36,7 +36,7 @@ class HoldfastTest {
     void unknownCommandIsAUsageErrorThatListsTheCommands() {
         assertThat(run("nonsense")).isEqualTo(2);
         assertThat(err.toString()).contains("unknown command 'nonsense'",
-                "Commands: server, log, store, tx, cluster, members, move, route, worker, check-participant, demo, bench, sim, test, release, completion",
+                "Commands: server, log, store, tx, cluster, members, migrate, move, route, worker, check-participant, demo, bench, sim, test, release, completion",
                 "Help: holdfast --help");
     }
 
@@ -56,11 +56,19 @@ class HoldfastTest {
 
     @Test
     void commandsAreCalledWhatTheListCallsThem() {
-        assertThat(Holdfast.commandLine().getSubcommands().keySet())
-                .containsExactlyElementsOf(Holdfast.commands().keySet());
+        assertThat(Holdfast.commandLine().getSubcommands().values().stream().distinct())
+                .map(command -> command.getCommandName()).containsExactlyElementsOf(Holdfast.commands().keySet());
         for (String name : Holdfast.commands().keySet()) {
             assertThat(Holdfast.commandLine(name).getSubcommands().keySet()).contains(name);
         }
+    }
+
+    @Test
+    void moveIsAnAliasOfMigrate() {
+        assertThat(Holdfast.commandLine("move").getSubcommands()).containsOnlyKeys("migrate", "move");
+        assertThat(run("move", "back", "--help")).isZero();
+        assertThat(out.toString()).contains("Usage: holdfast migrate rollback");
+        assertThat(run("migrate", "rollback", "--help")).isZero();
     }
 
     @Test

@@ -109,7 +109,10 @@ public final class Checker implements AutoCloseable {
             }
         }
         if (!problem.equals(trouble)) {
-            LOG.atWarn().log(problem.isEmpty() ? "the engines answer the check again" : "the check waits: " + problem);
+            LOG.atWarn()
+                    .log(problem.isEmpty()
+                            ? "reconciliation resumed"
+                            : "reconciliation is waiting for an engine: " + problem);
             trouble = problem;
         }
         List<OpenRow> rows = new ArrayList<>(evidence.open(MOST_ROWS));
@@ -208,7 +211,7 @@ public final class Checker implements AutoCloseable {
                 Thread.currentThread().interrupt();
                 return;
             } catch (ExecutionException e) {
-                LOG.warn("a request could not be compared", e.getCause());
+                LOG.warn("failed to reconcile a request", e.getCause());
             }
         }
         pauses.keySet().retainAll(open);
@@ -255,13 +258,13 @@ public final class Checker implements AutoCloseable {
                 if (before != null) {
                     doubts.put(row.id(), before);
                 }
-                doubt(row, "the journal has " + row.state() + ", the engine says "
+                doubt(row, "the journal state is " + row.state() + ", but the engine reports "
                         + Objects.requireNonNull(finding).status());
             }
             case COMPARE -> {
                 boolean isCommitted = row.state() == RowState.COMMITTED;
                 if (Objects.requireNonNull(finding).status().isCommit() != isCommitted) {
-                    doubt(row, "the journal has " + row.state() + ", the engine says " + finding.status());
+                    doubt(row, "the journal state is " + row.state() + ", but the engine reports " + finding.status());
                 } else {
                     agree(row);
                 }
@@ -283,7 +286,7 @@ public final class Checker implements AutoCloseable {
     private void agree(OpenRow row) {
         String problem = row.problem();
         if (problem != null && records.agree(row, problem)) {
-            LOG.info("{} needs no person any more: the engine agrees with the journal", row.gid());
+            LOG.info("{} no longer needs manual review: the engine agrees with the journal", row.gid());
         }
     }
 
@@ -293,7 +296,7 @@ public final class Checker implements AutoCloseable {
             String gid = row.gid().replaceFirst(row.upstream() + "-", row.leftUpstream() + "-");
             try {
                 if (left != null && left.engine().find(gid).status().isCommit()) {
-                    doubt(row, "it is committed on both sides");
+                    doubt(row, "committed on both engines");
                     return;
                 }
             } catch (EngineException e) {
@@ -311,7 +314,7 @@ public final class Checker implements AutoCloseable {
         if ("yes".equals(row.told()) || "no".equals(row.told())) {
             records.close(row, "yes".equals(row.told()) ? RowState.COMMITTED : RowState.ROLLED_BACK);
         } else if (row.ageMillis() > ABANDONED_MILLIS) {
-            doubt(row, "its client was told nothing, and the engine has forgotten it or never knew it");
+            doubt(row, "no outcome was recorded, and the engine has no record of the transaction");
         }
     }
 
@@ -339,7 +342,7 @@ public final class Checker implements AutoCloseable {
         if (doubt == null || !doubt.problem().equals(problem)) {
             doubts.put(row.id(), new Doubt(problem, System.nanoTime()));
         } else if (System.nanoTime() - doubt.sinceNanos() > LASTING_NANOS && !problem.equals(row.problem())) {
-            LOG.warn("{} needs a person: {}", row.gid(), problem);
+            LOG.warn("{} needs manual review: {}", row.gid(), problem);
             records.problem(row, problem);
         }
     }

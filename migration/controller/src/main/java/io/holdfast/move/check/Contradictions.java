@@ -19,19 +19,19 @@ final class Contradictions {
     static @Nullable String in(OpenRow row, Finding found) {
         Status status = found.status();
         if (status == Status.BROKEN) {
-            return "stopped half way: " + (found.reason().isEmpty() ? "settled by hand" : found.reason());
+            return "terminated before completion: " + (found.reason().isEmpty() ? "settled manually" : found.reason());
         }
         if ("yes".equals(row.told()) && (status.isRollback()
                 || status == Status.UNKNOWN && row.ageMillis() <= REMEMBERED_MILLIS)) {
-            return "its client was told yes, and the engine "
-                    + (status == Status.UNKNOWN ? "does not know it" : "has rolled it back");
+            return "reported to the client as committed, but the engine "
+                    + (status == Status.UNKNOWN ? "has no record of it" : "has rolled it back");
         }
         if ("no".equals(row.told()) && status.isCommit()) {
-            return "its client was told no, and the engine has committed it";
+            return "reported to the client as rejected, but the engine has committed it";
         }
         String facts = row.facts();
         if (status.isCommit() && facts != null && !found.facts().isEmpty() && !facts.equals(found.facts())) {
-            return "the journal has " + facts + ", the engine has " + found.facts();
+            return "the facts differ: the journal has " + facts + ", the engine has " + found.facts();
         }
         return null;
     }

@@ -13,7 +13,7 @@ public record GuardMark(long agoMillis, long goodMillis, String said) {
     public static final long GONE_MILLIS = 30_000;
 
     /** No guard was ever there. */
-    public static final GuardMark NONE = new GuardMark(Long.MAX_VALUE, 0, "no guard runs");
+    public static final GuardMark NONE = new GuardMark(Long.MAX_VALUE, 0, "no controller is running");
 
     /** Whether a guard watches now. */
     public boolean isAlive() {

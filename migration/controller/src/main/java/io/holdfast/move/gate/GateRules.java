@@ -33,13 +33,13 @@ public final class GateRules {
                 verdicts.add(copies(gates, now));
             }
             verdicts.add(at(now.sinceStep() < gates.least(), Level.WAIT, "least", now.sinceStep() + " of "
-                    + gates.least() + " requests since this step began"));
+                    + gates.least() + " required requests received in this step"));
             verdicts.add(at(now.adopted() > 0, Level.WAIT, "callers", now.adopted()
-                    + " requests came without the library within " + gates.window().toSeconds() + " s"));
+                    + " requests bypassed the router in the last " + gates.window().toSeconds() + " s"));
         }
         long behind = now.instances().stream().filter(one -> one.rules() < now.revision()).count();
         verdicts.add(at(behind > 0, Level.WAIT, "instances", behind + " of " + now.instances().size()
-                + " processes do not follow revision " + now.revision() + ": " + now.instances().stream()
+                + " instances have not applied revision " + now.revision() + ": " + now.instances().stream()
                         .filter(one -> one.rules() < now.revision()).map(Instance::name).findFirst().orElse("")));
         return verdicts;
     }
@@ -48,9 +48,9 @@ public final class GateRules {
     private static Verdict mismatches(Gates gates, GateInputs now) {
         return now.freshMismatches() > gates.mismatches()
                 ? new Verdict("mismatches", Level.BAD_AT_ONCE, now.freshMismatches()
-                        + " requests of the new side wait for a person")
+                        + " requests on the new engine need manual review")
                 : at(now.mismatches() > gates.mismatches(), Level.WAIT, "mismatches", now.mismatches()
-                        + " requests wait for a person");
+                        + " requests need manual review");
     }
 
     private static Verdict at(boolean isWrong, Level level, String gate, String text) {
@@ -62,7 +62,7 @@ public final class GateRules {
         double expected = fresh.requests() * (old.failureRate() + gates.failed());
         double variance = old.requests() == 0 ? expected : expected * (1 + (double) fresh.requests() / old.requests());
         return at(fresh.failed() > expected + DEVIATIONS * Math.sqrt(variance) + SMALL, Level.BAD_AT_ONCE, "failed",
-                fresh.failed() + " of " + fresh.requests() + " requests have failed on the new side, "
+                fresh.failed() + " of " + fresh.requests() + " requests failed on the new engine, compared with "
                         + percent(old.failureRate()) + " on the old one");
     }
 
@@ -73,24 +73,25 @@ public final class GateRules {
         long usual = old.percentile(OLD_P95);
         double slower = fresh.slowerThan(usual);
         return at(slower > gates.slow(), Level.BAD, "slow", percent(slower)
-                + " of the requests take longer on the new side than " + usual + " ms, which 5 % take on the old one");
+                + " of the requests on the new engine exceed the old engine's p95 latency of " + usual + " ms");
     }
 
     private static Verdict changedOver(Gates gates, Side fresh) {
         long all = fresh.requests() + fresh.left();
         return at(fresh.left() > SMALL && fresh.left() > all * gates.changedOver(), Level.BAD, "changedOver",
-                fresh.left() + " of " + all + " requests were not taken by the new engine");
+                fresh.left() + " of " + all + " requests failed over to the old engine");
     }
 
     private static Verdict copies(Gates gates, GateInputs now) {
         return now.copies().compared() < gates.least()
                 ? new Verdict("differs", Level.WAIT, now.copies().compared() + " of " + gates.least()
-                        + " copies are compared")
+                        + " required shadow requests compared")
                 : at(now.copies().differ() > now.copies().compared() * gates.differs(), Level.WAIT, "differs",
-                        now.copies().differ() + " of " + now.copies().compared() + " copies have ended otherwise");
+                        now.copies().differ() + " of " + now.copies().compared()
+                                + " shadow requests had a different outcome");
     }
 
     private static String percent(double share) {
-        return String.format(Locale.ROOT, "%.2f %%", share * 100);
+        return String.format(Locale.ROOT, "%.2f%%", share * 100);
     }
 }

@@ -31,7 +31,7 @@ public final class Signature {
             return KeyFactory.getInstance("Ed25519").generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder()
                     .decode(pem)));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(file + " is no private key for Ed25519; make one:"
+            throw new IOException(file + " is not an Ed25519 private key. To create one:"
                     + " openssl genpkey -algorithm ed25519 -out " + file, e);
         }
     }

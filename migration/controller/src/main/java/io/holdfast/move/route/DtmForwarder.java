@@ -132,7 +132,7 @@ final class DtmForwarder {
     }
 
     private static Reply silent(String engine) {
-        return Reply.error(500, "no answer from " + engine);
+        return Reply.error(500, "no response from " + engine);
     }
 
     private void remember(String gid, Fixed fixed) {
@@ -189,10 +189,11 @@ final class DtmForwarder {
         } catch (ConnectException | HttpConnectTimeoutException e) {
             throw e;
         } catch (IOException e) {
-            return Reply.error(500, "no answer from " + engine + ": ask query for what became of it");
+            return Reply.error(500,
+                    "no response from " + engine + "; the outcome is unknown, so query the transaction");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Reply.error(500, "stopping");
+            return Reply.error(500, "the router is shutting down");
         }
     }
 }

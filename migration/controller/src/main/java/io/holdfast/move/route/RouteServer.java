@@ -112,7 +112,7 @@ public final class RouteServer implements AutoCloseable {
                     ? told(path, JsonCodec.read(request.body(), OutcomeReport.class))
                     : fix(JsonCodec.read(request.body(), RouteRequest.class));
         } catch (IOException e) {
-            return Reply.error(400, "the request is no JSON: " + e.getMessage());
+            return Reply.error(400, "invalid JSON in the request body: " + e.getMessage());
         } catch (IllegalArgumentException e) {
             return Reply.error(400, String.valueOf(e.getMessage()));
         } catch (JournalException e) {
@@ -153,7 +153,7 @@ public final class RouteServer implements AutoCloseable {
         String facts = text(given.facts(), "facts", MAX_FACTS);
         long millis = given.millis();
         if (millis < 0) {
-            throw new IllegalArgumentException("tookMillis is " + millis + "; allowed: from 0 on");
+            throw new IllegalArgumentException("tookMillis is " + millis + "; allowed: 0 or greater");
         }
         return Reply.of(200, Outcome.of(router.told(fixed, told, facts, millis)));
     }

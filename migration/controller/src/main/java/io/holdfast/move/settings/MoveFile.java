@@ -54,7 +54,7 @@ public final class MoveFile {
             throw all.wrong("service", "has " + service.length() + " characters; allowed: " + MAX_SERVICE);
         }
         if (!journal.startsWith("jdbc:")) {
-            throw all.wrong("journal", "is no JDBC URL; allowed: for example jdbc:postgresql://10.0.0.6/mall_order");
+            throw all.wrong("journal", "is not a JDBC URL; allowed: for example jdbc:postgresql://10.0.0.6/mall_order");
         }
         Section old = all.section("old", OLD);
         Section fresh = all.section("new", NEW);
@@ -65,7 +65,7 @@ public final class MoveFile {
                         fresh.list("flows", List.of())),
                 steps(all), hold(all), choice(all, "forward", "by hand", "auto"), all.time("keep", "2d"), gates(all));
         if (settings.old().name().equals(settings.fresh().name())) {
-            throw fresh.wrong("name", "is that of the old side too; allowed: another one");
+            throw fresh.wrong("name", "is the same as old.name; allowed: distinct names");
         }
         for (Runnable check : List.<Runnable>of(settings.old()::open, () -> settings.fresh().open(""))) {
             try {
@@ -111,7 +111,7 @@ public final class MoveFile {
         try {
             steps = all.list("steps", STEPS).stream().map(Step::parse).toList();
         } catch (IllegalArgumentException e) {
-            throw all.wrong("steps", "is wrong: " + e.getMessage());
+            throw all.wrong("steps", "is invalid: " + e.getMessage());
         }
         if (steps.isEmpty()) {
             throw all.wrong("steps", "is empty; allowed: for example [0%, 5%, 100%, drain]");
@@ -119,7 +119,7 @@ public final class MoveFile {
         for (int i = 1; i < steps.size(); i++) {
             if (!steps.get(i).isAfter(steps.get(i - 1))) {
                 throw all.wrong("steps", "goes from " + steps.get(i - 1) + " to " + steps.get(i)
-                        + "; allowed: rising shares, shadow after 0%, drain at the end");
+                        + "; allowed: increasing percentages, shadow after 0%, drain at the end");
             }
         }
         return steps;
@@ -135,7 +135,7 @@ public final class MoveFile {
             try {
                 hold.put(Step.parse(step).toString(), Duration.ofMillis(YamlText.millis(given.text(step, ""))));
             } catch (IllegalArgumentException e) {
-                throw given.wrong(step, "is wrong: " + e.getMessage());
+                throw given.wrong(step, "is invalid: " + e.getMessage());
             }
         }
         return hold;

@@ -39,7 +39,7 @@ final class Section {
             return;
         }
         if (!(place instanceof MappingNode map)) {
-            throw text.at(place, (prefix.isEmpty() ? "the file" : prefix) + " must have settings, each as KEY: VALUE");
+            throw text.at(place, (prefix.isEmpty() ? "the file" : prefix) + " must be a mapping of KEY: VALUE pairs");
         }
         for (NodeTuple entry : map.getValue()) {
             String key = entry.getKeyNode() instanceof ScalarNode name ? name.getValue().strip() : "";
@@ -48,7 +48,7 @@ final class Section {
                         "\"" + prefix + key + "\" is unknown; allowed here: " + String.join(", ", keys));
             }
             if (values.put(key, entry.getValueNode()) != null) {
-                throw text.at(entry.getKeyNode(), prefix + key + " is given twice; allowed: once");
+                throw text.at(entry.getKeyNode(), prefix + key + " is defined twice; allowed: once");
             }
         }
     }
@@ -87,7 +87,7 @@ final class Section {
             return usual;
         }
         if (!(node instanceof ScalarNode scalar)) {
-            throw wrong(key, "has a list or a map; allowed: one value");
+            throw wrong(key, "is a list or a mapping; allowed: a single value");
         }
         return scalar.getValue().strip();
     }
@@ -103,7 +103,8 @@ final class Section {
         List<String> texts = new ArrayList<>();
         for (Node element : list.getValue()) {
             if (!(element instanceof ScalarNode scalar) || YamlText.isEmpty(element)) {
-                throw text.at(element, prefix + key + " has something else than texts; allowed: [a, b]");
+                throw text.at(element,
+                        prefix + key + " contains an empty or nested item; allowed: a list of strings, such as [a, b]");
             }
             texts.add(scalar.getValue().strip());
         }
@@ -119,7 +120,7 @@ final class Section {
         } catch (IllegalArgumentException e) {
             throw wrong(key, String.valueOf(e.getMessage()));
         }
-        throw wrong(key, "is no time above zero; allowed: for example 60s");
+        throw wrong(key, "is not a positive duration; allowed: for example 60s");
     }
 
     int count(String key, int usual) {
@@ -131,7 +132,7 @@ final class Section {
         } catch (NumberFormatException e) {
             // Told below.
         }
-        throw wrong(key, "is \"" + text(key, "") + "\"; allowed: a whole number from 0 on");
+        throw wrong(key, "is \"" + text(key, "") + "\"; allowed: a non-negative integer");
     }
 
     /** A share such as {@code 0.1%}. */

@@ -34,7 +34,7 @@ public record Step(Kind kind, int weight) {
                     yield new Step(Kind.SHARE, Share.weight(text));
                 } catch (IllegalArgumentException e) {
                     throw new IllegalArgumentException("step \"" + text
-                            + "\" is not allowed; allowed: a share such as 5%, shadow, drain", e);
+                            + "\" is invalid; allowed: a percentage such as 5%, shadow, drain", e);
                 }
             }
         };

@@ -79,7 +79,7 @@ public final class Takeover {
         Unfinished transaction = new Unfinished(found);
         String obstacle = transaction.obstacle(nowMillis);
         if (obstacle == null && evidence.find(JournalId.ofGid(gid)) == null && !dtm.belongsToService(gid)) {
-            obstacle = "of another service: its first step is not in old.flows";
+            obstacle = "belongs to another service: its first step is not in old.flows";
         }
         return new Open(gid, obstacle == null, obstacle == null ? transaction.trouble() : obstacle);
     }
@@ -128,8 +128,8 @@ public final class Takeover {
                     ended.put(one.getKey(), one.getValue().get());
                 } catch (ExecutionException e) {
                     Throwable cause = e.getCause() == null ? e : e.getCause();
-                    LOG.warn("{} is not moved yet", one.getKey(), cause);
-                    ended.put(one.getKey(), "not moved yet: " + cause.getMessage() + ". Repeat the command");
+                    LOG.warn("takeover of {} is incomplete", one.getKey(), cause);
+                    ended.put(one.getKey(), "not moved yet: " + cause.getMessage() + ". Run the command again");
                 }
             }
         }
@@ -144,8 +144,9 @@ public final class Takeover {
         }
         Unfinished stopped = stop(gid, decision);
         if (!stopped.isKnown()) {
-            throw new IllegalStateException("dtm has forgotten it, so nothing says what is owed."
-                    + " Look at its effects, then: holdfast move settle GID --reason TEXT");
+            throw new IllegalStateException(
+                    "dtm no longer has the transaction, so its pending calls are unknown. Review"
+                            + " the business data, then run: holdfast migrate settle GID --reason TEXT");
         }
         if (stopped.isFinished(decision)) {
             records.update("update holdfast_journal set taken = null where id = ?", id);
@@ -155,11 +156,11 @@ public final class Takeover {
             Http.Answer answer = holdfast.send(request);
             // 409 is said of what an earlier run has begun or ended there.
             if (!answer.isSuccess() && answer.status() != 409) {
-                throw new IllegalStateException("Holdfast refuses " + request.endpoint() + ": " + answer.text());
+                throw new IllegalStateException("Holdfast rejected " + request.endpoint() + ": " + answer.text());
             }
         }
         if (!holdfast.query(gid).isKnown()) {
-            throw new IllegalStateException("Holdfast has not begun it");
+            throw new IllegalStateException("Holdfast has no record of the transaction after the transfer");
         }
         // Another run of this command may have noted it.
         records.update("update holdfast_journal set taken = null, left_upstream = upstream, upstream = ? where id = ?"
@@ -184,7 +185,7 @@ public final class Takeover {
         if (records.update("update holdfast_journal set taken = ? where id = ? and upstream = ?", now.status(), id,
                 old) != 1) {
             // Without the note a killed run could not be continued.
-            throw new IllegalStateException("the journal has no row for it, or one of another side");
+            throw new IllegalStateException("its journal entry is missing or belongs to another upstream");
         }
         return now.status();
     }
@@ -200,7 +201,7 @@ public final class Takeover {
             if (!later.isOpen()) {
                 return later;
             }
-            LOG.info("dtm went on with {} ({}): it is stopped again", gid, decision);
+            LOG.info("dtm resumed {} ({}); stopping it again", gid, decision);
         }
     }
 

@@ -132,17 +132,17 @@ final class Unfinished {
     String obstacle(long nowMillis) {
         String type = transaction.transType();
         if (!type.equals("saga") && !type.equals("tcc")) {
-            return "of type " + type + ": dtm has to end it";
+            return "type " + type + " is not supported and must finish on dtm";
         }
         if (isTcc() && status().equals("prepared")) {
-            return "undecided: dtm cancels it soon";
+            return "undecided: dtm will cancel it when it times out";
         }
         if (nowMillis - time(transaction.createTime()) < YOUNG_MILLIS) {
-            return "younger than two minutes";
+            return "started less than two minutes ago";
         }
         boolean isHttp = calls.values().stream()
                 .allMatch(call -> call.url().isEmpty() || call.url().startsWith("http"));
-        return isHttp ? null : "not over HTTP: dtm has to end it";
+        return isHttp ? null : "has non-HTTP participants and must finish on dtm";
     }
 
     /** The address that fails, with how often dtm has paused. */
@@ -154,7 +154,7 @@ final class Unfinished {
                         : "action";
         String url = branches.stream().map(branch -> call(branch, operation)).filter(call -> !call.isDone())
                 .map(Call::url).filter(address -> !address.isEmpty()).findFirst().orElse("nothing");
-        return operation + " at " + url + ", next pause " + transaction.nextCronInterval() + " s";
+        return operation + " at " + url + ", retry interval " + transaction.nextCronInterval() + " s";
     }
 
     /**

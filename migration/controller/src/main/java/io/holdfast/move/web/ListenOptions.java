@@ -14,19 +14,19 @@ import picocli.CommandLine.Option;
 /** Where a process listens. Elsewhere than on loopback it needs a token and TLS, as the server does. */
 public final class ListenOptions {
 
-    @Option(names = "--listen", paramLabel = "ADDRESS", defaultValue = "127.0.0.1", description = "Address to bind (default: ${DEFAULT-VALUE}). Other addresses than loopback need a token and TLS.")
+    @Option(names = "--listen", paramLabel = "ADDRESS", defaultValue = "127.0.0.1", description = "Address to bind (default: ${DEFAULT-VALUE}). A non-loopback address requires a token and TLS.")
     private String listen = "127.0.0.1";
 
-    @Option(names = "--token-file", paramLabel = "FILE", description = "File with the token that callers have to send.")
+    @Option(names = "--token-file", paramLabel = "FILE", description = "File containing the bearer token that callers must send.")
     private @Nullable Path tokenFile;
 
-    @Option(names = "--tls-cert", paramLabel = "FILE", description = "Certificate with its chain, PEM.")
+    @Option(names = "--tls-cert", paramLabel = "FILE", description = "Certificate chain in PEM format.")
     private @Nullable Path certificate;
 
-    @Option(names = "--tls-key", paramLabel = "FILE", description = "Its private key, PEM (PKCS#8 or PKCS#1).")
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "Private key in PEM format (PKCS#8 or PKCS#1).")
     private @Nullable Path key;
 
-    @Option(names = "--insecure", description = "Allows other addresses than loopback without TLS.")
+    @Option(names = "--insecure", description = "Allows a non-loopback address without TLS.")
     private boolean isInsecure;
 
     /** For the command line. */
@@ -38,7 +38,7 @@ public final class ListenOptions {
         AccessToken token = token();
         if ((certificate == null) != (key == null)) {
             throw new ConfigException((certificate == null ? "--tls-cert" : "--tls-key")
-                    + " is missing; allowed: both --tls-cert and --tls-key, or none");
+                    + " is missing; allowed: both --tls-cert and --tls-key, or neither");
         }
         ServerCertificate tls = certificate == null || key == null ? null : readCertificate(certificate, key);
         return new Place(ListenAddress.requireProtected(() -> "--listen", listen, token, tls != null || isInsecure),

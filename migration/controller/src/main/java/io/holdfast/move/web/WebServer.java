@@ -67,7 +67,7 @@ public final class WebServer implements AutoCloseable {
         } catch (CompletionException | IllegalArgumentException e) {
             threads.close();
             throw new IOException("port " + port + " cannot be used (" + (e.getCause() == null ? e : e.getCause())
-                    .getMessage() + "): choose one with --port", e);
+                    .getMessage() + "): choose another with --port", e);
         }
         String host = place.address().getHostAddress();
         url = (isTls ? "https://" : "http://") + (host.contains(":") ? "[" + host + "]" : host) + ":"
@@ -80,7 +80,7 @@ public final class WebServer implements AutoCloseable {
             reply = handler.answer(
                     new Request(request.method().name(), new URI(request.path()), request.contentUtf8()));
         } catch (URISyntaxException e) {
-            reply = new Reply(400, "text/plain; charset=utf-8", "the path cannot be read: " + e.getMessage());
+            reply = new Reply(400, "text/plain; charset=utf-8", "invalid request path: " + e.getMessage());
         }
         HttpData body = HttpData.ofUtf8(reply.body());
         ResponseHeaders headers = ResponseHeaders.builder(reply.status()).add("content-type", reply.type())

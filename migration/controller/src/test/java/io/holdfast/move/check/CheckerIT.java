@@ -206,7 +206,7 @@ class CheckerIT {
         }
         awaitProblems(1);
         assertThat(evidence.problems(10)).singleElement().extracting(OpenRow::problem).asString()
-                .contains("told no, and the engine has committed it");
+                .contains("as rejected, but the engine has committed it");
     }
 
     /** dtm takes an end back if two of its passes overlap, and ends the transaction again later. */
@@ -242,7 +242,7 @@ class CheckerIT {
         awaitProblems(1);
 
         assertThat(evidence.problems(10)).singleElement().extracting(OpenRow::problem).asString()
-                .contains("stopped half way");
+                .contains("terminated before completion");
     }
 
     /** Seata deletes what has ended, and takes a used id again. */

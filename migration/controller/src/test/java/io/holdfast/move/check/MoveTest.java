@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The table of docs/migration/overview.md, cell by cell. */
+/** The table of docs/migration/reference.md, cell by cell. */
 class MoveTest {
 
     private static String line(@Nullable RowState row) {

@@ -112,15 +112,15 @@ class RouteServerIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '#', value = {
-            "/v1/requests/GID/told | {`told`: `yes`, `tookMillis`: -5} | 400 | from 0 on",
+            "/v1/requests/GID/told | {`told`: `yes`, `tookMillis`: -5} | 400 | 0 or greater",
             "/v1/requests/GID/told | {`told`: `maybe`} | 400 | yes, no, later, unknown",
             "/v1/requests/GID/told | {`told`: `no`, `reason`: `LONG`} | 400 | allowed: 64",
             "/v1/requests/GID/told | {`told`: `yes`, `facts`: `LONG`} | 400 | allowed: 200",
-            "/v1/requests/GID/told | {`told`: `yes` | 400 | no JSON",
+            "/v1/requests/GID/told | {`told`: `yes` | 400 | invalid JSON",
             "/v1/requestsfoo/GID/told | {`told`: `yes`} | 404 | allowed: POST /v1/requests",
             "/v1/requests/told | {`told`: `yes`} | 404 | no request",
             "/v1/requests/a+b%2Fc/told | {`told`: `yes`} | 404 | no request a+b/c",
-            "/v1/requests | {} | 400 | the id of a request", "/v1/requests | [1] | 400 | the id of a request",
+            "/v1/requests | {} | 400 | the request ID", "/v1/requests | [1] | 400 | expected a JSON object",
             "/v1/requests/GID/told | {`told`: `yes`, `tookMillis`: 5} | 200 | yes"})
     void oddRequestsGetAnAnswer(String path, String body, int status, String text) throws Exception {
         String gid = service + "-x";

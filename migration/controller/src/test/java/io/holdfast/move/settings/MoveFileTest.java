@@ -81,10 +81,10 @@ class MoveFileTest {
             "serivce: x | line 5: \"serivce\" is unknown; allowed here: service, journal",
             "steps: [5%, 1%] | line 5: steps goes from 5% to 1%",
             "steps: [drain, 100%] | drain at the end", "steps: [] | steps is empty",
-            "steps: [5%, 500%] | allowed: a share such as 5%",
+            "steps: [5%, 500%] | allowed: a percentage such as 5%",
             "forward: maybe | allowed: by hand, auto", "keep: 2 weeks | allowed: for example 60s",
             "hold: {5%: soon} | 5%", "gates: {failed: lots} | gates.failed is \"lots\"; allowed: 0% to 100%",
-            "gates: {least: -1} | a whole number"})
+            "gates: {least: -1} | a non-negative integer"})
     void aMistakeIsNamed(String line, String message) {
         assertThatThrownBy(() -> MoveFile.parse("move.yaml", LEAST + line)).isInstanceOf(ConfigException.class)
                 .hasMessageContaining(message);

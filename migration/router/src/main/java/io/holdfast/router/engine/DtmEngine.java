@@ -42,7 +42,7 @@ final class DtmEngine implements Engine {
     }
 
     private EngineException unexpected(Http.Answer answer) {
-        return new EngineException(http.url() + " has answered with status " + answer.status() + ": " + answer.text());
+        return new EngineException(http.url() + " responded with status " + answer.status() + ": " + answer.text());
     }
 
     private static Finding finding(Map<String, Object> transaction) throws EngineException {
@@ -54,8 +54,8 @@ final class DtmEngine implements Engine {
             case "aborting" -> Status.ROLLING_BACK;
             case "succeed" -> Status.COMMITTED;
             case "failed" -> Status.ROLLED_BACK;
-            default -> throw new EngineException("the engine has the status \"" + said
-                    + "\", which this version does not know");
+            default -> throw new EngineException("the engine reported the status \"" + said
+                    + "\", which this version does not support");
         };
         return new Finding(Json.text(transaction, "gid"), status, Json.text(transaction, "rollback_reason"),
                 facts(Json.text(transaction, "custom_data")));
@@ -81,7 +81,7 @@ final class DtmEngine implements Engine {
         }
         boolean isTcc = Json.text(transaction, "trans_type").equals("tcc");
         if (status == Status.ROLLED_BACK && !isTcc && Json.text(transaction, "rollback_reason").isEmpty()) {
-            return "it failed without a reason, as if it was stopped by hand";
+            return "it failed without a rollback reason, which suggests forceStop";
         }
         for (Map<String, Object> branch : branches) {
             String id = Json.text(branch, "branch_id");

@@ -30,7 +30,7 @@ public final class DtmTransactions {
     public Map<String, Object> query(String gid) throws EngineException {
         Http.Answer answer = http.get("/api/dtmsvr/query?gid=" + Http.encoded(gid));
         if (!answer.isSuccess()) {
-            throw new EngineException(http.url() + " has answered with status " + answer.status());
+            throw new EngineException(http.url() + " responded with status " + answer.status());
         }
         return answer.json();
     }
@@ -49,7 +49,7 @@ public final class DtmTransactions {
                 Http.Answer answer = http.get("/api/dtmsvr/all?limit=" + PAGE + "&status=" + status + "&position="
                         + Http.encoded(position));
                 if (!answer.isSuccess()) {
-                    throw new EngineException(http.url() + " has answered with status " + answer.status() + ": "
+                    throw new EngineException(http.url() + " responded with status " + answer.status() + ": "
                             + answer.text());
                 }
                 Map<String, Object> page = answer.json();

@@ -29,7 +29,7 @@ final class HoldfastEngine implements Engine {
             return Finding.unknown(gid);
         }
         if (!answer.isSuccess()) {
-            throw new EngineException(http.url() + " has answered with status " + answer.status() + ": "
+            throw new EngineException(http.url() + " responded with status " + answer.status() + ": "
                     + answer.text());
         }
         Map<String, Object> found = answer.json();
@@ -45,8 +45,8 @@ final class HoldfastEngine implements Engine {
             case "CANCELLING", "COMPENSATING" -> Status.ROLLING_BACK;
             case "CANCELLED" -> Status.ROLLED_BACK;
             case "SETTLED_BY_HAND" -> Status.BROKEN;
-            default -> throw new EngineException("the engine has the state \"" + state
-                    + "\", which this version does not know");
+            default -> throw new EngineException("the engine reported the state \"" + state
+                    + "\", which this version does not support");
         };
     }
 

@@ -56,9 +56,10 @@ public final class Http {
                     return Json.object(value);
                 }
             } catch (IOException e) {
-                throw new EngineException("the engine has answered with status " + status + " and no JSON", e);
+                throw new EngineException("the engine responded with status " + status + " and invalid JSON", e);
             }
-            throw new EngineException("the engine has answered with status " + status + " and no JSON object");
+            throw new EngineException(
+                    "the engine responded with status " + status + " and a body that is not a JSON object");
         }
     }
 
@@ -72,12 +73,12 @@ public final class Http {
     public Http(String url, String token) {
         String address = url.strip();
         if (!ADDRESS.matcher(address).matches()) {
-            throw new IllegalArgumentException("the address of an engine is \"" + url
+            throw new IllegalArgumentException("invalid engine address \"" + url
                     + "\"; allowed: for example http://10.0.0.7:36789");
         }
         if (URI.create(address).getHost() == null) {
-            throw new IllegalArgumentException("Java finds no host in the address \"" + url
-                    + "\"; allowed: letters, digits, - and . in the name of a host, but no _");
+            throw new IllegalArgumentException("invalid host name in the address \"" + url
+                    + "\"; allowed: letters, digits, - and . (no underscores)");
         }
         this.url = address.endsWith("/") ? address.substring(0, address.length() - 1) : address;
         this.token = token;
@@ -129,18 +130,19 @@ public final class Http {
         try {
             HttpResponse<String> answer = call.get(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
             if (answer.statusCode() == 401 || answer.statusCode() == 403) {
-                throw new EngineException(url + (token.isEmpty() ? " asks for a token" : " refuses the token"));
+                throw new EngineException(url + (token.isEmpty() ? " requires a token" : " rejected the token"));
             }
             return new Answer(answer.statusCode(), answer.body(), date(answer));
         } catch (ExecutionException e) {
-            throw new EngineException("no answer from " + url + ": " + e.getCause(), e);
+            throw new EngineException("no response from " + url + ": " + e.getCause(), e);
         } catch (TimeoutException e) {
             call.cancel(true);
-            throw new EngineException("no whole answer from " + url + " within " + ANSWER_LIMIT.toMillis() + " ms", e);
+            throw new EngineException("no complete response from " + url + " within " + ANSWER_LIMIT.toMillis() + " ms",
+                    e);
         } catch (InterruptedException e) {
             call.cancel(true);
             Thread.currentThread().interrupt();
-            throw new EngineException("interrupted while " + url + " was asked", e);
+            throw new EngineException("interrupted while waiting for " + url, e);
         }
     }
 }

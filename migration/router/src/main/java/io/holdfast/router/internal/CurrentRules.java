@@ -52,10 +52,10 @@ public final class CurrentRules {
             isMine = reading.tryLock(Database.PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new JournalException("interrupted while the rules were read");
+            throw new JournalException("interrupted while loading the rules");
         }
         if (!isMine) {
-            throw new JournalException("the rules were not read within " + Database.PATIENCE.toMillis() + " ms");
+            throw new JournalException("loading the rules timed out after " + Database.PATIENCE.toMillis() + " ms");
         }
         try {
             if (now.seen() == seen) {
@@ -80,11 +80,11 @@ public final class CurrentRules {
                 if (unknown.isEmpty()) {
                     return new Now(newest.revision(), row.revision(), rules);
                 }
-                problem = "it names upstreams that this build lacks: " + unknown;
+                problem = "it refers to upstreams that this router does not define: " + unknown;
             } catch (RulesException e) {
                 problem = String.valueOf(e.getMessage());
             }
-            LOG.log(Level.WARNING, "revision {0} of the rules cannot be followed, and the one before stays: {1}",
+            LOG.log(Level.WARNING, "ignoring rules revision {0} and keeping the previous rules: {1}",
                     row.revision(), problem);
         }
         return new Now(newest.revision(), 0, Rules.NONE);

@@ -81,10 +81,10 @@ public final class RulesFromEtcd {
     }
 
     private boolean note(RulesRow newest, Mark now) {
-        LOG.log(Level.WARNING, "etcd is new to this service or was restored. Its rules count from their next change on;"
-                + " revision {0} stays", newest.revision());
+        LOG.log(Level.WARNING, "the etcd cluster is new to this service or was restored; revision {0} "
+                + "remains active until the key next changes", newest.revision());
         return table.enter(newest.revision(), newest.document(), null, now.text(), BY,
-                "etcd is new here: its next change counts");
+                "new or restored etcd cluster; waiting for its next change");
     }
 
     /** Returns whether nothing is left to do: a refused document stays refused. */
@@ -95,7 +95,8 @@ public final class RulesFromEtcd {
         } catch (RulesException e) {
             if (!refused.equals(now.text())) {
                 refused = now.text();
-                LOG.log(Level.WARNING, "the rules in etcd are refused, and revision {0} stays: {1}", newest.revision(),
+                LOG.log(Level.WARNING, "the rules in etcd are invalid, so revision {0} remains active: {1}",
+                        newest.revision(),
                         e.getMessage());
             }
             return true;

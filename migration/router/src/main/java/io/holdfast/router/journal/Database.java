@@ -58,11 +58,11 @@ public final class Database implements AutoCloseable {
 
     private static void requireReadCommitted(Connection connection) throws SQLException {
         if (!connection.getAutoCommit()) {
-            throw new SQLException("the pool of the journal has auto-commit switched off; allowed: switched on");
+            throw new SQLException("the journal's connection pool has auto-commit disabled; allowed: enabled");
         }
         int isolation = connection.getTransactionIsolation();
         if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
-            throw new SQLException("the pool of the journal has isolation level " + isolation
+            throw new SQLException("the journal's connection pool uses isolation level " + isolation
                     + "; allowed: READ COMMITTED (HikariCP: setTransactionIsolation(\"TRANSACTION_READ_COMMITTED\"))");
         }
     }
@@ -97,22 +97,23 @@ public final class Database implements AutoCloseable {
         try {
             result = threads.submit(use);
         } catch (RejectedExecutionException e) {
-            throw new JournalException(MOST_WAITING + " requests wait for the journal, or it is closed", e);
+            throw new JournalException(MOST_WAITING + " requests are already waiting for the journal, or it is closed",
+                    e);
         }
         try {
             return result.get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             result.cancel(true);
             use.breakOff(threads);
-            throw new JournalException("the journal has not answered within " + limit.toMillis() + " ms", e);
+            throw new JournalException("the journal did not respond within " + limit.toMillis() + " ms", e);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw new JournalException("the journal does not work: " + cause.getMessage(), cause);
+            throw new JournalException("journal access failed: " + cause.getMessage(), cause);
         } catch (InterruptedException e) {
             result.cancel(true);
             use.breakOff(threads);
             Thread.currentThread().interrupt();
-            throw new JournalException("interrupted while the journal was asked", e);
+            throw new JournalException("interrupted while waiting for the journal", e);
         }
     }
 

@@ -88,7 +88,7 @@ enum Dialect {
             boolean isMysqlDriver = connection.getMetaData().getDriverName().toLowerCase(Locale.ROOT).contains("mysql");
             return isMysqlDriver || !product.contains("mariadb") ? MYSQL : MARIADB;
         }
-        throw new SQLException("the journal cannot be in " + product + "; allowed: PostgreSQL, MariaDB, MySQL");
+        throw new SQLException("unsupported journal database " + product + "; allowed: PostgreSQL, MariaDB, MySQL");
     }
 
     /** The statements that create the tables. */

@@ -82,7 +82,8 @@ public final class Notes implements AutoCloseable {
                         ? System.nanoTime() - closedNanos > TimeUnit.MILLISECONDS.toNanos(CLOSE_MILLIS)
                         : System.nanoTime() - began > REPEAT_NANOS) {
                     lost.addAndGet(batch.size());
-                    LOG.log(Level.WARNING, "{0} notes about requests are lost: {1}", batch.size(), e.getMessage());
+                    LOG.log(Level.WARNING, "failed to record the outcomes of {0} requests: {1}", batch.size(),
+                            e.getMessage());
                     return;
                 }
                 Thread.sleep(PAUSE_MILLIS);

@@ -57,7 +57,7 @@ final class Use<T extends @Nullable Object> implements Callable<T> {
     private T once() throws SQLException {
         try (Connection taken = pool.getConnection()) {
             if (isBrokenOff) {
-                throw new SQLException("the pool had no connection in time");
+                throw new SQLException("timed out waiting for a pooled connection");
             }
             connection = taken;
             try {

@@ -18,8 +18,8 @@ public record Choice(@Nullable String upstream, String match, @Nullable Share sh
         if (rule == null) {
             return "no rule matches";
         }
-        return "the rule for " + match + " sends " + rule.percent() + " % to " + rule.upstream()
-                + ", and this key is at "
-                + Share.percent(bucket) + " %";
+        return "the rule for " + match + " sends " + rule.percent() + "% to " + rule.upstream()
+                + ", and this key hashes to "
+                + Share.percent(bucket) + "%";
     }
 }

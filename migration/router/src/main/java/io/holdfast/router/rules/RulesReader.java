@@ -48,7 +48,7 @@ final class RulesReader {
         }
         try (JsonParser parser = FACTORY.createParser(text)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw at(parser, "", "the document begins with something else; allowed: an object, {...}");
+                throw at(parser, "", "the document is not a JSON object; allowed: an object, {...}");
             }
             while (parser.nextToken() != JsonToken.END_OBJECT) {
                 String field = parser.currentName();
@@ -56,11 +56,11 @@ final class RulesReader {
                 field(parser, field);
             }
             if (parser.nextToken() != null) {
-                throw at(parser, "", "something follows the document; allowed: one object");
+                throw at(parser, "", "unexpected content after the document; allowed: one object");
             }
         } catch (JsonProcessingException e) {
             throw new RulesException(e.getLocation() == null ? 1 : e.getLocation().getLineNr(), "",
-                    "this is not JSON: " + e.getOriginalMessage());
+                    "invalid JSON: " + e.getOriginalMessage());
         } catch (IOException e) {
             throw new IllegalStateException("a text can be read", e);
         }
@@ -78,7 +78,7 @@ final class RulesReader {
             }
             case "rules" -> {
                 if (parser.currentToken() != JsonToken.START_ARRAY) {
-                    throw at(parser, field, "this is no list; allowed: [{...}, {...}]");
+                    throw at(parser, field, "expected an array; allowed: [{...}, {...}]");
                 }
                 while (parser.nextToken() != JsonToken.END_ARRAY) {
                     rules.add(rule(parser, "rule " + (rules.size() + 1)));
@@ -93,13 +93,13 @@ final class RulesReader {
                 shadow = rule.share();
             }
             default -> throw at(parser, field,
-                    "this field is unknown; allowed: version, strategy, rules, default, shadow");
+                    "unknown field; allowed: version, strategy, rules, default, shadow");
         }
     }
 
     private Rule rule(JsonParser parser, String which) throws IOException {
         if (parser.currentToken() != JsonToken.START_OBJECT) {
-            throw at(parser, which, "this is no object; allowed: {\"upstream\": ..., \"weight\": ...}");
+            throw at(parser, which, "expected an object; allowed: {\"upstream\": ..., \"weight\": ...}");
         }
         long line = parser.currentTokenLocation().getLineNr();
         List<String> merchants = List.of();
@@ -116,7 +116,7 @@ final class RulesReader {
                 case "weight" -> weight = weight(parser);
                 // A misspelt name of a condition would make a rule for all requests.
                 default -> throw at(parser, field,
-                        "this field is unknown; allowed: merchant_id, domain, upstream, weight");
+                        "unknown field; allowed: merchant_id, domain, upstream, weight");
             }
         }
         if (upstream == null || weight == null) {
@@ -125,7 +125,7 @@ final class RulesReader {
         }
         if (!merchants.isEmpty() && !domains.isEmpty()) {
             throw new RulesException(line, which,
-                    "it has merchant_id and domain; allowed: one of them, because merchants come first");
+                    "both merchant_id and domain are set; allowed: one of them per rule");
         }
         if (!which.equals("shadow")) {
             merchants.forEach(merchant -> requireNew("merchant_id " + merchant, line));
@@ -140,14 +140,14 @@ final class RulesReader {
     private void requireNew(String what, long line) {
         Long first = lines.putIfAbsent(what, line);
         if (first != null) {
-            throw new RulesException(line, what, "there is a rule for this in line " + first + "; allowed: one");
+            throw new RulesException(line, what, "duplicates the rule on line " + first + "; allowed: one");
         }
     }
 
     private static int weight(JsonParser parser) throws IOException {
         JsonToken token = parser.currentToken();
         if (token != JsonToken.VALUE_STRING && !token.isNumeric()) {
-            throw at(parser, "weight", "this is no number; allowed: 0 to 100, in steps of 0.01");
+            throw at(parser, "weight", "expected a number; allowed: 0 to 100, in steps of 0.01");
         }
         try {
             return Share.weight(parser.getText());
@@ -165,7 +165,7 @@ final class RulesReader {
             names.add(name(parser, field));
         }
         if (names.isEmpty()) {
-            throw at(parser, field, "the list is empty; allowed: at least one, or no such field");
+            throw at(parser, field, "the list is empty; allowed: at least one entry, or omit the field");
         }
         return names;
     }
@@ -173,7 +173,7 @@ final class RulesReader {
     private static String upstream(JsonParser parser, String field) throws IOException {
         String name = name(parser, field);
         if (name.length() > MAX_UPSTREAM_CHARS) {
-            throw at(parser, field, "it has " + name.length() + " characters; allowed: " + MAX_UPSTREAM_CHARS);
+            throw at(parser, field, "the name has " + name.length() + " characters; allowed: " + MAX_UPSTREAM_CHARS);
         }
         return name;
     }
@@ -185,7 +185,7 @@ final class RulesReader {
                 ? parser.getText().strip()
                 : "";
         if (name.isEmpty() || name.length() > MAX_NAME_CHARS) {
-            throw at(parser, field, "this is no name; allowed: a text of 1 to " + MAX_NAME_CHARS + " characters");
+            throw at(parser, field, "invalid name; allowed: a string of 1 to " + MAX_NAME_CHARS + " characters");
         }
         return name;
     }

@@ -73,7 +73,7 @@ public final class RouterFilter implements Filter {
                 throw e;
             }
             ((HttpServletResponse) response).sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE,
-                    "orders cannot be taken now: try again");
+                    "the service is temporarily unavailable; retry later");
         } finally {
             // A request that is forwarded within the application comes through here twice.
             CurrentRequest.set(before);

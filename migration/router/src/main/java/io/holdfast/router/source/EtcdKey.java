@@ -58,7 +58,7 @@ public final class EtcdKey implements AutoCloseable {
      */
     public EtcdKey(String address, String key, Consumer<Reading> reader) {
         if (!ADDRESS.matcher(address.strip()).matches()) {
-            throw new IllegalArgumentException("the address of etcd is \"" + address
+            throw new IllegalArgumentException("invalid etcd address \"" + address
                     + "\"; allowed: for example etcd://10.0.0.5:2379,10.0.0.6:2379");
         }
         String[] parts = address.strip().split("://", 2);
@@ -102,14 +102,14 @@ public final class EtcdKey implements AutoCloseable {
             node++;
             // It hangs if its node has gone without a word.
             watch.cancel(true);
-            tell("etcd cannot be read, and the rules stay as they are: " + e.getMessage());
+            tell("cannot read from etcd; keeping the current rules: " + e.getMessage());
             return;
         }
         try {
             consumer.accept(reading);
             tell("");
         } catch (RuntimeException e) {
-            tell("what etcd has cannot be entered, and the rules stay as they are: " + e.getMessage());
+            tell("cannot store the rules from etcd; keeping the current rules: " + e.getMessage());
         }
     }
 
@@ -120,7 +120,8 @@ public final class EtcdKey implements AutoCloseable {
     /** Says each problem once. */
     private void tell(String now) {
         if (!now.equals(problem)) {
-            LOG.log(now.isEmpty() ? Level.INFO : Level.WARNING, now.isEmpty() ? "etcd is read again" : now);
+            LOG.log(now.isEmpty() ? Level.INFO : Level.WARNING,
+                    now.isEmpty() ? "rule updates from etcd have resumed" : now);
             problem = now;
         }
     }
@@ -133,7 +134,7 @@ public final class EtcdKey implements AutoCloseable {
         Http.Answer answer = node().post("/v3/kv/range", Map.of("key", key));
         if (!answer.isSuccess()) {
             throw new IllegalStateException(
-                    node().url() + " has answered with status " + answer.status() + ": " + answer.text());
+                    node().url() + " responded with status " + answer.status() + ": " + answer.text());
         }
         Map<String, Object> found = answer.json();
         Map<String, Object> header = Json.object(found.get("header"));

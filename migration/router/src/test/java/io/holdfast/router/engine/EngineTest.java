@@ -75,7 +75,7 @@ class EngineTest {
     @Test
     void anAddressThatJavaCannotUseIsRefusedAtOnce() {
         assertThatThrownBy(() -> Engine.dtm("http://old_engine:36789")).isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("but no _");
+                .hasMessageContaining("no underscores");
     }
 
     /** A late attempt has confirmed it between the two requests. */

@@ -49,7 +49,7 @@ class RulesTest {
         assertThat(share(rules, "m_1", "finance")).isCloseTo(80, within(0.5));
         assertThat(share(rules, null, "tax")).isCloseTo(80, within(0.5));
         assertThat(share(rules, null, null)).isCloseTo(5, within(0.3));
-        assertThat(rules.choose(SERVICE, "u1", "m_1001", null).why()).contains("merchant m_1001", "100 %");
+        assertThat(rules.choose(SERVICE, "u1", "m_1001", null).why()).contains("merchant m_1001", "100%");
     }
 
     @Test
@@ -84,7 +84,7 @@ class RulesTest {
             "{\"rules\": [{\"upstream\": \"a\", \"weight\": 0.001}]} | line 1, weight | 0.01",
             "{\"rules\": [{\"upstream\": \"a\"}]} | line 1, rule 1 | weight is missing",
             "{\"rules\": [{\"merchant_id\": null, \"upstream\": \"a\", \"weight\": 1}]} | merchant_id | name",
-            "{\"rules\": [{\"upstream\": \"a\", \"weight\": 1},\\n{\"upstream\": \"b\", \"weight\": 1}]} | line 2 | in line 1",
+            "{\"rules\": [{\"upstream\": \"a\", \"weight\": 1},\\n{\"upstream\": \"b\", \"weight\": 1}]} | line 2 | on line 1",
             "{\"rules\": [{\"domain\": [\"d\", \"d\"], \"upstream\": \"a\", \"weight\": 1}]} | domain d | one",
             "{\"default\": \"a\", \"default\": \"b\"} | line 1 | default",
             "{\"defualt\": \"a\"} | defualt | allowed: version",

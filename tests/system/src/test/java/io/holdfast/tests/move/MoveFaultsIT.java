@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What fails during a move, and what happens then. Whatever it is: each order is sold once or not at all, and its client hears which. */
 @Tag("nightly")
+@SuppressWarnings("deprecation") // uses the router's implementation types
 class MoveFaultsIT {
 
     private static final String SETTINGS = """
@@ -213,10 +214,10 @@ class MoveFaultsIT {
                         || weight.contains("\"weight\":100}") ? "order-service +100" : "order-service +50");
             }
             shop.killGuard();
-            shop.awaitStatus("no guard");
+            shop.awaitStatus("no controller");
             awaitOrders(shop, 50);
             shop.startGuard();
-            Eventually.holds("a new guard", MovingShop.LIMIT, () -> !shop.move("status").out().contains("no guard"));
+            Eventually.holds("a new guard", MovingShop.LIMIT, () -> !shop.move("status").out().contains("no controller"));
             shop.judge();
         }
     }
@@ -229,7 +230,7 @@ class MoveFaultsIT {
             shop.fresh.sigkill();
             shop.old.sigkill();
             long began = System.nanoTime();
-            assertThat(shop.move("back").out()).contains("goes to dtm");
+            assertThat(shop.move("back").out()).contains("routed to dtm");
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
             System.out.println("MOVE: back with both engines and the guard dead: " + millis + " ms");
             assertThat(millis).isLessThan(1_000);
@@ -257,11 +258,11 @@ class MoveFaultsIT {
             awaitOrders(shop, 200);
             shop.slowMillis = 100;
             long slow = System.nanoTime();
-            shop.awaitStatus("everything on the old side");
+            shop.awaitStatus("all traffic on the old engine");
             System.out.println("MOVE: slow new side: back after "
                     + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - slow) + " ms, window 2000 ms");
             assertThat(shop.value("select reason from holdfast_rules order by revision desc limit 1"))
-                    .contains("take longer");
+                    .contains("p95 latency");
             shop.slowMillis = 0;
             // Nothing advances by itself now.
             Eventually.pass(12_000);
@@ -279,11 +280,11 @@ class MoveFaultsIT {
                     "steps", List.of(Map.of("action", shop.shop.url() + "/sell", "compensate", "")), "payloads",
                     List.of("{}")));
             long millis = Eventually.holds("an alarm", Duration.ofSeconds(10),
-                    () -> shop.move("status").out().contains("without the library"));
+                    () -> shop.move("status").out().contains("bypassed the router"));
             System.out.println("MOVE: a caller without the library: found after " + millis + " ms");
             Ended advance = shop.move("advance");
             assertThat(advance.code()).isEqualTo(1);
-            assertThat(advance.out()).contains("without the library");
+            assertThat(advance.out()).contains("bypassed the router");
             shop.judge();
         }
     }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The program of examples/move moves from one engine to another while it takes orders: forward step by step, back when the new engine is
  * gone, and to the end. The old engine is a second Holdfast behind dtm's interface.
  */
+@SuppressWarnings("deprecation") // uses the router's implementation types
 class MoveIT {
 
     private static final String SETTINGS = """
@@ -48,8 +49,8 @@ class MoveIT {
                 {"rules": [{"merchant_id": "m_1", "upstream": "holdfast", "weight": 100},
                            {"upstream": "holdfast", "weight": 0}], "default": "dtm"}""");
         assertThat(shop.move("rules", rules.toString()).code()).isZero();
-        assertThat(shop.move("status", "--key", "u1", "--merchant", "m_1").out()).contains("u1 goes to holdfast");
-        assertThat(shop.move("status", "--key", "u1").out()).contains("u1 goes to dtm");
+        assertThat(shop.move("status", "--key", "u1", "--merchant", "m_1").out()).contains("u1 is routed to holdfast");
+        assertThat(shop.move("status", "--key", "u1").out()).contains("u1 is routed to dtm");
     }
 
     /** It refuses while somebody still uses the old engine, and signs the report after that. */
@@ -120,7 +121,7 @@ class MoveIT {
 
             ownMerchantFirst(shop);
             shop.awaitMove("advance", "20%");
-            assertThat(shop.move("back").out()).contains("goes to dtm");
+            assertThat(shop.move("back").out()).contains("routed to dtm");
             shop.awaitMove("advance", "20%");
             shop.awaitMove("advance");
             shop.awaitMove("advance");

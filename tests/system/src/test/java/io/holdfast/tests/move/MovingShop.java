@@ -128,7 +128,7 @@ final class MovingShop implements AutoCloseable, Gateway.Orders {
     void open(int count) throws Exception {
         Ended plan = move("plan");
         assertThat(plan.code()).isEqualTo(1);
-        assertThat(plan.out()).contains("missing: the tables of the journal");
+        assertThat(plan.out()).contains("missing: journal tables");
         execute(plan.out().substring(plan.out().indexOf("create table"), plan.out().lastIndexOf(");") + 2));
         Ended complete = move("plan");
         assertThat(complete.code()).as(complete.out()).isZero();

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * does.
  */
 @Tag("nightly")
+@SuppressWarnings("deprecation") // uses the router's implementation types
 class SeataPageIT {
 
     private static final Path ROOT = Path.of(System.getProperty("holdfast.root", "../..")).toAbsolutePath();
@@ -134,7 +135,7 @@ class SeataPageIT {
         int database = URI.create(server.url("x").substring("jdbc:".length())).getPort();
         String commands = blocks.getOrDefault(block, "exit 9").replace("127.0.0.1:3306", "127.0.0.1:" + database)
                 .replace("seata:secret@", "root@").replace("36788", Integer.toString(reader))
-                .replace("http://127.0.0.1:36789", holdfast.url()).replace("move guard", "move guard --port 0")
+                .replace("http://127.0.0.1:36789", holdfast.url()).replace("migrate guard", "migrate guard --port 0")
                 .replace("advance drain", "advance drain --reason test");
         return shell.run(block, commands, "HOLDFAST_JOURNAL_USER", "root");
     }
@@ -187,14 +188,14 @@ class SeataPageIT {
             Eventually.holds("the reader listens", LIMIT, () -> shell.said("reader").contains("listening"));
             assertThat(run("look", 0, holdfast)).contains(old, "submitted", "/createOrder");
 
-            assertThat(run("plan", 1, holdfast)).contains("the tables of the journal", "1 x tcc /createOrder",
+            assertThat(run("plan", 1, holdfast)).contains("journal tables", "1 x tcc /createOrder",
                     "1 x tcc /pay(java.lang.String, int)");
             try (Database tables = new Database(journal)) {
                 for (String sql : tables.createTableSql()) {
                     tables.run(connection -> connection.createStatement().execute(sql));
                 }
             }
-            assertThat(run("plan", 0, holdfast)).contains("Nothing is missing");
+            assertThat(run("plan", 0, holdfast)).contains("All checks passed");
             run("guard", 0, holdfast);
 
             Engine seata = Engine.reading("http://127.0.0.1:" + reader);
@@ -214,7 +215,7 @@ class SeataPageIT {
                 }
             }
             assertThat(seata.find(old).status()).isEqualTo(Status.COMMITTING);
-            assertThat(run("advance", 0, holdfast)).contains("is at 0%", "came without the library");
+            assertThat(run("advance", 0, holdfast)).contains("is at 0%", "bypassed the router");
             execute("delete from global_table");
             assertThat(run("end", 0, holdfast)).contains("is at drain", "\"transactions\": []");
         }

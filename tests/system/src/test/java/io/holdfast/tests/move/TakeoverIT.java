@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.holdfast.components.FreePort;
 import io.holdfast.examples.process.EmbeddedDatabase;
 import io.holdfast.examples.process.WorkDirectory;
-import io.holdfast.router.engine.DtmTransactions;
+import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.router.engine.Http;
 import io.holdfast.router.journal.Database;
 import io.holdfast.testkit.component.MariaDbServer;
@@ -39,9 +39,10 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * Transactions that a real dtm cannot finish end at Holdfast, each effect once, although the command that moves them is killed again and
- * again. {@code -Dholdfast.dtm=FILE} names the program; {@code docs/migration/overview.md} says how to get it.
+ * again. {@code -Dholdfast.dtm=FILE} names the program.
  */
 @Tag("nightly")
+@SuppressWarnings("deprecation") // uses the router's implementation types
 class TakeoverIT {
 
     private static final int EACH = Integer.getInteger("holdfast.transactions", 70);
@@ -122,7 +123,7 @@ class TakeoverIT {
     }
 
     private static long unfinished(Http engine) throws Exception {
-        return new DtmTransactions(engine, List.of()).unfinished().size();
+        return new DtmClient(engine, List.of()).unfinished().size();
     }
 
     private static void requireDtm() {

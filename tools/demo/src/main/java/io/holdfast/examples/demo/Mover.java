@@ -36,6 +36,7 @@ import java.util.function.BooleanSupplier;
  * @param old     address of the old engine
  * @param fresh   address of Holdfast
  */
+@SuppressWarnings("deprecation") // uses the router's implementation types
 record Mover(WorkDirectory directory, String mainClass, String journal, URI old, URI fresh, Path settings) {
     private static final List<String> JVM_FLAGS = List.of("--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx192m");

@@ -11,18 +11,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The way back. It asks no engine, and needs the journal's database only. */
-@Command(name = "back", description = "Sends every request to the old side at once, or goes back to a step.", mixinStandardHelpOptions = true)
-final class BackCommand implements Callable<Integer> {
+@Command(name = "rollback", aliases = "back", description = "Immediately routes all new requests to the old engine, or returns to an earlier step.", mixinStandardHelpOptions = true)
+final class RollbackCommand implements Callable<Integer> {
 
     record RolledBack(boolean changed, long revision) {}
 
     @Mixin
     private final MoveOptions options = new MoveOptions();
 
-    @Parameters(paramLabel = "STEP", arity = "0..1", description = "Goes back to this step only.")
+    @Parameters(paramLabel = "STEP", arity = "0..1", description = "Earlier step to return to (default: full rollback).")
     private @Nullable String step;
 
-    @Option(names = "--reason", paramLabel = "TEXT", defaultValue = "back", description = "Kept with the rules.")
+    @Option(names = "--reason", paramLabel = "TEXT", defaultValue = "back", description = "Reason to record in the rule history.")
     private String reason = "back";
 
     @Override
@@ -31,10 +31,11 @@ final class BackCommand implements Callable<Integer> {
         try (Context context = options.openWithoutTables()) {
             long revision = to == null ? Changes.back(context, MoveOptions.user(), reason) : back(context, to);
             String where = step == null
-                    ? "Every new request goes to " + context.settings().old().name()
-                    : "Back at " + step;
+                    ? "All new requests are routed to " + context.settings().old().name()
+                    : "Rolled back to " + step;
             options.print(List.of(where + " (revision " + revision
-                    + "). What has begun ends where it is. Nothing advances by itself until you type: holdfast move advance"),
+                    + "). Running transactions finish on their engine. Automatic advancing is "
+                    + "paused until you run: holdfast migrate advance"),
                     new RolledBack(true, revision));
             return ExitCode.OK;
         }
@@ -44,8 +45,9 @@ final class BackCommand implements Callable<Integer> {
         History.Present now = context.history().read();
         Step from = now.step();
         if (from == null || to.isAfter(from)) {
-            throw new MoveException(to + " is no way back from "
-                    + (from == null ? "the old side" : from) + ". To go there: holdfast move advance " + to);
+            throw new MoveException("cannot roll back to " + to + ": "
+                    + (from == null ? "all traffic is on the old engine" : "the current step is " + from)
+                    + ". To move forward: holdfast migrate advance " + to);
         }
         return Changes.go(context, now.newest().revision(), context.settings(), to, false, MoveOptions.user(), reason);
     }
