@@ -91,7 +91,7 @@ class AheadOfTimeTest {
         try (Stream<Path> files = Files.walk(classes)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String name = classes.relativize(file).toString().replace(File.separatorChar, '.');
-                Class<?> neighbour = name.startsWith(AheadOfTimeTest.class.getPackageName())
+                Class<?> neighbour = name.startsWith(AheadOfTimeTest.class.getName())
                         ? AheadOfTimeTest.class
                         : Class.forName(name.substring(0, name.indexOf("__")));
                 MethodHandles.privateLookupIn(neighbour, MethodHandles.lookup()).defineClass(Files.readAllBytes(file));

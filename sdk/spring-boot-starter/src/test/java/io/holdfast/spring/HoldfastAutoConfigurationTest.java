@@ -436,7 +436,7 @@ class HoldfastAutoConfigurationTest {
         ApplicationContextRunner lasting = application.withUserConfiguration(HasADatabaseThatLasts.class)
                 .withPropertyValues("test.folder=" + folder);
         lasting.run(context -> assertThat(problem(context, "")).contains("coordinator is in-memory")
-                .contains("holdfast.data=FOLDER"));
+                .contains("holdfast.data=DIRECTORY"));
         lasting.run(context -> assertThat(problem(context, folder.toString())).isNull());
         ApplicationContextRunner forgetful = application.withUserConfiguration(RemembersByItself.class)
                 .withPropertyValues("holdfast.branches.stock.fence=none");
