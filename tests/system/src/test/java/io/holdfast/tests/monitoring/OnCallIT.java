@@ -127,7 +127,7 @@ class OnCallIT {
         assertThat(confirmed).containsExactly(GID);
         assertThat(Files.readString(place.resolve("case-4711.txt"))).startsWith("As of ").contains(
                 "confirmed: everything took effect", "Audit trail",
-                ": retry in state CONFIRMING, because: the shop is back");
+                ": retry in state CONFIRMING, reason: the shop is back");
         Eventually.holds("the alarm is silent again", LIMIT,
                 () -> metrics().contains("holdfast_transactions_attention 0.0"));
     }
