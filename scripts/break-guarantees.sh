@@ -113,7 +113,7 @@ require_passing_tests() {
   for test in $(tests_of_all); do
     if grep -Fxqs "$test" "$control/passed"; then continue; fi
     echo "break-guarantees: running $test without a patch"
-    if ! run_test "$test" "$control/reports" >"$work/unbroken.log" 2>&1; then
+    if ! max_seconds=3600 run_test "$test" "$control/reports" >"$work/unbroken.log" 2>&1; then
       echo "break-guarantees: $test does not pass on the unchanged tree; see $work/unbroken.log" >&2
       exit 1
     fi

@@ -49,7 +49,7 @@ class LiteralValuesTest {
 
     private static Object option(String name, String value, String... command) {
         return parse(Stream.concat(Stream.of(command), Stream.of(name, value)).toArray(String[]::new))
-                .matchedOption(name).getValue();
+                .commandSpec().findOption(name).getValue();
     }
 
     private static ParseResult parse(String... arguments) {
