@@ -377,8 +377,27 @@
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version>
-            <configuration><doclint>none</doclint><quiet>true</quiet></configuration>
+            <configuration><doclint>none</doclint><quiet>true</quiet><excludePackageNames>*.internal:*.internal.*</excludePackageNames></configuration>
             <executions><execution><goals><goal>jar</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The combined Javadoc of the public API; docs/reference/java-api.md has the command. -->
+      <id>apidocs</id>
+      <build>
+        <defaultGoal>package javadoc:aggregate-no-fork</defaultGoal>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version>
+            <configuration>
+              <doclint>all,-missing</doclint><quiet>true</quiet>
+              <sourceFileIncludes>
+                <include>io/holdfast/api/*.java</include><include>io/holdfast/client/*.java</include>
+                <include>io/holdfast/fence/*.java</include><include>io/holdfast/redis/*.java</include>
+              </sourceFileIncludes>
+            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -6,7 +6,18 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** A step of a Saga. It says no with a {@link RejectedException}. */
+/**
+ * Marks the forward operation of a Saga branch. Throw {@link RejectedException} to reject the call and compensate the Saga. After any
+ * other exception the coordinator retries the call.
+ *
+ * <pre>{@code
+ * @Branch("flight")
+ * interface Flight {
+ *     @Action void book(String seat);
+ *     @Compensate void cancel(String seat);
+ * }
+ * }</pre>
+ */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

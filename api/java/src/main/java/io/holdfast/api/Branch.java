@@ -7,19 +7,29 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks an interface as the contract of a branch. A participant implements it, and a caller injects it and calls its {@link Try}.
+ * Marks an interface as the contract of a branch. A participant implements the interface, and callers invoke it through a proxy.
  * <p>
- * A TCC branch has one {@link Try}, one {@link Confirm} and one {@link Cancel}, or a {@link Try} with {@link Try#xa} alone; a branch
- * of a Saga has one {@link Action} and one {@link Compensate}. Each method takes at most one value.
+ * A TCC branch declares one {@link Try}, one {@link Confirm} and one {@link Cancel} method. An XA branch declares only a Try with
+ * {@link Try#xa}. A Saga branch declares one {@link Action} and one {@link Compensate} method. Each method takes at most one argument,
+ * the payload, which is serialized as JSON. Participants are called concurrently and must be thread-safe.
+ *
+ * <pre>{@code
+ * @Branch("stock")
+ * interface Stock {
+ *     @Try void reserve(String item);
+ *     @Confirm void sell(String item);
+ *     @Cancel void release(String item);
+ * }
+ * }</pre>
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface Branch {
 
-    /** The name of the branch, the same in every service: a-z 0-9 . -, beginning with a letter, at most 64 characters. */
+    /** The branch name, which must be the same in every service: up to 64 characters from {@code a-z 0-9 . -}, starting with a letter. */
     String value();
 
-    /** The limit of one call, for example {@code 500ms}, {@code 3s} or {@code 2m}. */
+    /** The timeout of each call, for example {@code 500ms}, {@code 3s} or {@code 2m}. */
     String timeout() default "3s";
 }

@@ -6,7 +6,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Releases the hold. Takes what {@link Try} took, because Try may never have answered. Called until it succeeds. */
+/**
+ * Marks the method that releases a reservation. It receives the argument of {@link Try}, because the result of the Try may have been
+ * lost. The coordinator retries it until it succeeds.
+ */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

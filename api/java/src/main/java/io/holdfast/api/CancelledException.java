@@ -2,12 +2,12 @@ package io.holdfast.api;
 
 import org.jspecify.annotations.Nullable;
 
-/** The transaction is cancelled without a definite no of a participant. The message says why. */
+/** Thrown when a transaction is cancelled for a reason other than a participant's rejection, such as an expired deadline. */
 public final class CancelledException extends HoldfastException {
 
     private static final long serialVersionUID = 1L;
 
-    /** For the client library. */
+    /** Creates an exception for the given transaction. */
     public CancelledException(String gid, String message, @Nullable Throwable cause) {
         super(gid, message, cause);
     }

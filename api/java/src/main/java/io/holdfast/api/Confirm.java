@@ -6,7 +6,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Makes the hold final. Takes what {@link Try} returned, or what it took if it returns nothing. Called until it succeeds. */
+/**
+ * Marks the method that commits a reservation. It receives the result of {@link Try}, or its argument if the Try returns {@code void}.
+ * The coordinator retries it until it succeeds.
+ */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

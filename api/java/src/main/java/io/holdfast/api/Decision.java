@@ -1,9 +1,9 @@
 package io.holdfast.api;
 
-/** The one outcome of a global transaction. Once durable it never changes (guarantee G2). */
+/** The decision of a global transaction. It never changes once it is durable (guarantee G2). */
 public enum Decision {
-    /** Every branch gets its Confirm. */
+    /** All branches are confirmed. */
     CONFIRM,
-    /** Every branch gets its Cancel, or its compensation. */
+    /** All branches are cancelled or compensated. */
     CANCEL
 }

@@ -2,39 +2,39 @@ package io.holdfast.api;
 
 import java.util.Locale;
 
-/** Why a request was refused. The names are part of the interface: docs/reference/errors.md lists them. */
+/** The reason why the coordinator rejected a request. The names are stable; see {@code docs/reference/errors.md}. */
 public enum ErrorCode {
     /** A field is missing, malformed or out of its range. */
     INVALID(400),
     /** A participant's address is not on the coordinator's allow-list. */
     ADDRESS_NOT_ALLOWED(400),
-    /** The mode is unknown, or this server does not run it. */
+    /** The mode is unknown or not supported by this server. */
     UNKNOWN_MODE(400),
     /** The request has no valid token. */
     UNAUTHENTICATED(401),
     /** The request came from a web page of another origin, or named a foreign host. */
     FORBIDDEN(403),
-    /** No such transaction, or it was forgotten after its retention. */
+    /** The transaction does not exist, or was deleted after its retention period. */
     NOT_FOUND(404),
     /** The state of the transaction does not allow the request. */
     WRONG_STATE(409),
-    /** The transaction was decided the other way; a decision never changes. */
+    /** The transaction already has the opposite decision. */
     DECISION_CONFLICT(409),
     /** The gid is in use by a transaction of another mode. */
     MODE_CONFLICT(409),
     /** The gid is in use by a transaction with another business key. */
     BUSINESS_KEY_CONFLICT(409),
-    /** The branch is registered already, with other contents. */
+    /** The branch is already registered with different content. */
     BRANCH_CONFLICT(409),
-    /** The request, a payload or the number of branches is over its bound. */
+    /** The request size, a payload size or the number of branches exceeds its limit. */
     TOO_LARGE(413),
-    /** Over a bound of unfinished transactions, live bytes or log space: begin later. */
+    /** The limit on unfinished transactions, live bytes or log space is reached. Retry later. */
     OVERLOADED(429),
     /** The coordinator, or a node of its cluster, runs a release that does not support the request. */
     UNSUPPORTED(501),
     /** The server is stopping. */
     DRAINING(503),
-    /** The group has no leader, or this node does not know it: nothing was done. */
+    /** The cluster has no leader, or this node does not know it. The request had no effect. */
     NO_LEADER(503),
     /** The outcome is unknown: retry with the same id. */
     UNKNOWN_OUTCOME(504);
@@ -46,7 +46,7 @@ public enum ErrorCode {
         this.httpStatus = httpStatus;
     }
 
-    /** The HTTP status that goes with this code on the native API. */
+    /** Returns the HTTP status of this error in the native API. */
     public int httpStatus() {
         return httpStatus;
     }

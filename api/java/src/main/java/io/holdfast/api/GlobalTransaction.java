@@ -7,14 +7,27 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs the method of a bean in a global transaction: the branches that it calls are confirmed together when it returns, and cancelled
- * together when it throws anything.
+ * Runs a method of a Spring bean in a global TCC transaction. The branches that the method calls are all confirmed if it returns, and all
+ * cancelled if it throws any exception. The transaction is bound to the calling thread.
+ * <p>
+ * Callers receive {@link RejectedException} if a participant rejects, and a {@link HoldfastException} if the transaction cannot start, is
+ * cancelled for another reason, or has an unknown outcome.
+ *
+ * <pre>{@code
+ * @Autowired Stock stock;
+ *
+ * @GlobalTransaction(deadline = "10s")
+ * public void order() {
+ *     stock.reserve("tea");
+ *     stock.reserve("milk");
+ * }
+ * }</pre>
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface GlobalTransaction {
 
-    /** The time for Trys and decision, for example {@code 30s}; empty for the default of the application. */
+    /** The time allowed for all Try calls and the decision, for example {@code 30s}. Defaults to {@code holdfast.deadline}. */
     String deadline() default "";
 }

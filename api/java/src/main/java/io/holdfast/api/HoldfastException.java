@@ -2,7 +2,7 @@ package io.holdfast.api;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a caller gets if a transaction does not end as it should, and no participant has said no. */
+/** Base class of the transaction errors that Holdfast reports. A participant's {@link RejectedException} is not a subclass. */
 public abstract class HoldfastException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -15,7 +15,7 @@ public abstract class HoldfastException extends RuntimeException {
         this.gid = gid;
     }
 
-    /** The id of the transaction; empty if there is none. */
+    /** Returns the global transaction ID, or an empty string if there is no transaction. */
     public String gid() {
         return gid;
     }

@@ -3,21 +3,21 @@ package io.holdfast.api;
 import java.util.Locale;
 
 /**
- * The rule for ids of new transactions and branches. An id that follows it can be stored, queried, shown, typed and
- * sent to every participant. The rule never refuses an id that is already stored.
+ * Validates the IDs of new transactions and branches. A valid ID can be stored, queried, displayed and sent to any participant. IDs that
+ * are already stored are not validated again. Thread-safe.
  */
 public final class Ids {
 
-    /** The longest id, in UTF-16 units. */
+    /** The maximum length of an ID, in UTF-16 code units. */
     public static final int MAX_CHARS = 128;
 
     private Ids() {
     }
 
     /**
-     * What is wrong with the id of a branch.
+     * Validates a branch ID.
      *
-     * @return the rest of a sentence that begins with the name of the field, and what is allowed; empty if the id is right
+     * @return an error message to append to the field name, or an empty string if the ID is valid
      */
     public static String problem(String id) {
         if (id.isEmpty() || id.length() > MAX_CHARS) {
@@ -39,10 +39,7 @@ public final class Ids {
                 .findFirst().orElse("");
     }
 
-    /**
-     * What is wrong with the id of a transaction: as {@link #problem}, and it must not look like a path to a parent
-     * directory. It is part of the paths of requests, where programs resolve or refuse that.
-     */
+    /** Validates a gid like {@link #problem}. It also rejects relative path segments, because gids appear in URL paths. */
     public static String gidProblem(String gid) {
         String problem = problem(gid);
         return problem.isEmpty() && leadsUpwards(gid)

@@ -2,12 +2,12 @@ package io.holdfast.api;
 
 import org.jspecify.annotations.Nullable;
 
-/** A branch was called outside a transaction, or there is no transaction with this id. */
+/** Thrown when a branch is called outside a transaction, or when no transaction has the requested gid. */
 public final class NoTransactionException extends HoldfastException {
 
     private static final long serialVersionUID = 1L;
 
-    /** For the client library. */
+    /** Creates an exception for the requested gid, which is empty if none was requested. */
     public NoTransactionException(String gid, String message, @Nullable Throwable cause) {
         super(gid, message, cause);
     }

@@ -4,8 +4,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown by any method of a branch: it is not done yet and has to be called again. What the method has written until then is kept, so that
- * it can note what it has asked for.
+ * Thrown by a branch method to report that its work is still in progress and that it must be called again. Except in an XA Try, the
+ * writes of the method are committed, so it can record its progress.
  */
 public final class OngoingException extends RuntimeException {
 
@@ -13,12 +13,16 @@ public final class OngoingException extends RuntimeException {
 
     private final @Nullable Duration askAgain;
 
-    /** Called again after the usual time. */
+    /** Requests another call after the default interval. */
     public OngoingException() {
         this(null, "not done yet");
     }
 
-    /** @param askAgain the time until the next call; positive */
+    /**
+     * Requests another call after the given delay.
+     *
+     * @throws IllegalArgumentException if the delay is not positive
+     */
     public OngoingException(Duration askAgain) {
         this(askAgain, "not done yet: call again in " + askAgain);
         if (askAgain.isNegative() || askAgain.isZero()) {
@@ -31,7 +35,7 @@ public final class OngoingException extends RuntimeException {
         this.askAgain = askAgain;
     }
 
-    /** The time until the next call; null for the usual one. */
+    /** Returns the delay before the next call, or null for the default interval. */
     public @Nullable Duration askAgain() {
         return askAgain;
     }

@@ -2,17 +2,17 @@ package io.holdfast.api;
 
 import java.util.Locale;
 
-/** What a participant is asked to do with one branch. */
+/** An operation that a participant performs on a branch. */
 public enum Operation {
-    /** Puts a hold on a resource. Called by the application, never by the coordinator. */
+    /** Reserves a resource. Initiated by the application, never by the coordinator. */
     TRY,
-    /** Makes the hold of {@link #TRY} final. */
+    /** Commits the reservation of {@link #TRY}. */
     CONFIRM,
-    /** Releases the hold of {@link #TRY}, also when that never ran. */
+    /** Releases the reservation of {@link #TRY}. It can arrive even if the Try never ran. */
     CANCEL,
     /** A step of a Saga. */
     ACTION,
-    /** Undoes {@link #ACTION}, also when that never ran. */
+    /** Reverts {@link #ACTION}. It can arrive even if the action never ran. */
     COMPENSATE;
 
     private final String wireName = name().toLowerCase(Locale.ROOT);
@@ -22,7 +22,7 @@ public enum Operation {
         return wireName;
     }
 
-    /** Whether this operation completes a transaction; the others undo it. */
+    /** Returns true for {@link #CONFIRM} and {@link #ACTION}. */
     public boolean isForward() {
         return this == CONFIRM || this == ACTION;
     }

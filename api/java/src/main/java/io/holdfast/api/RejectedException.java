@@ -1,27 +1,29 @@
 package io.holdfast.api;
 
 /**
- * A definite no of a {@link Try} or an {@link Action}, for example because something is sold out. The transaction is cancelled, and its
- * caller gets this exception, whichever service has thrown it.
+ * Thrown by a {@link Try} or an {@link Action} to reject a call for a business reason, such as insufficient stock. The transaction is
+ * cancelled, and the caller receives this exception even if the participant runs in another service.
  */
 public final class RejectedException extends RuntimeException {
 
-    /** The longest {@link #code}. */
+    /** The maximum length of {@link #code}, in characters. */
     public static final int MAX_CODE_CHARS = 64;
 
     private static final long serialVersionUID = 1L;
 
     private final String code;
 
-    /** @param why for people */
+    /** Creates a rejection with a human-readable message and no code. */
     public RejectedException(String why) {
         this("", why);
     }
 
     /**
-     * @param code for programs: up to {@value #MAX_CODE_CHARS} letters, digits and . _ -
-     * @param why  for people
-     * @throws IllegalArgumentException if the code has other characters
+     * Creates a rejection with a code.
+     *
+     * @param code a machine-readable reason of up to {@value #MAX_CODE_CHARS} characters from {@code A-Z a-z 0-9 . _ -}
+     * @param why a human-readable message
+     * @throws IllegalArgumentException if the code is too long or contains other characters
      */
     public RejectedException(String code, String why) {
         super(why);
@@ -36,7 +38,7 @@ public final class RejectedException extends RuntimeException {
         return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '.' || c == '_' || c == '-';
     }
 
-    /** The reason for programs; empty if there is none. */
+    /** Returns the machine-readable reason, or an empty string if there is none. */
     public String code() {
         return code;
     }

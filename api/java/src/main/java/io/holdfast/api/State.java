@@ -6,32 +6,32 @@ import org.jspecify.annotations.Nullable;
 public enum State {
     /** TCC: branches are being registered and tried; nothing is decided. */
     TRYING,
-    /** TCC: decided; Confirm is owed to at least one branch. */
+    /** TCC: decided; at least one Confirm is pending. */
     CONFIRMING,
-    /** TCC: decided; Cancel is owed to at least one branch. */
+    /** TCC: decided; at least one Cancel is pending. */
     CANCELLING,
     /** Saga: actions are running. */
     RUNNING,
-    /** Saga: decided; at least one compensation is owed. */
+    /** Saga: decided; at least one compensation is pending. */
     COMPENSATING,
     /** Finished: everything took effect. */
     CONFIRMED,
-    /** Finished: everything was taken back. */
+    /** Finished: all branches were cancelled or compensated. */
     CANCELLED,
-    /** Finished: an operator, with a reason, told the coordinator to stop calling. */
+    /** Finished: an operator settled the transaction manually, and the coordinator makes no further calls. */
     SETTLED_BY_HAND;
 
-    /** Whether no call is owed and nothing can change. */
+    /** Returns whether this is a terminal state. */
     public boolean isFinished() {
         return this == CONFIRMED || this == CANCELLED || this == SETTLED_BY_HAND;
     }
 
-    /** Whether the outcome may still go either way. */
+    /** Returns whether the transaction has no decision yet. */
     public boolean isUndecided() {
         return this == TRYING || this == RUNNING;
     }
 
-    /** The decision; null while there is none, and if an operator has ended the transaction, which does not tell. */
+    /** Returns the decision, or null if the transaction is undecided or was settled manually. */
     public @Nullable Decision decision() {
         return switch (this) {
             case CONFIRMING, CONFIRMED -> Decision.CONFIRM;
@@ -40,7 +40,7 @@ public enum State {
         };
     }
 
-    /** The operation that is owed to branches in this state; null for none. */
+    /** Returns the operation that the coordinator calls in this state, or null if it calls none. */
     public @Nullable Operation operation() {
         return switch (this) {
             case CONFIRMING -> Operation.CONFIRM;

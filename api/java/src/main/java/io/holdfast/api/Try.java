@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Puts a hold. It is the only method of a TCC branch that callers call. A Try that returns has put a hold, whatever it returns; it says no
- * with a {@link RejectedException}.
+ * Marks the method that reserves a resource. It is the only method of a TCC branch that applications call. Any normal return counts as a
+ * successful reservation, regardless of the value. Throw {@link RejectedException} to reject the call.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -16,8 +16,8 @@ import java.lang.annotation.Target;
 public @interface Try {
 
     /**
-     * Whether the database holds what Try has written, by XA: it prepares the transaction, and commits it or rolls it back after the decision.
-     * The branch then has neither {@link Confirm} nor {@link Cancel}.
+     * Whether the branch uses XA: the database prepares the writes of the Try, then commits or rolls them back after the decision. An XA
+     * branch has no {@link Confirm} or {@link Cancel} method.
      */
     boolean xa() default false;
 }

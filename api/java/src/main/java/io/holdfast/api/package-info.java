@@ -1,7 +1,7 @@
 /**
- * Names shared by users of Holdfast and the coordinator: modes, states, operations, decisions and error codes.
+ * Annotations, exceptions and enums that applications share with the coordinator. Start at {@link io.holdfast.api.Branch}.
  * <p>
- * Java 17 bytecode, no dependencies but annotations, so that every service can have it on its class path.
+ * Requires Java 17 and depends only on annotations.
  */
 @NullMarked
 package io.holdfast.api;

@@ -1,55 +1,38 @@
 package io.holdfast.client;
 
 import io.holdfast.api.Operation;
-import io.holdfast.client.internal.caller.Capture;
-import io.holdfast.client.internal.caller.Selection;
+import io.holdfast.client.internal.caller.OperationReference;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.payload.Payloads;
-import java.util.Arrays;
-import java.util.Map;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The method of a branch that a method reference names, such as {@code stock::sell}. For the test kit.
+ * The branch operation that a method reference such as {@code stock::sell} refers to.
  *
- * @param isXa whether a database holds what the Try of the branch writes
+ * @param branch    the name of the branch
+ * @param operation the operation that the method implements
+ * @param isXa      whether the branch uses XA
+ * @deprecated pass the method reference to the {@code TestCoordinator} of {@code holdfast-test}
  */
+@Deprecated
 public record BranchMethod(String branch, Operation operation, boolean isXa) {
 
-    /** A method that takes a primitive value does not take null. */
-    private static final @Nullable Object[] PROBES = {null, 0L, 0, 0.0, 0f, (short) 0, (byte) 0, false, 'a'};
-
-    /** @throws IllegalArgumentException if it names no method of a branch */
-    @SuppressWarnings({"unchecked", "NullAway"}) // the value only has to reach the stand-in
+    /**
+     * Resolves a method reference without calling the participant.
+     *
+     * @throws IllegalArgumentException if it does not refer to a branch method
+     */
     public static <I> BranchMethod of(Consumer<? super I> reference) {
-        RuntimeException last = null;
-        for (Object probe : PROBES) {
-            try {
-                Capture.Call call = Capture.of(() -> ((Consumer<Object>) reference).accept(probe),
-                        contract -> Selection.NONE);
-                return new BranchMethod(call.contract().name(), operationOf(call), call.contract().isXa());
-            } catch (NullPointerException | ClassCastException e) {
-                last = e;
-            }
-        }
-        throw new IllegalArgumentException("this names no branch. Write the method of one, for example stock::sell",
-                last);
+        OperationReference resolved = OperationReference.of(reference);
+        return new BranchMethod(resolved.branch(), resolved.operation(), resolved.isXa());
     }
 
-    private static Operation operationOf(Capture.Call call) {
-        return call.contract().operations().entrySet().stream().filter(one -> one.getValue().equals(call.method()))
-                .map(Map.Entry::getKey).findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(call.method() + " is none of "
-                        + Arrays.toString(Operation.values())));
-    }
-
-    /** A value as it travels between services, as JSON. */
+    /** Serializes a value to the JSON that a participant receives. */
     public static byte[] payload(Object value) {
         return Payloads.write(value);
     }
 
-    /** The {@link TransactionContext#key} of a branch. */
+    /** Returns the {@link TransactionContext#key} of a branch. */
     public static String key(String gid, String branchId) {
         return BranchScope.keyOf(gid, branchId);
     }

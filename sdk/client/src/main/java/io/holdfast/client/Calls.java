@@ -4,35 +4,37 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Collects calls of branches. Each method changes the plan and returns it. For one thread.
+ * A builder that collects branch calls. Each method modifies and returns this builder. Not thread-safe.
  *
- * @param <P> the plan itself
+ * @param <P> the builder type
  */
 public interface Calls<P> {
 
     /**
-     * Adds a call, side by side with the one before.
+     * Adds a call that may run in parallel with the previous one.
      *
-     * @param branch the method of a branch, for example {@code stock::reserve}
+     * @param branch a method reference on a branch proxy, for example {@code stock::reserve}
+     * @param input the payload, which must be serializable as JSON
      */
     <I> P and(Consumer<? super I> branch, I input);
 
-    /** As {@link #and(Consumer, Object)}, for a method that takes a number. */
+    /** Variant of {@link #and(Consumer, Object)} for a method that takes a {@code long}. */
     P and(LongConsumer branch, long input);
 
-    /** Adds a call that begins when all before are done. */
+    /** Adds a call that starts after all previous calls have succeeded. */
     <I> P then(Consumer<? super I> branch, I input);
 
-    /** As {@link #then(Consumer, Object)}, for a method that takes a number. */
+    /** Variant of {@link #then(Consumer, Object)} for a method that takes a {@code long}. */
     P then(LongConsumer branch, long input);
 
     /**
-     * Names this attempt. If the id is taken, nothing runs again, and the outcome is that of the first attempt.
+     * Sets the global transaction ID, which acts as an idempotency key. A retry with the same gid does not repeat the transaction and
+     * gets the outcome of the first attempt.
      *
-     * @throws IllegalArgumentException if it is no valid id; the message says what is allowed
+     * @throws IllegalArgumentException if the gid is invalid; see {@link io.holdfast.api.Ids}
      */
     P gid(String gid);
 
-    /** Adds a label for people and their tools. */
+    /** Adds a label that operators and tools can read. */
     P label(String name, String value);
 }

@@ -4,61 +4,111 @@ import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.fence.Fence;
 import java.util.Map;
 
-/** The way to transactions. Thread-safe; an application has one. */
+/**
+ * Entry point for starting and querying global transactions. Instances are thread-safe; create one per application. The Spring Boot
+ * starter provides one as a bean.
+ *
+ * <pre>{@code
+ * void order(Stock warehouse, DataSource db) {
+ *     try (Holdfast holdfast = Holdfast.connect(Map.of("holdfast.server", "http://127.0.0.1:36789"))) {
+ *         Stock stock = holdfast.register(Stock.class, warehouse, Fence.local(db));
+ *         holdfast.tcc().run(() -> stock.reserve("tea")).get();
+ *     }
+ * }
+ * }</pre>
+ */
 public interface Holdfast extends AutoCloseable {
 
     /**
-     * Connects with a coordinator.
+     * Creates a client for a coordinator.
      *
-     * @param settings the names of {@code docs/start/spring-boot.md}, for example {@code holdfast.server}
-     * @throws IllegalArgumentException if a setting is unknown or wrong; the message names it
+     * @param settings the {@code holdfast.*} properties of the Spring Boot starter, for example {@code holdfast.server}
+     * @throws IllegalArgumentException if a setting is unknown or invalid
      */
     static Holdfast connect(Map<String, String> settings) {
         return ClientRuntime.connect(settings);
     }
 
-    /** Plans a transaction of holds. */
+    /** Returns a builder for a TCC transaction. */
     Tcc tcc();
 
-    /** Plans a transaction of steps. */
+    /** Returns a builder for a Saga. */
     Saga saga();
 
-    /** Goes on with what {@link Tcc#hold} has begun, in any request, on any instance. */
+    /**
+     * Returns a builder that continues a transaction left undecided by {@link Tcc#hold}. Any instance of the application can resume it.
+     *
+     * <pre>{@code
+     * void checkOut(Holdfast holdfast, Stock stock) {
+     *     String gid = holdfast.tcc().and(stock::reserve, "tea").deadline(Duration.ofMinutes(15)).hold();
+     *     // Later, once the customer has paid:
+     *     holdfast.resume(gid).run().get();
+     * }
+     * }</pre>
+     */
+    default Tcc resume(String gid) {
+        return held(gid);
+    }
+
+    /** The original name of {@link #resume}. */
     Tcc held(String gid);
 
     /**
-     * What became of a transaction.
+     * Queries the outcome of a transaction.
      *
-     * @throws io.holdfast.api.NoTransactionException if there is none with this id
+     * @return {@link Outcome.Pending} if the transaction is undecided or the coordinator does not respond
+     * @throws io.holdfast.api.NoTransactionException if the transaction does not exist or its retention period has expired
      */
+    default Outcome<Void> status(String gid) {
+        return ask(gid);
+    }
+
+    /** The original name of {@link #status}. */
     Outcome<Void> ask(String gid);
 
     /**
-     * Cancels a transaction that is undecided, a Saga too.
+     * Requests the cancellation of an undecided TCC transaction or Saga.
      *
-     * @throws io.holdfast.api.NoTransactionException if there is none with this id
+     * @return the actual outcome, which is {@link Outcome.Confirmed} if the transaction was already confirmed
+     * @throws io.holdfast.api.NoTransactionException if the transaction does not exist or its retention period has expired
      */
     Outcome<Void> cancel(String gid);
 
-    /** A stand-in for a branch that another service does. */
+    /**
+     * Returns a thread-safe proxy for a branch that another service implements.
+     *
+     * @throws IllegalArgumentException if the contract is invalid
+     */
     <B> B branch(Class<B> contract);
 
     /**
-     * Takes part: the coordinator calls {@code participant} from now on.
+     * Registers a participant, which then receives calls from the coordinator.
      *
-     * @return the stand-in that callers use
-     * @throws IllegalArgumentException if the contract is wrong, or another participant does this branch already
+     * @param contract an interface annotated with {@link io.holdfast.api.Branch}
+     * @param participant a thread-safe implementation of the contract
+     * @param fence protects the participant from duplicate and out-of-order calls
+     * @return the proxy that callers must use instead of the participant
+     * @throws IllegalArgumentException if the contract is invalid, or if this client already has a participant for the branch
      */
+    default <B> B register(Class<B> contract, B participant, Fence fence) {
+        return offer(contract, participant, fence);
+    }
+
+    /** The original name of {@link #register}. */
     <B> B offer(Class<B> contract, B participant, Fence fence);
 
     /**
-     * Prepares for messages that belong to transactions of a database. Call it once, at the start.
+     * Enables transactional messages for a database. Call this method once, at startup.
      *
-     * @param fence {@link Fence#local} or {@link Fence#dtm} on that database
-     * @throws IllegalStateException if it was called before
+     * @param fence a {@link Fence#local} or {@link Fence#dtm} fence on that database
+     * @throws IllegalStateException if it was already called
      */
     Messages messages(Fence fence);
 
+    /**
+     * Disconnects from the coordinator and stops receiving calls. Blocks for a limited time if sent messages still await their commit
+     * check.
+     */
     @Override
     void close();
 }

@@ -3,27 +3,28 @@ package io.holdfast.client;
 import java.sql.Connection;
 
 /**
- * Calls that are made once a database transaction has committed. Each is repeated until it has succeeded. If one refuses, those before are
- * compensated, and what the database has committed stays.
+ * Builder for calls that are made after a database transaction commits. Failed calls are retried. If a call is rejected, the previous
+ * calls are compensated, but the database transaction stays committed. Not thread-safe. See {@link Messages} for an example.
  */
 public interface Message extends Calls<Message> {
 
     /**
-     * Sends it with the database transaction of this thread, which Spring has opened. If no coordinator takes the message, that transaction
-     * does not commit. After the commit, for example in a transactional event listener, the message is sent on its own.
+     * Sends the message as part of the current Spring-managed transaction. If the coordinator does not accept the message, that
+     * transaction does not commit. When called after the commit, for example in a transactional event listener, the message is sent
+     * independently.
      *
      * @return the gid
-     * @throws IllegalStateException if there is no such transaction on the database of the fence, or if the gid is taken by a message with
-     *                               other content
+     * @throws IllegalStateException if no transaction is active on the database of the fence, or if a message with different content has
+     *         the same gid
      */
     String send();
 
     /**
-     * Sends it with the transaction of a connection. Commit right after this call, or roll back.
+     * Sends the message as part of the open transaction of a connection. Commit or roll back immediately afterwards.
      *
      * @return the gid
-     * @throws io.holdfast.api.UnavailableException if no coordinator takes it; roll back then
-     * @throws java.sql.SQLException                from the database
+     * @throws io.holdfast.api.UnavailableException if the coordinator does not accept the message; the caller must roll back
+     * @throws java.sql.SQLException if a database error occurs
      */
     String send(Connection transaction) throws java.sql.SQLException;
 }

@@ -4,50 +4,59 @@ import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of a transaction.
+ * The outcome of a transaction at the time of a call. It is not updated; use {@link Holdfast#status} to query again.
  *
- * @param <T> what its body returns
+ * <pre>{@code
+ * int httpStatus(Outcome<?> outcome) {
+ *     if (outcome instanceof Outcome.Pending) {
+ *         return 202; // not a failure: it may still be confirmed
+ *     }
+ *     return outcome instanceof Outcome.Confirmed ? 200 : 409;
+ * }
+ * }</pre>
+ *
+ * @param <T> the result type of the transaction body
  */
 public sealed interface Outcome<T extends @Nullable Object> {
 
-    /** The id of the transaction. */
+    /** Returns the global transaction ID. It may be empty if no transaction was started. */
     String gid();
 
     /**
-     * The value of the body.
+     * Returns the result of the body if the transaction was confirmed. Does not block.
      *
-     * @throws RuntimeException                          what the body has thrown, for example a
-     *                                                   {@link io.holdfast.api.RejectedException}
-     * @throws io.holdfast.api.CancelledException        if it was cancelled for another reason, or the body threw a checked exception
-     * @throws io.holdfast.api.UnavailableException      if nothing has begun
-     * @throws io.holdfast.api.UnknownOutcomeException   if the outcome is not known here
+     * @throws RuntimeException the exception thrown by the body, for example {@link io.holdfast.api.RejectedException}
+     * @throws io.holdfast.api.CancelledException if the transaction was cancelled for another reason, or the body threw a checked
+     *         exception
+     * @throws io.holdfast.api.UnavailableException if no transaction was started
+     * @throws io.holdfast.api.UnknownOutcomeException if the outcome is pending
      */
     @NullUnmarked // Kotlin would otherwise assert that the result of an Outcome<Void> is not null
     T get();
 
-    /** Decided to confirm, so it will happen. */
+    /** The transaction is confirmed. Confirm calls may still be pending. */
     non-sealed interface Confirmed<T extends @Nullable Object> extends Outcome<T> {
 
-        /** Whether no call is owed any more. */
+        /** Returns whether all calls to participants have completed. */
         boolean done();
     }
 
-    /** Decided to cancel. The Cancels or compensations may still be pending. */
+    /** The transaction is cancelled. Cancel or Compensate calls may still be pending. */
     non-sealed interface Cancelled<T extends @Nullable Object> extends Outcome<T> {
 
-        /** For people. */
+        /** Returns a human-readable reason. Do not parse it. */
         String reason();
 
-        /** What the body or a branch has thrown; null if it was cancelled for another reason. */
+        /** Returns the exception thrown by the body or a branch, or null if the cancellation had another reason. */
         @Nullable
         Throwable cause();
 
-        /** Whether the coordinator has reported that no Cancel or compensation is owed any more. {@link Holdfast#ask} tells that later. */
+        /** Returns whether the coordinator reported that all Cancel or Compensate calls have completed. */
         default boolean done() {
             return false;
         }
     }
 
-    /** Not known here: {@link Holdfast#ask} will tell. */
+    /** The outcome is not known yet. Query it later with {@link Holdfast#status}. */
     non-sealed interface Pending<T extends @Nullable Object> extends Outcome<T> {}
 }

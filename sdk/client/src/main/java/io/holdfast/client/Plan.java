@@ -3,18 +3,31 @@ package io.holdfast.client;
 import java.time.Duration;
 
 /**
- * The calls of a transaction. A plan runs once.
+ * A transaction builder. It can run only once and is not thread-safe.
  *
- * @param <P> the plan itself
+ * @param <P> the builder type
  */
 public interface Plan<P> extends Calls<P> {
 
-    /** Bounds Trys and decision, or the actions of a Saga. */
+    /**
+     * Sets the time allowed for the Try calls and the decision, or for the actions of a Saga. Defaults to {@code holdfast.deadline}.
+     *
+     * @throws IllegalArgumentException if the duration is not positive
+     */
     P deadline(Duration deadline);
 
-    /** Bounds each wait for the coordinator, and the wait for the end. */
+    /**
+     * Limits how long the caller waits for each coordinator response and for the transaction to finish.
+     *
+     * @throws IllegalArgumentException if the duration is not positive
+     */
     P waitUpTo(Duration wait);
 
-    /** Runs the plan and waits for its outcome. */
+    /**
+     * Runs the transaction and blocks until its outcome is known or the wait times out. Always inspect the result or call
+     * {@link Outcome#get}: a cancellation is returned, not thrown.
+     *
+     * @throws IllegalStateException if this builder has already run
+     */
     Outcome<Void> run();
 }

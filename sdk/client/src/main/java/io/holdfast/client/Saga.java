@@ -1,12 +1,25 @@
 package io.holdfast.client;
 
-/** A transaction of steps. If one fails, those before are compensated. */
+/**
+ * Builder for a Saga. The coordinator calls the actions, and compensates them if one is rejected or the deadline expires. Not
+ * thread-safe.
+ *
+ * <pre>{@code
+ * void book(Holdfast holdfast, Flight flight) {
+ *     holdfast.saga().then(flight::book, "12A").then(flight::book, "12B").run().get();
+ * }
+ * }</pre>
+ */
 public interface Saga extends Plan<Saga> {
 
     /**
-     * Begins it and does not wait for the outcome. It is durable when this returns, and has no deadline unless one is set.
+     * Starts the Saga without waiting for its outcome. The Saga is durable when this method returns. It has no deadline unless one is
+     * set.
      *
      * @return the gid
+     * @throws io.holdfast.api.UnavailableException if the Saga was not started
+     * @throws io.holdfast.api.UnknownOutcomeException if the Saga may have been started
+     * @throws IllegalStateException if called in the body of a TCC transaction
      */
     String start();
 }

@@ -5,10 +5,30 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** Connects transactions with the tenants of an application. Thread-safe. */
+/**
+ * Integrates transactions with the tenant context of an application. Declare it as a Spring bean. Implementations must be thread-safe.
+ *
+ * <pre>{@code
+ * record ThreadTenants(ThreadLocal<String> current) implements TenantSource {
+ *     public String tenant() {
+ *         return current.get();
+ *     }
+ *
+ *     public <T> T callAs(String tenant, Callable<T> work) throws Exception {
+ *         String previous = current.get();
+ *         current.set(tenant);
+ *         try {
+ *             return work.call();
+ *         } finally {
+ *             current.set(previous);
+ *         }
+ *     }
+ * }
+ * }</pre>
+ */
 public interface TenantSource {
 
-    /** The tenant of the calling thread, and so of a new transaction; null for none. */
+    /** Returns the tenant of the calling thread, or null if there is none. New transactions belong to this tenant. */
     @Nullable
     String tenant();
 
@@ -20,7 +40,10 @@ public interface TenantSource {
         return work.call();
     }
 
-    /** All tenants, so that the fence table of each is cleaned through {@link #callAs}. A routing data source lists its targets itself. */
+    /**
+     * Returns all tenants, so that Holdfast can clean each fence table through {@link #callAs}. Not needed if a routing data source lists
+     * its targets.
+     */
     default Collection<String> tenants() {
         return List.of();
     }

@@ -14,10 +14,23 @@ import java.util.concurrent.Executor;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The transaction of the body or branch that runs on this thread. */
+/**
+ * Gives a transaction body or branch method access to its transaction, and propagates the transaction to other threads and services.
+ *
+ * <pre>{@code
+ * void reserveOnAnotherThread(Holdfast holdfast, Stock stock, Executor pool) {
+ *     Executor joined = TransactionContext.propagating(pool);
+ *     holdfast.tcc().run(() -> CompletableFuture.runAsync(() -> stock.reserve("tea"), joined).join()).get();
+ * }
+ * }</pre>
+ */
 public interface TransactionContext {
 
-    /** @throws NoTransactionException if this thread runs none */
+    /**
+     * Returns the context of the calling thread.
+     *
+     * @throws NoTransactionException if the thread is not running a transaction body or branch method
+     */
     static TransactionContext current() {
         Scope scope = Scope.current();
         if (scope == null) {
@@ -26,29 +39,30 @@ public interface TransactionContext {
         return scope;
     }
 
+    /** Returns the global transaction ID. */
     String gid();
 
-    /** The id of the branch that runs; empty in a body. */
+    /** Returns the ID of the current branch, or an empty string in a transaction body. */
     String branch();
 
     /**
-     * An idempotency key for banks and other services: 32 characters {@code 0-9 a-f}, the same at every delivery of this branch, in every
-     * version.
+     * Returns an idempotency key for external services: 32 lowercase hexadecimal characters. The key is stable across all deliveries of
+     * this branch and across Holdfast versions.
      *
-     * @throws IllegalStateException in a body, which has none
+     * @throws IllegalStateException if called in a transaction body
      */
     String key();
 
-    /** The tenant of the transaction; null for none. */
+    /** Returns the tenant of the transaction, or null if there is none. */
     @Nullable
     String tenant();
 
-    /** The time left for this call, or until the deadline. */
+    /** Returns the time until the current branch call times out or, in a body, until the transaction deadline. */
     Duration remaining();
 
     /**
-     * To send with one request to another service, so that it joins the transaction. Holdfast does not see the response, so two such
-     * requests to the same URI that make the same reservations count as a retry and cancel the transaction. Prefer {@link #send}.
+     * Returns the headers that make one outbound request join the transaction. Prefer {@link #send}: without the response, Holdfast
+     * treats two requests with the same URI and reservations as a retry and cancels the transaction.
      */
     Map<String, String> headers();
 
@@ -81,10 +95,10 @@ public interface TransactionContext {
     }
 
     /**
-     * Runs code of a body outside its transaction. Its writes and requests remain whatever the outcome is, as those of an audit log should.
+     * Runs part of a transaction body outside the transaction, for example to write an audit log. Its effects persist regardless of the
+     * outcome.
      *
-     * @throws IllegalStateException in a branch, whose writes belong to the transaction of its fence, and if the body has changed
-     *                               entities that the code would save
+     * @throws IllegalStateException if called in a branch method, or if the code would also save entities that the body has modified
      */
     static void independently(Runnable code) {
         if (Scope.current() instanceof BranchScope branch) {
@@ -100,18 +114,18 @@ public interface TransactionContext {
         }
     }
 
-    /** Runs tasks in the transaction that is current when they are given. A task is detached from it when it has ended. */
+    /** Returns an executor that runs each task in the transaction of the submitting thread. Tasks are detached when that transaction ends. */
     static Executor propagating(Executor executor) {
         return task -> executor.execute(propagating(task));
     }
 
-    /** A task that runs in the transaction that is current now. */
+    /** Wraps a task so that it runs in the current transaction on any thread. */
     static <T extends @Nullable Object> Callable<T> propagating(Callable<T> task) {
         Scope scope = Scope.current();
         return scope instanceof BodyScope body ? body.task(task) : () -> Scope.callIn(OutsideScope.ifNull(scope), task);
     }
 
-    /** A task that runs in the transaction that is current now. */
+    /** Wraps a task so that it runs in the current transaction on any thread. */
     static Runnable propagating(Runnable task) {
         Scope scope = Coroutines.scopeOf(task);
         return scope instanceof BodyScope body ? body.task(task) : () -> Scope.runIn(OutsideScope.ifNull(scope), task);

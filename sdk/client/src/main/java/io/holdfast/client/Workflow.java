@@ -13,14 +13,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of a workflow. A workflow is the action of a branch with {@link Fence#steps}. The coordinator calls it again, on any instance,
- * until it has ended. A step that is recorded returns its result instead of running again.
+ * Entry point for durable workflow steps. A workflow is a Saga action that uses {@link Fence#steps}. The coordinator retries the action,
+ * on any instance, until it completes. On replay, a recorded step returns its stored result instead of running again.
  * <p>
- * Each step runs in a database transaction, together with its record. Between steps the action only decides which one is next, from its input
- * and from the results of earlier ones. It calls them one after the other, on its own thread.
+ * Each step commits in one database transaction with its record. The code between steps must be deterministic: it may depend only on the
+ * input and on earlier step results. Call steps sequentially on the thread of the action; any other use throws
+ * {@link IllegalStateException}.
  * <p>
- * A step says no with a {@link RejectedException}. That is recorded too, so the action may catch it and go another way. An
- * {@link OngoingException} says "not yet", and keeps what the step has written. After any other exception the step runs again.
+ * A {@link RejectedException} from a step is recorded, so the action can catch it and take another path. An {@link OngoingException}
+ * commits the writes of the step and schedules another run. After any other exception the step is retried.
+ *
+ * <pre>{@code
+ * void book(JdbcTemplate db, String seat) {
+ *     Workflow.step("assign",
+ *             () -> db.update("insert into assigned_seats values (?)", seat),
+ *             () -> db.update("delete from assigned_seats where seat = ?", seat));
+ *     String ticket = Workflow.step("number", String.class, () -> UUID.randomUUID().toString());
+ *     Workflow.step("issue", () -> db.update("insert into tickets values (?, ?)", ticket, seat));
+ * }
+ * }</pre>
  */
 public final class Workflow {
 
@@ -28,39 +39,39 @@ public final class Workflow {
     }
 
     /**
-     * Does a step.
+     * Runs a step, unless it is already recorded.
      *
-     * @param name shown to people, at most {@value RecordedSteps#MAX_NAME_CHARS} characters. The code has to call the same steps in the same
-     *             order until each workflow that has begun with them has ended
+     * @param name a display name of at most {@value RecordedSteps#MAX_NAME_CHARS} characters. Keep the names and order of steps unchanged
+     *         until all workflows that use them have finished
      */
     public static void step(String name, Runnable work) {
         record(name, Void.class, returningNothing(work), null);
     }
 
     /**
-     * Does a step that can be taken back.
+     * Runs a step that can be compensated.
      *
-     * @param undo runs if the workflow says no or is cancelled, after those of later steps, until it has succeeded. It has the same
-     *             {@link TransactionContext#key} as the step. It also runs if the step is cancelled while it waits; if the step has written
-     *             nothing by then, the writes of the undo are rolled back
+     * @param undo runs in reverse step order if the workflow is rejected or cancelled, and is retried until it succeeds. It has the same
+     *         {@link TransactionContext#key} as the step. It also runs if the step is cancelled while waiting; if the step had written
+     *         nothing, the writes of the undo are rolled back
      */
     public static void step(String name, Runnable work, Runnable undo) {
         record(name, Void.class, returningNothing(work), nothing -> undo.run());
     }
 
     /**
-     * Does a step that returns something.
+     * Runs a step and returns its result, or returns the recorded result on replay.
      *
-     * @param result its type, which JSON can hold: at most {@value RecordedSteps#MAX_RESULT_CHARS} characters
+     * @param result the result type; the JSON of a result is limited to {@value RecordedSteps#MAX_RESULT_CHARS} characters
      */
     public static <T extends @Nullable Object> T step(String name, Class<T> result, Callable<T> work) {
         return record(name, result, work, null);
     }
 
     /**
-     * Does a step that returns something and can be taken back.
+     * Runs a step that has a result and can be compensated.
      *
-     * @param undo gets what the step has returned
+     * @param undo receives the result of the step; see {@link #step(String, Runnable, Runnable)}
      */
     public static <T extends @Nullable Object> T step(String name, Class<T> result, Callable<T> work,
             Consumer<? super T> undo) {

@@ -1,4 +1,4 @@
-/** The programming model for Java: begin transactions, call branches, and take part in them. */
+/** The Java client for starting transactions and registering participants. Start at {@link io.holdfast.client.Holdfast}. */
 @NullMarked
 package io.holdfast.client;
 

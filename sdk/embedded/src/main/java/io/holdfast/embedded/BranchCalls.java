@@ -2,9 +2,9 @@ package io.holdfast.embedded;
 
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
-import io.holdfast.client.HttpBranch;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.HttpCalls;
 import io.holdfast.client.internal.link.Participant;
 import io.holdfast.engine.Participants;
 import io.holdfast.engine.PhaseOneSlots;
@@ -32,7 +32,7 @@ public class BranchCalls implements Participants {
 
         @Override
         public Answer call(BranchRequest request) {
-            return HttpBranch.call(request);
+            return HttpCalls.call(request);
         }
     };
 
@@ -95,7 +95,7 @@ public class BranchCalls implements Participants {
     /** The participant of an address; null if there is none here. */
     @Nullable
     protected Participant at(String address) {
-        return HttpBranch.isUrl(address) ? ELSEWHERE : participants.get(nameIn(address));
+        return HttpCalls.isUrl(address) ? ELSEWHERE : participants.get(nameIn(address));
     }
 
     /** The name of the branch in an address such as {@code branch:stock@4f2a}; empty if it is no branch address. */

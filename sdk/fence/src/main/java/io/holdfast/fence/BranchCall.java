@@ -11,19 +11,17 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * One call of a branch operation, as the query parameters {@code gid}, {@code trans_type}, {@code branch_id} and {@code op}
- * name it.
+ * Identifies a call to a participant, as given by the query parameters {@code gid}, {@code trans_type}, {@code branch_id} and {@code op}.
  * <p>
- * Ids are checked here because databases do not always check them: outside strict mode a session truncates long values. Every id that a
- * coordinator accepts is allowed.
+ * IDs are validated because a database outside strict mode would truncate them. Every ID that a coordinator accepts is valid.
  *
- * @param gid       the global transaction, 1 to 128 characters, no control characters
- * @param branchId  the branch within the transaction, by the same rules
+ * @param gid the global transaction ID: 1 to 128 characters, without control characters
+ * @param branchId the branch ID, with the same constraints
  * @param operation the requested operation
  */
 public record BranchCall(String gid, String branchId, Operation operation) {
 
-    /** The longest gid and branch id, in UTF-16 units: that of the fence table's columns. */
+    /** The maximum length of a gid or branch ID, in UTF-16 code units. It matches the columns of the fence table. */
     public static final int MAX_ID_CHARS = 128;
 
     private static final String OPERATIONS = "try, confirm, cancel (trans_type tcc), action, compensate (trans_type saga)";
@@ -49,10 +47,10 @@ public record BranchCall(String gid, String branchId, Operation operation) {
     }
 
     /**
-     * Reads the decoded query parameters of a participant call, and ignores other parameters.
+     * Parses the decoded query parameters of a participant call. Other parameters are ignored.
      *
-     * @throws IllegalArgumentException if a parameter is missing or malformed, or if {@code op} does not belong to {@code trans_type};
-     *             answer 400. The message contains nothing that a coordinator could read as a result
+     * @throws IllegalArgumentException if a parameter is missing or malformed, or if {@code op} does not match {@code trans_type}.
+     *         Respond with 400; the message is safe to use as the response body
      */
     public static BranchCall fromQuery(Map<String, String> parameters) {
         String gid = required(parameters, "gid");

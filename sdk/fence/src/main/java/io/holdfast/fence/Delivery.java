@@ -7,15 +7,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * One delivery of a call to a participant.
  *
- * @param call    the branch and the requested operation
- * @param timeout the limit of this call; the database transaction has it too
- * @param undo    for a Try or an action: calls Cancel or Compensate of the same branch, with the same payload. A fence without a
- *                    transaction around the method uses it if the branch was cancelled while the method ran. For a Compensate: calls
- *                    the action, which tells {@link Fence#steps} how to take its steps back. Null if the fence is known not to need it
+ * @param call the branch and the requested operation
+ * @param timeout the timeout of the call and of its database transaction
+ * @param undo for a Try or action, invokes the matching Cancel or Compensate with the same payload; a non-transactional fence uses it if
+ *         the branch is cancelled while the method runs. For a Compensate, invokes the action so that {@link Fence#steps} can collect its
+ *         undo functions. May be null for other fences
  */
 public record Delivery(BranchCall call, Duration timeout, @Nullable Callable<?> undo) {
 
-    /** @throws IllegalArgumentException if the timeout is not positive */
+    /**
+     * Validates the timeout.
+     *
+     * @throws IllegalArgumentException if the timeout is not positive
+     */
     public Delivery {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("timeout=" + timeout + "; allowed: more than nothing");

@@ -15,10 +15,10 @@ public enum Dialect {
     H2;
 
     /**
-     * The dialect of a database.
+     * Detects the dialect of a database.
      *
-     * @throws IllegalArgumentException if it is none of these
-     * @throws SQLException             if it cannot be reached
+     * @throws IllegalArgumentException if the database or its driver configuration is not supported
+     * @throws SQLException if the database is unreachable
      */
     public static Dialect of(DataSource db) throws SQLException {
         try (Connection connection = db.getConnection()) {

@@ -20,25 +20,32 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands before the methods of a participant: idempotence, empty rollback and late Trys never reach them. Thread-safe. Only Holdfast
- * implements it.
+ * Protects a participant from duplicate calls, from a Cancel without a Try, and from a Try that arrives after its Cancel. Thread-safe.
+ * Applications use the factory methods and must not implement this interface.
  * <p>
- * A fence over a database looks for its table when it is used first. {@link #id} is such a use, so a call of it at the start finds a missing
- * table early.
+ * A database fence looks up its table on first use. Call {@link #id} at startup to detect a missing table early.
+ *
+ * <pre>{@code
+ * Stock register(Holdfast holdfast, DataSource db, Function<DataSource, Stock> newWarehouse) {
+ *     Fence fence = Fence.local(db, FenceSettings.defaults().withCreate(FenceSettings.Create.ALWAYS));
+ *     return holdfast.register(Stock.class, newWarehouse.apply(Fence.joining(db)), fence);
+ * }
+ * }</pre>
  */
 public interface Fence {
 
-    /** As {@link #local(DataSource, FenceSettings)} with the default settings. */
+    /** Equivalent to {@link #local(DataSource, FenceSettings)} with the default settings. */
     static Fence local(DataSource db) {
         return local(db, FenceSettings.defaults());
     }
 
     /**
-     * For methods that write to this database alone. The row of the branch is part of their transaction, which this fence opens and
-     * commits. The methods join it through {@link #joining}, or through the framework behind {@link FenceSettings#transactions}.
+     * Returns a fence for methods that write only to this database. The fence opens a transaction and commits the fence row together with
+     * the writes of the method. Methods join it through {@link #joining} or through the framework set in
+     * {@link FenceSettings#transactions}.
      * <p>
-     * Its table is that of {@link JdbcFence}, and both can guard the same branches. Only a branch whose method has thrown
-     * {@link io.holdfast.api.OngoingException} has to stay with this fence until it is done.
+     * It uses the same table as {@link JdbcFence}, and both can protect the same branches. However, a branch that has thrown
+     * {@link io.holdfast.api.OngoingException} must stay with this fence until it completes.
      *
      * @param db PostgreSQL, MariaDB, MySQL, or H2 for tests
      */
@@ -49,16 +56,17 @@ public interface Fence {
                 settings.transactionsOn(own));
     }
 
-    /** As {@link #intent(DataSource, FenceSettings)} with the default settings. */
+    /** Equivalent to {@link #intent(DataSource, FenceSettings)} with the default settings. */
     static Fence intent(DataSource db) {
         return intent(db, FenceSettings.defaults());
     }
 
     /**
-     * For methods that change something beside this database: Redis, another service, files. The row of the branch is committed before the
-     * method runs, and no transaction is open meanwhile. So a method may run again, and Cancel may run where Try has held nothing.
+     * Returns a fence for methods with effects outside this database, such as Redis, files or other services. The fence row is committed
+     * first, and the method runs without a transaction. Every method must be idempotent, and Cancel must handle a partial or missing
+     * reservation.
      * <p>
-     * Try and Action need {@link Delivery#undo}.
+     * Deliveries of a Try or action require {@link Delivery#undo}.
      */
     static Fence intent(DataSource db, FenceSettings settings) {
         DataSource own = JoiningDataSource.target(db);
@@ -67,12 +75,12 @@ public interface Fence {
                 Transactions.of(own)));
     }
 
-    /** As {@link #dtm(DataSource, FenceSettings)} with the default settings. */
+    /** Equivalent to {@link #dtm(DataSource, FenceSettings)} with the default settings. */
     static Fence dtm(DataSource db) {
         return dtm(db, FenceSettings.defaults());
     }
 
-    /** As {@link #local(DataSource, FenceSettings)}, with the barrier table of dtm's clients, which can go on using it. */
+    /** Like {@link #local(DataSource, FenceSettings)}, but uses dtm's barrier table, which it can share with dtm clients. */
     static Fence dtm(DataSource db, FenceSettings settings) {
         DataSource own = JoiningDataSource.target(db);
         return new TransactionalFence("dtm",
@@ -80,19 +88,19 @@ public interface Fence {
                 settings.transactionsOn(own));
     }
 
-    /** As {@link #xa(DataSource, FenceSettings)} with the default settings. */
+    /** Equivalent to {@link #xa(DataSource, FenceSettings)} with the default settings. */
     static Fence xa(DataSource db) {
         return xa(db, FenceSettings.defaults());
     }
 
     /**
-     * For branches with {@link io.holdfast.api.Try#xa}, which have no other method. The database prepares what Try writes, with the row of the
-     * branch, and commits it or rolls it back when the coordinator has decided. Methods join as under {@link #local(DataSource)}.
+     * Returns a fence for branches with {@link io.holdfast.api.Try#xa}. The database prepares the writes of the Try with the fence row,
+     * then commits or rolls back after the decision. Methods join the transaction through {@link #joining}.
      * <p>
-     * A Try that throws {@link io.holdfast.api.OngoingException} leaves nothing, and runs again.
+     * A Try that throws {@link io.holdfast.api.OngoingException} is rolled back and retried.
      *
-     * @param db PostgreSQL, MariaDB from 10.5 on, MySQL, or H2 in memory for tests
-     * @throws IllegalArgumentException if the settings name transactions
+     * @param db PostgreSQL, MariaDB 10.5 or later, MySQL, or in-memory H2 for tests
+     * @throws IllegalArgumentException if {@link FenceSettings#transactions} is set
      */
     static Fence xa(DataSource db, FenceSettings settings) {
         if (settings.transactions() != null) {
@@ -103,16 +111,16 @@ public interface Fence {
                 dialect -> FenceTable.of(dialect, settings.table())));
     }
 
-    /** As {@link #steps(DataSource, FenceSettings)} with the default settings. */
+    /** Equivalent to {@link #steps(DataSource, FenceSettings)} with the default settings. */
     static Fence steps(DataSource db) {
         return steps(db, FenceSettings.defaults());
     }
 
     /**
-     * For workflows: actions of a Saga that consist of steps. Each step has a transaction of its own, which also records its result. An action
-     * that runs again goes on after the last recorded step. Its Compensate first takes back the steps, in reverse order.
+     * Returns a fence for workflows. Each step runs in its own transaction, which also records its result. A retried action resumes after
+     * the last recorded step. Compensation first undoes the steps in reverse order.
      * <p>
-     * Its table has the name of {@link FenceSettings#table} and {@code _steps}. Deliveries need {@link Delivery#undo}.
+     * The table name is {@link FenceSettings#table} followed by {@code _steps}. Deliveries require {@link Delivery#undo}.
      */
     static Fence steps(DataSource db, FenceSettings settings) {
         DataSource own = JoiningDataSource.target(db);
@@ -120,59 +128,58 @@ public interface Fence {
                 settings.transactionsOn(own));
     }
 
-    /** Lets every delivery reach the method, for participants that remember by themselves what they have done. */
+    /** Returns a fence that passes every delivery through, for participants that handle duplicate and out-of-order calls themselves. */
     static Fence none() {
         return new OpenFence();
     }
 
     /**
-     * The database for methods behind {@link #local(DataSource)} or {@link #dtm(DataSource)} without a framework. On the thread of a branch
-     * its connections are the one with the fence row; closing, committing and setting the auto-commit mode then change nothing, and a
-     * roll-back makes the call fail. Elsewhere it hands out plain connections.
+     * Wraps a data source so that plain JDBC code joins the transaction of the fence. Inside a branch method it returns the connection of
+     * that transaction: closing, committing and changing auto-commit have no effect, and a rollback fails the call. Elsewhere it returns
+     * ordinary connections.
      */
     static DataSource joining(DataSource db) {
         return new JoiningDataSource(JoiningDataSource.target(db));
     }
 
     /**
-     * The same fence with the transactions of a framework, so that the database access of the framework joins them. Itself if it opens none
-     * around methods, or if its settings name some.
+     * Returns a fence that opens its transactions through a framework. Returns this fence if it runs methods without a transaction or if
+     * {@link FenceSettings#transactions} is set.
      *
-     * @param framework gives the transactions on a database
+     * @param framework creates the transaction adapter for a data source
      */
     default Fence within(Function<DataSource, Transactions> framework) {
         return this;
     }
 
-    /** Which fence it is, as in the settings: {@code local}, {@code xa}, {@code intent}, {@code steps}, {@code redis},
-     * {@code dtm} or {@code none}. */
+    /** Returns the fence type: {@code local}, {@code xa}, {@code intent}, {@code steps}, {@code redis}, {@code dtm} or {@code none}. */
     String kind();
 
     /**
-     * A random id that is kept beside the rows of this fence, so that a branch is confirmed and cancelled where it was tried. Empty if this
-     * fence keeps none.
+     * Returns the random ID stored with the fence rows, or an empty string if this fence stores none. The coordinator uses it to send
+     * Confirm and Cancel to the database that ran the Try.
      *
-     * @throws MissingFenceTableException if there is no table, and the settings do not allow to create it
-     * @throws Exception if the rows cannot be reached
+     * @throws MissingFenceTableException if the table does not exist and cannot be created
+     * @throws Exception if the store is unreachable
      */
     String id() throws Exception;
 
     /**
-     * Lets one delivery pass to the participant if it has to run.
+     * Invokes the participant method if the state of the branch requires it.
      *
-     * @param method the method of the participant. It runs on this thread, at most once
-     * @return the result, which is final. Unless it is {@link FenceResult#RAN}, the method has no effect
-     * @throws Exception from the method, or from the database. {@link io.holdfast.api.OngoingException} keeps what the method wrote, and may
-     *                   also come from the fence itself; every other exception undoes it where the fence has a transaction
+     * @param method runs at most once, on the calling thread
+     * @return the final result; the method has an effect only for {@link FenceResult#RAN}
+     * @throws Exception if the method or the store fails. {@link io.holdfast.api.OngoingException}, which the fence may also throw, keeps
+     *         the writes of the method except under XA. Any other exception rolls them back if the fence uses a transaction
      */
     Passage pass(Delivery delivery, Callable<?> method) throws Exception;
 
     /**
-     * Notes in a transaction of the caller that an operation has taken effect. It has if that transaction commits, and a delivery of the same
-     * operation waits for its end.
+     * Records an operation in the caller's transaction. The record takes effect on commit, and a concurrent delivery of the same
+     * operation blocks until the transaction ends.
      *
-     * @return false if the operation had taken effect before
-     * @throws IllegalStateException if this fence is not part of transactions, or if the branch was cancelled before
+     * @return false if the operation was already recorded
+     * @throws IllegalStateException if this is not a {@code local} or {@code dtm} fence, or if the branch is already cancelled
      */
     default boolean enter(BranchCall call, Connection transaction) throws SQLException {
         throw new IllegalStateException("a fence of the kind " + kind() + " is no part of a database transaction;"
@@ -180,32 +187,33 @@ public interface Fence {
     }
 
     /**
-     * Deletes finished branches that are older than {@link FenceSettings#keep}, {@value FenceSettings#CLEAN_ROWS} at most. Call it
-     * regularly, and again while it returns that many.
+     * Deletes up to {@value FenceSettings#CLEAN_ROWS} finished branches older than {@link FenceSettings#keep}. Call it periodically, and
+     * repeat while it deletes a full batch.
      * <p>
-     * It keeps the rows of global transactions that are still open, which it learns from the {@code Holdfast} client of this process. Without
-     * a client or another source of {@link OpenTransactions} it deletes nothing.
+     * Rows of open transactions are retained. Nothing is deleted unless this process has a {@code Holdfast} client or another
+     * {@link OpenTransactions} source.
      *
-     * @return how many it has deleted
+     * @return the number of deleted branches
      */
     default int clean() throws Exception {
         return 0;
     }
 
-    /** How long it remembers an action; empty if it does so for as long as the Saga is open. */
+    /** Returns how long the record of an action is retained, or empty if it is retained while the Saga is open. */
     default Optional<Duration> actionRetention() {
         return Optional.empty();
     }
 
-    /** Whether it relies on a rollback when a Try or action fails, and does not run the Cancel or Compensate of such a branch. */
+    /** Returns whether a failed Try or action is rolled back, in which case its Cancel or Compensate method is not invoked. */
     default boolean skipsUndoOfFailure() {
         return false;
     }
 
     /**
-     * Called within the method of a delivery. For Holdfast's own modules.
+     * Starts tracking writes in the current delivery. The client library calls this method; applications do not need it.
      *
-     * @return whether the transaction of this fence is known to have written nothing since; null if it has none that a wait would commit
+     * @return a supplier that is true while the transaction is known to have written nothing since this call, or null if the fence has no
+     *         transaction that {@link io.holdfast.api.OngoingException} would commit
      */
     default @Nullable BooleanSupplier watchWrites(BranchCall call) throws Exception {
         return null;

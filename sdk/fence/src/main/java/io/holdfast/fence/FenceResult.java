@@ -1,34 +1,30 @@
 package io.holdfast.fence;
 
 /**
- * The result of one call of a branch operation, and the HTTP answer for it.
+ * The result of a fenced call, with the matching HTTP response.
  * <p>
- * The bodies are constants. Coordinators search them for the words FAILURE and ONGOING, so a gid with such a word in the body would turn a
- * success into a failure.
+ * Response bodies are constant because coordinators search them for the words FAILURE and ONGOING, which a gid could contain.
  */
 public enum FenceResult {
-    /** The business ran now. It is final when the caller commits. */
+    /** The business logic ran. Its effect is final once the caller commits. */
     RAN(200, Body.SUCCESS),
-    /** This operation ran before, so the business was skipped. A success. */
+    /** Success: the call is a duplicate, so the business logic was skipped. */
     ALREADY_DONE(200, Body.SUCCESS),
     /**
-     * Cancel or Compensate of a branch whose Try or Action never ran here. A success: the business was skipped, and the new row refuses a
-     * late Try or Action.
+     * Success: a Cancel or Compensate arrived without a preceding Try or action. The business logic was skipped, and a late Try or action
+     * will be rejected.
      */
     EMPTY(200, Body.SUCCESS),
-    /**
-     * Try or Action of a branch that was cancelled or compensated before. The business was skipped, and the caller must learn that it holds
-     * nothing: never answer success.
-     */
+    /** A Try or action arrived after its Cancel or Compensate. The business logic was skipped. Never report this as success. */
     REFUSED(409, "{\"dtm_result\":\"FAILURE\",\"message\":\"this branch was cancelled before\"}"),
     /**
-     * Confirm of a branch whose Try did not run here. The coordinator has broken its contract, or this is the wrong database. Nothing was
-     * run or stored. The error makes the coordinator retry, and in the end ask for an operator.
+     * A Confirm arrived without a preceding Try, which indicates a wrong database or a faulty coordinator. Nothing was run or stored. The
+     * coordinator retries and eventually flags the transaction for manual review.
      */
     NOT_TRIED(500, "{\"message\":\"confirm of a branch that was never tried here; nothing was run\"}"),
     /**
-     * The opposite decision took effect before (Confirm after Cancel, Cancel after Confirm), or the branch belongs to the other mode (a
-     * Saga operation on a TCC branch). A correct coordinator never asks for this. Nothing was run or changed.
+     * The opposite decision has already taken effect, or the branch belongs to another mode. Nothing was run or stored. A correct
+     * coordinator never sends such a call.
      */
     CONFLICT(500,
             "{\"message\":\"this branch was decided the other way, or belongs to another mode; nothing was run\"}");
@@ -41,20 +37,17 @@ public enum FenceResult {
         this.body = body;
     }
 
-    /**
-     * The HTTP status to answer: 200, 409 (a definite failure of Try or Action) or 500 (the outcome is unknown to the coordinator, which
-     * retries).
-     */
+    /** Returns the HTTP response status: 200 for success, 409 for a rejection, or 500 for an error that the coordinator retries. */
     public int httpStatus() {
         return httpStatus;
     }
 
-    /** The JSON body to answer, on the native and on the dtm wire. */
+    /** Returns the JSON response body, which is valid in both the native protocol and dtm's. */
     public String body() {
         return body;
     }
 
-    /** Whether the operation has its effect: it ran, now or before, or there was nothing to undo. */
+    /** Returns true for {@link #RAN}, {@link #ALREADY_DONE} and {@link #EMPTY}. */
     public boolean isSuccess() {
         return httpStatus == 200;
     }

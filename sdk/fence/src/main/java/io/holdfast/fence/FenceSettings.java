@@ -5,18 +5,19 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a fence over a database.
+ * Immutable settings of a database fence. Start from {@link #defaults}.
  *
- * @param table        the name of the table; as {@link JdbcFence#on(Dialect, String)} allows it
- * @param barrierTable the name of dtm's table, for {@link Fence#dtm(DataSource, FenceSettings)} alone
- * @param create       whether a missing table is created
- * @param keep         how long finished branches are kept, at least an hour. A Try that comes later than that after its Cancel runs
- * @param transactions who opens the transactions of the methods; null for {@link Transactions#of}
+ * @param table the table name; see {@link JdbcFence#on(Dialect, String)} for the syntax
+ * @param barrierTable the name of dtm's table, used only by {@link Fence#dtm(DataSource, FenceSettings)}
+ * @param create when to create a missing table
+ * @param keep the retention period of finished branches, at least one hour. A Try that arrives later than this after its Cancel is
+ *         executed
+ * @param transactions opens the transactions of participant methods, or null for {@link Transactions#of}
  */
 public record FenceSettings(String table, String barrierTable, Create create, Duration keep,
         @Nullable Transactions transactions) {
 
-    /** The most branches that one {@link Fence#clean} deletes. */
+    /** The maximum number of branches that one call of {@link Fence#clean} deletes. */
     public static final int CLEAN_ROWS = 1_000;
 
     private static final Duration LEAST_KEEP = Duration.ofHours(1);
@@ -27,13 +28,17 @@ public record FenceSettings(String table, String barrierTable, Create create, Du
     public enum Create {
         /** Only on H2. */
         EMBEDDED,
-        /** On every database. The user of the connections has to be allowed to do so. */
+        /** On any database. The database user needs the privilege to create tables. */
         ALWAYS,
-        /** On none: {@link MissingFenceTableException} has the statements. */
+        /** Never. {@link MissingFenceTableException} provides the DDL. */
         NEVER
     }
 
-    /** @throws IllegalArgumentException if a name or the time is not allowed */
+    /**
+     * Validates the settings.
+     *
+     * @throws IllegalArgumentException if a table name is invalid or the retention period is less than one hour
+     */
     public FenceSettings {
         JdbcFence.checkTable(table);
         JdbcFence.checkTable(barrierTable);
@@ -42,32 +47,32 @@ public record FenceSettings(String table, String barrierTable, Create create, Du
         }
     }
 
-    /** Table {@code holdfast_fence}, created on H2 alone, rows kept for 30 days, transactions on the given data source. */
+    /** Returns the defaults: the table is {@code holdfast_fence}, is created only on H2, and retains rows for 30 days. */
     public static FenceSettings defaults() {
         return DEFAULTS;
     }
 
-    /** These settings with another table. */
+    /** Returns a copy with the given table name. */
     public FenceSettings withTable(String name) {
         return new FenceSettings(name, barrierTable, create, keep, transactions);
     }
 
-    /** These settings with another name of dtm's table. */
+    /** Returns a copy with the given name for dtm's barrier table. */
     public FenceSettings withBarrierTable(String name) {
         return new FenceSettings(table, name, create, keep, transactions);
     }
 
-    /** These settings with another rule for a missing table. */
+    /** Returns a copy with the given table creation policy. */
     public FenceSettings withCreate(Create when) {
         return new FenceSettings(table, barrierTable, when, keep, transactions);
     }
 
-    /** These settings with another time to keep finished branches. */
+    /** Returns a copy with the given retention period. */
     public FenceSettings withKeep(Duration time) {
         return new FenceSettings(table, barrierTable, create, time, transactions);
     }
 
-    /** These settings with the transactions of a framework. */
+    /** Returns a copy that opens transactions through the given framework adapter. */
     public FenceSettings withTransactions(Transactions framework) {
         return new FenceSettings(table, barrierTable, create, keep, framework);
     }

@@ -19,21 +19,31 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects the business of a branch: each operation takes effect at most once and in a legal order. Repeated calls are answered without
- * running again. Cancel (or Compensate) of a branch that never ran succeeds and is stored, and a Try (or Action) that arrives after it is
- * refused.
+ * A fence for participants that handle HTTP calls themselves. Each operation takes effect at most once and in a valid order. Duplicate
+ * calls are skipped. A Cancel or Compensate of a branch that never ran succeeds and is recorded, so that a late Try or action is
+ * rejected.
  * <p>
- * It stores one row per branch in a table beside the business tables. The row is written in the caller's transaction, so row and business
- * are committed together or not at all. {@link #guard} never commits or rolls back.
+ * The fence writes one row per branch in the caller's transaction, so the row commits atomically with the business data. {@link #guard}
+ * never ends that transaction.
  * <p>
- * Errors: a {@link SQLException} means that nothing was decided. Roll back and answer 500. If {@link #isRetryable} returns true, only
- * another transaction was in the way, and the transaction can run again. Immutable and thread-safe; a connection belongs to one thread.
+ * After an {@link SQLException}, roll back and respond with 500, or retry the transaction if {@link #isRetryable} returns true. Instances
+ * are immutable and thread-safe; each connection must be confined to one thread.
+ *
+ * <pre>{@code
+ * int handleTry(DataSource db, String rawQuery) throws SQLException {
+ *     return JdbcFence.on(Dialect.POSTGRESQL).inTransaction(db, BranchCall.fromQuery(rawQuery), connection -> {
+ *         try (Statement statement = connection.createStatement()) {
+ *             statement.executeUpdate("update stock set free = free - 1, held = held + 1 where item = 'tea'");
+ *         }
+ *     }).httpStatus();
+ * }
+ * }</pre>
  */
 public final class JdbcFence {
 
     /** The default name of the table. */
     public static final String DEFAULT_TABLE = "holdfast_fence";
-    /** The most rows that one call of {@link #deleteOlderThan} deletes. So many locks do not stall other transactions. */
+    /** The maximum batch size of {@link #deleteOlderThan}, chosen so that its locks do not stall other transactions. */
     public static final int MAX_DELETE_ROWS = 10_000;
 
     // 48 characters leave room for "_by_age": PostgreSQL keeps 63 of an index name.
@@ -49,17 +59,16 @@ public final class JdbcFence {
         this.clock = clock;
     }
 
-    /** The fence over {@link #DEFAULT_TABLE}. */
+    /** Returns a fence that uses {@link #DEFAULT_TABLE}. */
     public static JdbcFence on(Dialect dialect) {
         return on(dialect, DEFAULT_TABLE);
     }
 
     /**
-     * The fence over a table of the given name.
+     * Returns a fence that uses the given table.
      *
-     * @param table
-     *            lower-case letters, digits and underscores, at most 48, optionally after a schema name and a dot
-     * @throws IllegalArgumentException if the name has another form: it becomes part of the statements
+     * @param table up to 48 lowercase letters, digits and underscores, optionally qualified by a schema
+     * @throws IllegalArgumentException if the name is invalid
      */
     public static JdbcFence on(Dialect dialect, String table) {
         checkTable(table);
@@ -79,25 +88,21 @@ public final class JdbcFence {
     }
 
     /**
-     * Decides one call, and runs its business if necessary.
+     * Records a call in the caller's transaction and runs the business logic if required.
      * <p>
-     * The first fence statement waits while another transaction works on the same branch, so call this method first in the transaction. If
-     * the business throws, the fence returns to its savepoint: the call is forgotten and the writes of the business are undone, even if the
-     * caller commits. This does not undo changes that an object-relational mapper has not written yet: roll back then. Nothing is final
-     * before the caller commits, so answer only after the commit.
+     * Call this method first in the transaction, because it blocks while another transaction handles the same branch. If the business
+     * logic throws, the fence rolls back to a savepoint, which discards both the record and the writes. Unflushed ORM changes are not
+     * discarded, so roll back the transaction if you use an ORM. Respond only after the commit.
      *
-     * @param connection not in auto-commit mode; any isolation level
-     * @param call       the requested operation
-     * @param work       run at most once, only for {@link FenceResult#RAN}
-     * @return the result; answer {@link FenceResult#httpStatus()} after the commit
-     * @throws SQLException
-     *             nothing was decided; roll back
-     * @throws X
-     *             from the business
-     * @throws RollbackRequiredException if the business or the database has ended the transaction too early, or if the writes of a failed
-     *             business cannot be undone alone: roll back the whole transaction, whatever else it contains
-     * @throws IllegalStateException
-     *             if the connection is in auto-commit mode, or if a {@link Fence} has begun with the branch and is not done yet
+     * @param connection a connection with auto-commit disabled, at any isolation level
+     * @param call the requested operation
+     * @param work runs at most once, and only for {@link FenceResult#RAN}
+     * @return the result; respond with {@link FenceResult#httpStatus()} after the commit
+     * @throws SQLException if a database error occurs; the caller must roll back
+     * @throws X if the business logic throws it
+     * @throws RollbackRequiredException if the transaction ended early or the savepoint could not be restored; the caller must roll back
+     *         the entire transaction
+     * @throws IllegalStateException if auto-commit is enabled, or if a {@link Fence} has an unfinished operation on the branch
      */
     public <X extends Exception> FenceResult guard(Connection connection, BranchCall call, Work<X> work)
             throws SQLException, X {
@@ -135,16 +140,15 @@ public final class JdbcFence {
     }
 
     /**
-     * Guards the call in a new transaction on its own connection, and commits; rolls back after any exception.
+     * Runs {@link #guard} in a new transaction and commits, or rolls back on any exception.
      * <p>
-     * If another transaction is in the way before the business has begun, it retries a few times, because nothing has happened yet. It does
-     * not retry after a lock timeout, because the caller has waited long enough. Once the business has begun, this method never runs it a
-     * second time.
+     * A conflict with another transaction is retried, for up to five attempts, if the business logic has not started. A lock timeout is
+     * not retried. The business logic never runs twice.
      *
-     * @return as {@link #guard}, and final
-     * @throws SQLException nothing was decided. Exception: if the connection broke during the commit, the outcome is unknown; repeat the
-     *             call to learn it
-     * @throws X from the business; nothing is stored
+     * @return the committed result
+     * @throws SQLException if a database error occurs. The call had no effect unless the connection failed during the commit; retry the
+     *         call to find out
+     * @throws X if the business logic throws it; nothing is stored
      */
     public <X extends Exception> FenceResult inTransaction(DataSource dataSource, BranchCall call, Work<X> work)
             throws SQLException, X {
@@ -195,8 +199,8 @@ public final class JdbcFence {
     }
 
     /**
-     * Whether an error only means that another transaction was in the way (serialization failure, deadlock, lock wait). Then the whole
-     * transaction may be rolled back and run again.
+     * Returns whether an error is a serialization failure, deadlock or lock timeout, after which the transaction can be rolled back and
+     * retried.
      */
     public static boolean isRetryable(SQLException error) {
         return SqlErrors.isRetryable(error);

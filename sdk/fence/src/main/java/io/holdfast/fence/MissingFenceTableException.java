@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The table of a fence is missing, and the settings or the database do not allow to create it. */
+/** Thrown when the fence table does not exist and either the settings or the database prevent its creation. */
 public final class MissingFenceTableException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
@@ -43,12 +43,12 @@ public final class MissingFenceTableException extends IllegalStateException {
         return table;
     }
 
-    /** The statements that create it, each ended by a semicolon. */
+    /** Returns the DDL statements of the table, each terminated by a semicolon. */
     public String createSql() {
         return createSql;
     }
 
-    /** Whether the table is behind ShardingSphere, where no setting creates it. */
+    /** Returns whether the table is behind ShardingSphere, where it is never created automatically. */
     public boolean isSharded() {
         return isSharded;
     }

@@ -4,20 +4,28 @@ import io.holdfast.fence.internal.TransactionSources;
 import java.time.Duration;
 
 /**
- * Tells {@link Fence#clean} which global transactions are still open. The age of a row does not: a Saga may wait for months, and may then
- * compensate its first action. Each {@code Holdfast} client registers its coordinator while it is connected, so all fences of the process
- * can query it. A process without a client registers a source of its own. Thread-safe.
+ * Tells {@link Fence#clean} which global transactions are still open. Row age is not sufficient, because a Saga may compensate an action
+ * months later. Each {@code Holdfast} client registers its coordinator for all fences of the process. A process without a client must
+ * register its own source. Thread-safe.
+ *
+ * <pre>{@code
+ * int clean(Fence fence, OpenTransactions.Source coordinator) throws Exception {
+ *     try (OpenTransactions.Registration registration = OpenTransactions.register(coordinator)) {
+ *         return fence.clean();
+ *     }
+ * }
+ * }</pre>
  */
 public final class OpenTransactions {
 
-    /** Usually a coordinator. Thread-safe. */
+    /** Looks up transactions, usually in a coordinator. Implementations must be thread-safe. */
     @FunctionalInterface
     public interface Source {
 
         /**
-         * Whether a transaction may still call its branches; false for an unknown one.
+         * Returns whether a transaction may still call its branches. Returns false for an unknown transaction.
          *
-         * @throws Exception if there is no answer; the clean-up then fails
+         * @throws Exception if the lookup fails, which aborts the cleanup
          */
         boolean isOpen(String gid) throws Exception;
 

@@ -3,8 +3,9 @@ package io.holdfast.fence;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of a delivery.
+ * The result of {@link Fence#pass}.
  *
- * @param value what the method has returned; null if it was not called, or returns nothing
+ * @param result how the fence handled the delivery
+ * @param value the return value of the method, or null if it was skipped or returns {@code void}
  */
 public record Passage(FenceResult result, @Nullable Object value) {}

@@ -10,8 +10,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a framework gets to open the transactions of {@link Fence#xa}. If it commits one of these connections, the transaction is prepared, and
- * the coordinator ends it later. There are connections for the Try of a branch alone, on its thread. Thread-safe.
+ * The data source that {@link Fence#within} passes to a framework for an XA fence. Committing one of its connections prepares the
+ * transaction, which the coordinator completes later. Connections are available only on a thread that is running a Try. Thread-safe.
  */
 public final class PreparingDataSource extends WrappingDataSource {
 
@@ -26,7 +26,7 @@ public final class PreparingDataSource extends WrappingDataSource {
         super(target);
     }
 
-    /** The data source that the methods of participants use. */
+    /** Returns the underlying data source, which participant methods use. */
     public DataSource target() {
         return target;
     }

@@ -4,10 +4,11 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transaction of a guarded call is no longer consistent: roll back all of it, and answer 500 for every call in it.
+ * Thrown when the transaction of a guarded call is inconsistent. Roll back the entire transaction and respond with 500 to every call in
+ * it.
  * <p>
- * Thrown if the business or the database has ended the transaction, or if the business has failed and its writes cannot be undone alone.
- * Earlier work in the same transaction may be lost already, or half of this call may remain.
+ * Either the business logic or the database ended the transaction early, or the writes of a failed call could not be rolled back
+ * separately. Earlier work in the transaction may be lost, or part of this call may remain.
  */
 public final class RollbackRequiredException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
@@ -18,8 +19,8 @@ public final class RollbackRequiredException extends IllegalStateException {
     }
 
     /**
-     * Whether only another transaction was in the way, by {@link JdbcFence#isRetryable} of the causes. Then the whole transaction may run
-     * again at once after the rollback.
+     * Returns whether a cause satisfies {@link JdbcFence#isRetryable}. If so, the transaction can be retried immediately after the
+     * rollback.
      */
     public boolean isRetryable() {
         for (@Nullable

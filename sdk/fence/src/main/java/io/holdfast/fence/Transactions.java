@@ -8,32 +8,32 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the database transaction that holds the row of a branch and everything that its method writes. A framework implements it with its
- * own transaction manager, so that its database access joins. Thread-safe.
+ * Opens the database transaction that contains the fence row and the writes of a branch method. Implement it to integrate the transaction
+ * manager of a framework. Implementations must be thread-safe.
  */
 public interface Transactions {
 
-    /** What happens within one transaction. */
+    /** A callback that runs in a transaction. */
     @FunctionalInterface
     interface Body<T> {
-        /** @param connection that of the transaction; neither committed, rolled back nor closed here */
+        /** Runs the callback, which must not commit, roll back or close the connection. */
         T run(Connection connection) throws Exception;
     }
 
     /**
-     * Runs the body once in a new transaction, on the calling thread and beside any transaction that is already open there. Commits when the
-     * body returns.
+     * Runs the body once on the calling thread, in a new transaction that is independent of any open one. Commits when the body returns.
      *
-     * @param timeout the limit of the transaction; each of its statements should have what is left of it
-     * @return what the body returned; it is committed
-     * @throws Exception that of the body, unchanged, after the roll-back; or that of the database
+     * @param timeout the transaction timeout; each statement should be limited to the remaining time
+     * @return the result of the body, after the commit
+     * @throws Exception the unchanged exception of the body, after the rollback, or a database error
      */
     <T> T run(Duration timeout, Body<T> body) throws Exception;
 
-    /** The statement with which a fence verifies that its transaction has survived. */
+    /** The statement with which a fence verifies that its transaction is still active. */
     @FunctionalInterface
     interface LastStatement {
 
+        /** Executes the statement. */
         void run() throws SQLException;
     }
 
@@ -78,12 +78,12 @@ public interface Transactions {
         return false;
     }
 
-    /** The same for code that runs before the commit. */
+    /** Whether the application has registered code that runs before the commit of the open transaction and may write. */
     default boolean hasCallbacksBeforeCommit() {
         return false;
     }
 
-    /** The entity of the open transaction that has the id of this detached one; null if there is none, or no ORM knows its class. */
+    /** Returns the managed entity with the ID of the given detached entity, or null if there is none or its class is not mapped. */
     default @Nullable Object stored(Object entity) {
         return null;
     }
@@ -92,13 +92,13 @@ public interface Transactions {
     default void flush() {
     }
 
-    /** Rejects writes of the calling thread between the steps of a workflow, until the result is run. */
+    /** Rejects writes on the calling thread between workflow steps. Run the returned action to allow them again. */
     default Runnable rejectWrites() {
         return () -> {
         };
     }
 
-    /** Transactions on connections of a data source. {@link Fence#joining} hands out the same connection to the body. */
+    /** Returns a plain JDBC implementation. {@link Fence#joining} gives the body access to the same connection. */
     static Transactions of(DataSource db) {
         return new OwnTransactions(JoiningDataSource.target(db));
     }

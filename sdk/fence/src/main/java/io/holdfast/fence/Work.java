@@ -4,22 +4,19 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * The business of one branch operation. The fence makes it take effect at most once.
+ * The business logic of a branch operation. The fence ensures that it takes effect at most once.
  *
- * @param <X> an exception of the business besides {@link SQLException}, for example its own "rejected"
+ * @param <X> an application exception that it may throw in addition to {@link SQLException}
  */
 @FunctionalInterface
 public interface Work<X extends Exception> {
     /**
-     * Runs the business on the connection of the fence row. It must neither commit nor roll back, and must not continue after an error on
-     * which the database rolls back by itself, such as a deadlock.
+     * Runs the business logic. It must not commit or roll back, or continue after an error that aborts the transaction, such as a
+     * deadlock.
      *
-     * @param connection
-     *            the caller's connection, in its open transaction
-     * @throws SQLException
-     *             the fence forgets the call and passes it on
-     * @throws X
-     *             the fence forgets the call and passes it on
+     * @param connection the caller's connection, whose transaction contains the fence row
+     * @throws SQLException if a statement fails; the fence rethrows it and does not record the call
+     * @throws X if the business logic fails; the fence rethrows it and does not record the call
      */
     void run(Connection connection) throws SQLException, X;
 }

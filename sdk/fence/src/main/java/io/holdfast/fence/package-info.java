@@ -1,8 +1,8 @@
 /**
- * The participant's fence over JDBC: idempotence, empty rollback and refusal of late calls, decided by one row that joins
- * the local transaction of the business.
+ * Protects participants from duplicate and out-of-order calls. Use {@link io.holdfast.fence.Fence} with the Java client, or
+ * {@link io.holdfast.fence.JdbcFence} in an HTTP handler.
  * <p>
- * Start at {@link io.holdfast.fence.JdbcFence}; docs/concepts/fence.md has the table and the statements.
+ * Requires Java 17 and a JDBC driver.
  */
 @NullMarked
 package io.holdfast.fence;

@@ -37,19 +37,32 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fence of a service that has Redis alone, and amounts behind it. Thread-safe.
+ * A fence that stores its state in Redis and provides accounts from which branches reserve amounts. Thread-safe.
  * <p>
- * As a fence it is like {@link Fence#intent}, with its rows in Redis: methods may run again, and Cancel may run where Try has held nothing.
- * {@link #hold}, {@link #confirm} and {@link #release} bear both: each of them takes effect once for a branch and an account.
+ * As with {@link Fence#intent}, participant methods must be idempotent and Cancel must handle a missing reservation. {@link #hold},
+ * {@link #confirm} and {@link #release} meet both requirements: each takes effect once per branch and account. Call them on the thread of
+ * the branch method, and let their exceptions propagate.
  * <p>
- * With a log, every change is synced to its folder before the call returns, and a Redis that has lost data is restored from there. Only
- * one instance may change an account that is in a log. Without a log, a call returns when the replicas of Redis have its change.
+ * With a log, each change is synced to disk before the call returns, and data that Redis loses is restored from the log. Only one
+ * instance may modify a logged account. Without a log, a call blocks until the Redis replicas acknowledge the change.
+ *
+ * <pre>{@code
+ * Stock register(Holdfast holdfast, RedisClient client) {
+ *     RedisFence redis = new RedisFence(client, Path.of("redis-log"));
+ *     redis.load("tea", 100, 1);
+ *     return holdfast.register(Stock.class, new Stock() {
+ *         public void reserve(String item) { redis.hold(item, 1); }
+ *         public void sell(String item) { redis.confirm(item, 1); }
+ *         public void release(String item) { redis.release(item, 1); }
+ *     }, redis);
+ * }
+ * }</pre>
  */
 public final class RedisFence implements Fence, AutoCloseable {
 
-    /** How long finished branches are kept. A Try that comes later than that after its Cancel runs. */
+    /** The default retention period of finished branches. A Try that arrives later than this after its Cancel is executed. */
     public static final Duration KEEP = Duration.ofDays(7);
-    /** The greatest amount. Redis counts to more than that without a mistake. */
+    /** The maximum amount, which is within the range that Redis scripts compute exactly. */
     public static final long MAX_AMOUNT = 1_000_000_000_000_000L;
 
     private static final Duration LEAST_KEEP = Duration.ofHours(1);
@@ -71,21 +84,21 @@ public final class RedisFence implements Fence, AutoCloseable {
     private boolean isClosed;
 
     /**
-     * A fence that keeps finished branches for {@link #KEEP}. It connects at the first use.
+     * Creates a fence with the retention period {@link #KEEP}. It connects on first use.
      *
-     * @param redis a RedisClient or RedisClusterClient, which stays yours
-     * @param log   a folder of this instance alone, created if it is missing; null for none
-     * @throws IllegalArgumentException if it is another client
-     * @throws UncheckedIOException if the folder cannot be used
+     * @param redis a {@code RedisClient} or {@code RedisClusterClient}, which the caller must close
+     * @param log a directory used only by this instance and created if necessary, or null for no log
+     * @throws IllegalArgumentException if the client has another type
+     * @throws UncheckedIOException if the log cannot be opened
      */
     public RedisFence(AbstractRedisClient redis, @Nullable Path log) {
         this(redis, log, KEEP);
     }
 
     /**
-     * The same with another time to keep finished branches.
+     * Creates a fence with a custom retention period for finished branches.
      *
-     * @param keep at least an hour
+     * @throws IllegalArgumentException if {@code keep} is less than one hour
      */
     public RedisFence(AbstractRedisClient redis, @Nullable Path log, Duration keep) {
         if (keep.compareTo(LEAST_KEEP) < 0) {
@@ -114,10 +127,12 @@ public final class RedisFence implements Fence, AutoCloseable {
     }
 
     /**
-     * Sets what is free in an account, and creates it if it is missing. What branches hold stays held. Does nothing if the account has this
-     * version or a later one, so call it at each start.
+     * Sets the available amount of an account, creating the account if necessary. Existing reservations are kept. Has no effect if the
+     * account already has this version or a later one, so it is safe to call at every startup.
      *
-     * @param version of the number, from 0 on
+     * @param free the available amount, from 0 to {@link #MAX_AMOUNT}
+     * @param version a non-negative number; increase it to set a new amount
+     * @throws IllegalArgumentException if an argument is out of range or the account name is invalid
      */
     public void load(String account, long free, long version) {
         Keys.account(account);
@@ -134,14 +149,15 @@ public final class RedisFence implements Fence, AutoCloseable {
     }
 
     /**
-     * Holds an amount for the branch that runs. Called again by a repeated Try, it changes nothing.
+     * Reserves an amount for the current branch. A retried Try does not reserve it again.
      *
-     * @return what is left
-     * @throws RejectedException with the code {@code insufficient} if too little is free, and {@code released} in an action that has released
-     *                           the account before
-     * @throws CancelledException if the branch was cancelled before
-     * @throws IllegalStateException if there is no such account, the method names it twice, or no Try or action runs; also in a workflow, and
-     *                               behind a fence that opens a database transaction
+     * @param amount from 1 to {@link #MAX_AMOUNT}
+     * @return the amount that remains available
+     * @throws RejectedException with the code {@code insufficient} if the amount is not available, or {@code released} if this action has
+     *         already released the account
+     * @throws CancelledException if the branch is already cancelled
+     * @throws IllegalStateException if the account does not exist or is reserved twice in one method, or if called outside a Try or
+     *         action, in a workflow, or behind a fence that opens a database transaction
      */
     public long hold(String account, long amount) {
         Accounts.Move move = move(Accounts.Kind.HOLD, account, amount, false);
@@ -191,9 +207,9 @@ public final class RedisFence implements Fence, AutoCloseable {
     }
 
     /**
-     * Makes final what the branch that runs holds. In an action, {@link #hold} has done so already.
+     * Commits the reservation of the current branch. Not needed in a Saga action, where {@link #hold} commits immediately.
      *
-     * @throws IllegalStateException if it holds nothing, or another amount
+     * @throws IllegalStateException if the branch has no reservation of this amount
      */
     public void confirm(String account, long amount) {
         Accounts.Move move = move(Accounts.Kind.CONFIRM, account, amount,
@@ -202,12 +218,12 @@ public final class RedisFence implements Fence, AutoCloseable {
     }
 
     /**
-     * Gives back what the branch that runs holds, and in an action or Compensate also what it has confirmed. If it holds nothing, a later
-     * {@link #hold} of the same branch is refused.
+     * Releases the reservation of the current branch. In an action or Compensate, it also refunds a confirmed amount. If there is no
+     * reservation, a later {@link #hold} by the same branch is rejected.
      *
-     * @param amount for messages: what the branch holds counts, because a Try may have held less than it was asked for
-     * @throws IllegalStateException if the branch has held nothing, unless this reverts a Try or action, or follows a failed {@link #hold};
-     *                               in an action after its timeout
+     * @param amount used only in messages; the amount that was actually reserved is released
+     * @throws IllegalStateException if there is no reservation and this call neither reverts a Try or action nor follows a failed
+     *         {@link #hold}, or if called in an action after its timeout
      */
     public void release(String account, long amount) {
         Operation operation = ClientRuntime.operation();
@@ -364,7 +380,7 @@ public final class RedisFence implements Fence, AutoCloseable {
         return branches.pass(delivery, method);
     }
 
-    /** Closes its connection and its log. The client stays open. Safe to call twice. */
+    /** Closes the connection and the log, but not the Redis client. Idempotent. */
     @Override
     public synchronized void close() {
         if (isClosed) {

@@ -7,11 +7,11 @@ import io.holdfast.api.Compensate;
 import io.holdfast.api.Confirm;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
-import io.holdfast.client.BranchMethod;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.Surroundings;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.fence.Fence;
 import java.time.Duration;
 import java.util.Map;
@@ -97,7 +97,7 @@ final class Shelf implements AutoCloseable {
     Answer deliver(String gid, String branchId, Operation operation, Wish wish, Duration timeout) {
         boolean isSaga = operation == Operation.ACTION || operation == Operation.COMPENSATE;
         return network.deliver(isSaga ? "sale" : "stock", new BranchRequest(gid, branchId, operation, "",
-                BranchMethod.payload(wish), timeout));
+                Payloads.write(wish), timeout));
     }
 
     Answer deliver(String gid, Operation operation, Wish wish) {
@@ -109,7 +109,7 @@ final class Shelf implements AutoCloseable {
         network.age(age);
         return network.deliver("sale",
                 new BranchRequest(gid, "01", Operation.COMPENSATE, "branch:sale@0123456789abcdef",
-                        BranchMethod.payload(wish), TIMEOUT));
+                        Payloads.write(wish), TIMEOUT));
     }
 
     /** Again while the participant says that it is not done yet. */

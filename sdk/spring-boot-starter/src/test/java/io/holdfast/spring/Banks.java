@@ -7,12 +7,12 @@ import io.holdfast.api.Compensate;
 import io.holdfast.api.Confirm;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
-import io.holdfast.client.BranchMethod;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.payload.Payloads;
 import jakarta.validation.constraints.Positive;
 import java.time.Duration;
 import java.util.Objects;
@@ -150,7 +150,7 @@ final class Banks {
     static Answer deliver(ApplicationContext context, Operation operation, int amount) {
         return Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("payment"))
                 .call(new BranchRequest(
-                        "order", "payment.1", operation, "branch:payment", BranchMethod.payload(amount),
+                        "order", "payment.1", operation, "branch:payment", Payloads.write(amount),
                         Duration.ofSeconds(20)));
     }
 }

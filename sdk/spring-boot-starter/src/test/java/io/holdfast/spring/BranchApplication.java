@@ -9,12 +9,12 @@ import io.holdfast.api.Compensate;
 import io.holdfast.api.Confirm;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
-import io.holdfast.client.BranchMethod;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Link;
+import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.fence.Fence;
 import io.holdfast.spring.MessagesTest.Mail;
 import io.holdfast.spring.MessagesTest.Post;
@@ -156,7 +156,7 @@ abstract class BranchApplication {
 
     String deliver(Operation operation) {
         return Objects.requireNonNull(client.participant("trip")).call(
-                new BranchRequest("order", "trip.1", operation, "branch:trip", BranchMethod.payload("Rome"), TIMEOUT))
+                new BranchRequest("order", "trip.1", operation, "branch:trip", Payloads.write("Rome"), TIMEOUT))
                 .toString();
     }
 }

@@ -11,12 +11,12 @@ import io.holdfast.api.Compensate;
 import io.holdfast.api.Confirm;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
-import io.holdfast.client.BranchMethod;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.spring.internal.instrumentation.MyBatisPlugins;
 import java.time.Duration;
 import java.util.List;
@@ -156,7 +156,7 @@ class ChangedPayloadsTest {
         Banks.on(database).withBean(Rows.class, () -> new RowsOfMapper(numbersOn(database))).run(context -> {
             Answer answer = Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("rows"))
                     .call(new BranchRequest("order", "rows.1", Operation.ACTION, "branch:rows",
-                            BranchMethod.payload(Map.of("cents", 30L)), Duration.ofSeconds(20)));
+                            Payloads.write(Map.of("cents", 30L)), Duration.ofSeconds(20)));
             assertThat(answer).asString().contains("[holdfast P14]");
             assertThat(new JdbcTemplate(database).queryForList("select * from orders")).isEmpty();
         });

@@ -5,12 +5,12 @@ import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
 import io.holdfast.api.Operation;
-import io.holdfast.client.BranchMethod;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.spring.MessagePhasesTest.Sender;
 import io.holdfast.spring.MessagesTest.Post;
 import io.holdfast.spring.internal.instrumentation.EntityChecks;
@@ -133,6 +133,6 @@ abstract class JpaApplication {
     static Answer deliver(ApplicationContext context, Operation operation) {
         return Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("job"))
                 .call(new BranchRequest("order",
-                        "job.1", operation, "branch:job", BranchMethod.payload(1), Duration.ofSeconds(20)));
+                        "job.1", operation, "branch:job", Payloads.write(1), Duration.ofSeconds(20)));
     }
 }

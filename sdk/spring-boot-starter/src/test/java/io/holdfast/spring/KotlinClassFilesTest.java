@@ -161,6 +161,14 @@ class KotlinClassFilesTest {
             holdfast.saga().then(plans::buy, plan).then(plans::buy, new Plan("ann", 1));
         }
 
+        void dropsAHeldTcc(String gid) {
+            holdfast.held(gid).label("channel", "web");
+        }
+
+        void dropsAResumedTcc(String gid) {
+            holdfast.resume(gid).label("channel", "web");
+        }
+
         void extendsItsPlans(Plan plan) {
             Message message = messages.then(plans::buy, plan);
             message.then(plans::buy, plan);
@@ -174,6 +182,6 @@ class KotlinClassFilesTest {
     @Test
     void aPlanThatAStatementDropsIsRefused() {
         assertThat(DroppedPlanCheck.mistakes(Sender.class)).map(mistake -> mistake.split(" ", 4)[2])
-                .containsExactly("dropsAMessage", "dropsASaga");
+                .containsExactly("dropsAMessage", "dropsASaga", "dropsAHeldTcc", "dropsAResumedTcc");
     }
 }

@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
-import io.holdfast.client.BranchMethod;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.fence.Fence;
 import io.holdfast.spring.Banks.Bank;
 import io.holdfast.spring.Banks.Till;
@@ -112,7 +112,7 @@ class ParticipantAdviceTest {
 
             assertThat(Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("payment"))
                     .call(new BranchRequest("refund", "payment.1", Operation.ACTION, "branch:payment",
-                            BranchMethod.payload(-30), Duration.ofSeconds(20))))
+                            Payloads.write(-30), Duration.ofSeconds(20))))
                     .asString().contains("a committed message is invalid");
             assertThat(context.getBean(Holdfast.class).ask("refund")).isInstanceOf(Outcome.Pending.class);
         });

@@ -9,11 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
-import io.holdfast.client.BranchMethod;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Workflow;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.spring.Banks.Bank;
 import io.holdfast.spring.Banks.Till;
 import java.lang.annotation.Retention;
@@ -333,7 +333,7 @@ class ParticipantTransactionsTest {
                 .withPropertyValues("holdfast.branches.payment.fence=steps");
         application.run(context -> {
             BranchRequest action = new BranchRequest("order", "payment.1", Operation.ACTION, "branch:payment",
-                    BranchMethod.payload(30), Duration.ofSeconds(20));
+                    Payloads.write(30), Duration.ofSeconds(20));
             assertThat(Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("payment")).call(action))
                     .asString().contains("second read-write transaction", "P03");
             assertThat(account(context)).isEqualTo(UNTOUCHED);

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.Operation;
-import io.holdfast.client.BranchMethod;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Workflow;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.fence.Fence;
 import io.holdfast.redis.RedisFence;
 import io.holdfast.spring.internal.check.NonTransactionalClientCheck;
@@ -124,7 +124,7 @@ class RedisFenceAutoConfigurationIT {
                     Participant payment = Objects
                             .requireNonNull(context.getBean(ClientRuntime.class).participant("payment"));
                     Function<Operation, String> call = operation -> payment.call(new BranchRequest("order", "payment.1",
-                            operation, "branch:payment", BranchMethod.payload(1), Duration.ofSeconds(20))).toString();
+                            operation, "branch:payment", Payloads.write(1), Duration.ofSeconds(20))).toString();
                     assertThat(call.apply(Operation.ACTION)).contains("is called in a workflow");
                     assertThat(call.apply(Operation.COMPENSATE)).contains("would refund nothing");
                 });

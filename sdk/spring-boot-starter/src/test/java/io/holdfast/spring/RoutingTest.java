@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.api.internal.BranchAddress;
-import io.holdfast.client.BranchMethod;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
@@ -17,6 +16,7 @@ import io.holdfast.client.Workflow;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.payload.Payloads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -219,7 +219,7 @@ class RoutingTest extends TwoTenants {
 
     private static BranchRequest action(String gid) {
         return new BranchRequest(gid, "payment.1", Operation.ACTION,
-                "branch:payment", BranchMethod.payload("tea"), Duration.ofSeconds(10));
+                "branch:payment", Payloads.write("tea"), Duration.ofSeconds(10));
     }
 
     @Test

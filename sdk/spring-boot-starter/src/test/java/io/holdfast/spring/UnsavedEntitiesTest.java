@@ -8,12 +8,12 @@ import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
 import io.holdfast.api.Operation;
-import io.holdfast.client.BranchMethod;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.payload.Payloads;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.time.Duration;
@@ -264,7 +264,7 @@ class UnsavedEntitiesTest extends JpaApplication {
                     transaction(context).executeWithoutResult(status -> entities(context).persist(new Voucher()));
                     assertThat(Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("redemption"))
                             .call(new BranchRequest("order", "redemption.1", Operation.ACTION, "branch:redemption",
-                                    BranchMethod.payload(change), Duration.ofSeconds(20))))
+                                    Payloads.write(change), Duration.ofSeconds(20))))
                             .asString().contains(response);
                     assertThat(entities(context).find(Voucher.class, 1L).amount.cents).isEqualTo(cents);
                 });

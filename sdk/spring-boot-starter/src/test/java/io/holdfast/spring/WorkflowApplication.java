@@ -13,7 +13,6 @@ import io.holdfast.api.Compensate;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
-import io.holdfast.client.BranchMethod;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
@@ -21,6 +20,7 @@ import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.payload.Payloads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -545,7 +545,7 @@ abstract class WorkflowApplication {
 
     static Answer call(Tested test, String way, Operation operation) {
         return Objects.requireNonNull(((ClientRuntime) test.holdfast()).participant("detours")).call(new BranchRequest(
-                "by " + way, "detours.1", operation, "branch:detours", BranchMethod.payload(way),
+                "by " + way, "detours.1", operation, "branch:detours", Payloads.write(way),
                 Duration.ofSeconds(20)));
     }
 

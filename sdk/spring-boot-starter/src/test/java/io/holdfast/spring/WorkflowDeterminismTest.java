@@ -8,10 +8,10 @@ import com.baomidou.mybatisplus.core.conditions.query.QueryWrapper;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
-import io.holdfast.client.BranchMethod;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.spring.Banks.Till;
 import io.holdfast.spring.internal.analysis.AdviceChain;
 import java.time.Duration;
@@ -332,7 +332,7 @@ class WorkflowDeterminismTest {
             for (Operation operation : List.of(Operation.ACTION, second)) {
                 last.set(Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("payment"))
                         .call(new BranchRequest("order", "payment.1", operation, "branch:payment",
-                                BranchMethod.payload(amount), Duration.ofSeconds(20))));
+                                Payloads.write(amount), Duration.ofSeconds(20))));
             }
             Base target = (Base) AdviceChain.singletonTarget(context.getBean(workflow));
             assertThat(target.effects).containsExactly(effects);

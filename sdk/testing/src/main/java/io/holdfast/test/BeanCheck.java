@@ -10,7 +10,7 @@ import io.holdfast.check.ParticipantCheck;
 import io.holdfast.check.Reply;
 import io.holdfast.check.Report;
 import io.holdfast.check.Subject;
-import io.holdfast.client.BranchMethod;
+import io.holdfast.client.internal.caller.OperationReference;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Participant;
@@ -31,7 +31,7 @@ final class BeanCheck implements TestCoordinator.Check, Subject {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private final BranchMethod checked;
+    private final OperationReference checked;
     private final Participant participant;
     private final byte[] payload;
     private final Executor threads;
@@ -40,7 +40,7 @@ final class BeanCheck implements TestCoordinator.Check, Subject {
     private @Nullable Callable<?> watched;
 
     /** @param threads runs the calls, as in production */
-    BeanCheck(BranchMethod checked, Participant participant, byte[] payload, Executor threads) {
+    BeanCheck(OperationReference checked, Participant participant, byte[] payload, Executor threads) {
         if (checked.operation() != Operation.TRY && checked.operation() != Operation.ACTION) {
             throw new IllegalArgumentException("a check begins with the Try or Action of " + checked.branch()
                     + ", and calls its " + checked.operation().wireName() + " by itself. Name that method");

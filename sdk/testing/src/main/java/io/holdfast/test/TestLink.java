@@ -3,10 +3,11 @@ package io.holdfast.test;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.State;
-import io.holdfast.client.BranchMethod;
+import io.holdfast.client.internal.caller.OperationReference;
 import io.holdfast.client.internal.link.Deliveries;
 import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.link.RefusedException;
+import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.embedded.EngineLink;
 import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.Page;
@@ -70,18 +71,18 @@ final class TestLink extends EngineLink implements TestCoordinator {
 
     @Override
     public <I> Fault on(Consumer<? super I> method) {
-        return new Ordered(BranchMethod.of(method));
+        return new Ordered(OperationReference.of(method));
     }
 
     @Override
     public <I> Check check(Consumer<? super I> method, I input) {
-        BranchMethod checked = BranchMethod.of(method);
+        OperationReference checked = OperationReference.of(method);
         Participant participant = offered.get(checked.branch());
         if (participant == null) {
             throw new IllegalStateException("no participant of this test does the branch " + checked.branch()
                     + ". Offer it, or make it a bean");
         }
-        return new BeanCheck(checked, participant, BranchMethod.payload(input), time);
+        return new BeanCheck(checked, participant, Payloads.write(input), time);
     }
 
     @Override
@@ -135,9 +136,9 @@ final class TestLink extends EngineLink implements TestCoordinator {
     }
 
     private final class Ordered implements Fault {
-        private final BranchMethod method;
+        private final OperationReference method;
 
-        Ordered(BranchMethod method) {
+        Ordered(OperationReference method) {
             this.method = method;
         }
 
@@ -182,7 +183,7 @@ final class TestLink extends EngineLink implements TestCoordinator {
 
         @Override
         public void answers(Object value) {
-            branches.answer(method.branch(), BranchMethod.payload(value));
+            branches.answer(method.branch(), Payloads.write(value));
         }
     }
 }

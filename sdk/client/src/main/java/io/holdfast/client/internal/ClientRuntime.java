@@ -6,6 +6,7 @@ import io.holdfast.api.Mode;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
@@ -62,7 +63,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** {@link Holdfast} over a link. For Holdfast's own modules; applications use {@link Holdfast#connect}. */
-public final class ClientRuntime implements Holdfast {
+@SuppressWarnings("deprecation") // existing programs cast to Client
+public final class ClientRuntime extends Client {
 
     public static final Duration ANSWER_LIMIT = Link.ANSWER_LIMIT;
     private static final AtomicInteger THREADS = new AtomicInteger();
@@ -158,6 +160,7 @@ public final class ClientRuntime implements Holdfast {
     }
 
     /** The link to the coordinator. */
+    @Override
     public Link link() {
         return link;
     }

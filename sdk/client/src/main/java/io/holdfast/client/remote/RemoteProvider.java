@@ -6,7 +6,12 @@ import io.holdfast.client.internal.remote.RemoteLink;
 import io.holdfast.client.internal.remote.RemoteSettings;
 import java.util.Map;
 
-/** {@code holdfast.server=http://...}: the nodes of a coordinator. */
+/**
+ * The service provider for {@code holdfast.server=http://...} and {@code https://...}.
+ *
+ * @deprecated public only for {@link java.util.ServiceLoader}; use {@link io.holdfast.client.Holdfast#connect}
+ */
+@Deprecated
 public final class RemoteProvider implements LinkProvider {
 
     /** For {@link java.util.ServiceLoader}. */

@@ -99,7 +99,7 @@ final class CallerBodyRule implements BodyRule {
     private static boolean isMadeHere(MethodInvocationTree last, Place place) {
         ExpressionTree part = last;
         while (part instanceof MethodInvocationTree call) {
-            if (place.calls(call, name -> name.equals("tcc") || name.equals("saga") || name.equals("held"), HOLDFAST)
+            if (place.calls(call, name -> name.matches("tcc|saga|held|resume"), HOLDFAST)
                     || place.calls(call, "then"::equals, MESSAGES)) {
                 return true;
             }

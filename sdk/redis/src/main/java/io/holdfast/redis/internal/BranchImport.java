@@ -1,6 +1,6 @@
 package io.holdfast.redis.internal;
 
-import io.holdfast.client.BranchMethod;
+import io.holdfast.client.internal.participant.BranchScope;
 import io.lettuce.core.KeyScanCursor;
 import io.lettuce.core.RedisFuture;
 import io.lettuce.core.ScanArgs;
@@ -81,10 +81,10 @@ final class BranchImport {
             Change line = entry.getKey();
             String value = RedisLink.await(entry.getValue(), RedisLink.PATIENCE);
             if (value != null && (line.kind() != Change.Kind.BRANCH
-                    || !value.equals(copied.get(BranchMethod.key(line.subject(), line.key()))))) {
+                    || !value.equals(copied.get(BranchScope.keyOf(line.subject(), line.key()))))) {
                 log.write(new Change(line.kind(), line.subject(), line.key(), value));
                 if (line.kind() == Change.Kind.BRANCH) {
-                    copied.put(BranchMethod.key(line.subject(), line.key()), value);
+                    copied.put(BranchScope.keyOf(line.subject(), line.key()), value);
                 }
             }
         }

@@ -1,6 +1,5 @@
 package io.holdfast.client.internal.caller;
 
-import io.holdfast.client.BranchMethod;
 import io.holdfast.client.internal.Contract;
 import io.holdfast.client.internal.Proxies;
 import io.holdfast.client.internal.payload.Payloads;
@@ -112,7 +111,7 @@ public final class Capture {
                 .takeWhile(type -> type != Capture.class)
                 .anyMatch(type -> !Proxies.isProxy(type) && !type.getName().startsWith("org.springframework.")
                         && !type.getName().startsWith("java.")
-                        && type.getNestHost() != CallList.class && type != BranchMethod.class));
+                        && type.getNestHost() != CallList.class && type != OperationReference.class));
     }
 
     /** @throws IllegalStateException if a plan is calling its function, whose effects would be no part of the transaction */

@@ -1,9 +1,9 @@
 package io.holdfast.client.internal.caller;
 
 import io.holdfast.api.ErrorCode;
-import io.holdfast.client.HttpBranch;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.Contract;
+import io.holdfast.client.internal.link.HttpCalls;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NewTransaction;
@@ -130,6 +130,6 @@ public final class LegacyTransactions {
     /** An address that matches wherever the branch was recorded to run. */
     private String anyInstance(Contract contract) {
         String address = client.address(contract);
-        return HttpBranch.isUrl(address) ? address : "branch:" + contract.name();
+        return HttpCalls.isUrl(address) ? address : "branch:" + contract.name();
     }
 }

@@ -4,11 +4,11 @@ import io.holdfast.api.CancelledException;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
-import io.holdfast.client.HttpBranch;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.Contract;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.HttpCalls;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.RefusedException;
@@ -113,8 +113,8 @@ public final class TryCall {
     private Held elsewhere(BranchRequest request) {
         Answer answer;
         try {
-            answer = HttpBranch.isUrl(request.address())
-                    ? HttpBranch.call(request)
+            answer = HttpCalls.isUrl(request.address())
+                    ? HttpCalls.call(request)
                     : client.link().callTry(request);
         } catch (NoAnswerException | RefusedException e) {
             throw new CancelledException(gid, "the Try of branch " + request.branchId() + " has no answer: "
@@ -137,7 +137,7 @@ public final class TryCall {
     private Held held(BranchRequest request, byte @Nullable [] result) {
         if (!planned.contract().returnsHold()) {
             // The participant may have a later contract, whose Confirm takes the result.
-            return result == null || result.length == 0 || HttpBranch.isUrl(request.address())
+            return result == null || result.length == 0 || HttpCalls.isUrl(request.address())
                     ? Held.NOTHING
                     : new Held(null, result);
         }

@@ -1,11 +1,11 @@
 package io.holdfast.spring.internal.web;
 
 import io.holdfast.api.Operation;
-import io.holdfast.client.BranchMethod;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.FenceResult;
 import jakarta.servlet.Filter;
@@ -138,7 +138,7 @@ public final class HttpParticipants implements Filter {
     }
 
     private static String json(Map<String, String> value) {
-        return new String(BranchMethod.payload(value), StandardCharsets.UTF_8);
+        return new String(Payloads.write(value), StandardCharsets.UTF_8);
     }
 
     /** dtm's clients look for these words in the whole body. In JSON they stand in texts only, where a letter can be written by its number. */

@@ -1,10 +1,8 @@
-package io.holdfast.client;
+package io.holdfast.client.internal.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Operation;
-import io.holdfast.client.internal.link.Answer;
-import io.holdfast.client.internal.link.BranchRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,14 +14,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-class HttpBranchTest {
+class HttpCallsTest {
 
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void anAnswerThatNeverEndsIsAFailure() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Socket> connection = CompletableFuture.supplyAsync(() -> begin(server));
-            Answer answer = HttpBranch.call(new BranchRequest("g", "stock.1", Operation.TRY,
+            Answer answer = HttpCalls.call(new BranchRequest("g", "stock.1", Operation.TRY,
                     "http://127.0.0.1:" + server.getLocalPort() + "/try", new byte[0], Duration.ofSeconds(1)));
             assertThat(answer).isInstanceOf(Answer.Failed.class);
             connection.orTimeout(20, TimeUnit.SECONDS).join().close();

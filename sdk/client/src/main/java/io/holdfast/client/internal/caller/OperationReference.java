@@ -1,0 +1,42 @@
+package io.holdfast.client.internal.caller;
+
+import io.holdfast.api.Operation;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The method of a branch that a method reference names, such as {@code stock::sell}. For the test kit.
+ *
+ * @param isXa whether a database holds what the Try of the branch writes
+ */
+public record OperationReference(String branch, Operation operation, boolean isXa) {
+
+    /** A method that takes a primitive value does not take null. */
+    private static final @Nullable Object[] PROBES = {null, 0L, 0, 0.0, 0f, (short) 0, (byte) 0, false, 'a'};
+
+    /** @throws IllegalArgumentException if it names no method of a branch */
+    @SuppressWarnings({"unchecked", "NullAway"}) // the value only has to reach the stand-in
+    public static <I> OperationReference of(Consumer<? super I> reference) {
+        RuntimeException last = null;
+        for (Object probe : PROBES) {
+            try {
+                Capture.Call call = Capture.of(() -> ((Consumer<Object>) reference).accept(probe),
+                        contract -> Selection.NONE);
+                return new OperationReference(call.contract().name(), operationOf(call), call.contract().isXa());
+            } catch (NullPointerException | ClassCastException e) {
+                last = e;
+            }
+        }
+        throw new IllegalArgumentException("this names no branch. Write the method of one, for example stock::sell",
+                last);
+    }
+
+    private static Operation operationOf(Capture.Call call) {
+        return call.contract().operations().entrySet().stream().filter(one -> one.getValue().equals(call.method()))
+                .map(Map.Entry::getKey).findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(call.method() + " is none of "
+                        + Arrays.toString(Operation.values())));
+    }
+}
