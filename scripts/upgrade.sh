@@ -8,22 +8,14 @@
 set -u
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
-commit=${1:-3af37e0}
-[[ $# -le 1 ]] && full=$(git -C "$root" rev-parse --verify --quiet "$commit^{commit}") || {
-    echo "upgrade: $commit is not a commit in this repository; in a shallow clone, run git fetch --unshallow" >&2
+if [ $# -gt 1 ]; then
+    echo "usage: scripts/upgrade.sh [COMMIT]" >&2
     exit 2
-}
+fi
 JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java") || exit
 export JAVA_HOME
 
-earlier=$root/target/earlier/$full
-if [ ! -f "$earlier/built" ]; then
-    rm -rf "$earlier"
-    mkdir -p "$earlier" && git -C "$root" archive "$full" | tar x -C "$earlier" || exit 3
-    # shellcheck disable=SC2086 # several arguments in one variable
-    (cd "$earlier" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -Dquick -pl :holdfast-cli -am package) || exit 3
-    : >"$earlier/built"
-fi
+earlier=$("$root/scripts/build-commit.sh" "${1:-3af37e0}" holdfast-cli) || exit
 lib=$earlier/tools/cli/target/quick/holdfast/lib
 # Older commits have their modules at the root.
 [ -d "$lib" ] || lib=$earlier/cli/target/quick/holdfast/lib
