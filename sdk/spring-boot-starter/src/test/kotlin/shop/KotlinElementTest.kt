@@ -39,7 +39,7 @@ class KotlinElementTest {
     fun anElementAfterAChangeOfTheThreadIsRefused() {
         withHoldfast {
             assertThatThrownBy { it.global { runBlocking(Dispatchers.IO) { carryingOnIo { 1 } } } }
-                .hasMessageContaining("cannot pass it on")
+                .hasMessageContaining("cannot propagate it")
         }
     }
 

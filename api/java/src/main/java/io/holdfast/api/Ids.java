@@ -25,7 +25,7 @@ public final class Ids {
         }
         // Collations that pad with spaces treat "a" and "a " as the same id.
         if (id.charAt(0) == ' ' || id.charAt(id.length() - 1) == ' ') {
-            return "begins or ends with a space; allowed: inside only";
+            return "begins or ends with a space; allowed: spaces between other characters";
         }
         if (isPlain(id)) {
             return "";
@@ -35,7 +35,7 @@ public final class Ids {
                 .filter(point -> Character.isISOControl(point) || Character.getType(point) == Character.SURROGATE
                         || point == 0xFFFD)
                 .mapToObj(point -> String.format(Locale.ROOT,
-                        "contains U+%04X; allowed: no control characters and no broken Unicode", point))
+                        "contains U+%04X; allowed: valid Unicode without control characters", point))
                 .findFirst().orElse("");
     }
 
@@ -43,7 +43,7 @@ public final class Ids {
     public static String gidProblem(String gid) {
         String problem = problem(gid);
         return problem.isEmpty() && leadsUpwards(gid)
-                ? "is \".\" or has \"..\" between slashes; allowed: anything else there"
+                ? "is \".\" or has \"..\" between slashes; allowed: an id without relative path segments"
                 : problem;
     }
 

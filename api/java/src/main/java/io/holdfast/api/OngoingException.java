@@ -15,7 +15,7 @@ public final class OngoingException extends RuntimeException {
 
     /** Requests another call after the default interval. */
     public OngoingException() {
-        this(null, "not done yet");
+        this(null, "still in progress");
     }
 
     /**
@@ -24,9 +24,9 @@ public final class OngoingException extends RuntimeException {
      * @throws IllegalArgumentException if the delay is not positive
      */
     public OngoingException(Duration askAgain) {
-        this(askAgain, "not done yet: call again in " + askAgain);
+        this(askAgain, "still in progress: retry in " + askAgain);
         if (askAgain.isNegative() || askAgain.isZero()) {
-            throw new IllegalArgumentException("askAgain=" + askAgain + "; allowed: more than nothing");
+            throw new IllegalArgumentException("askAgain=" + askAgain + "; allowed: a positive duration");
         }
     }
 

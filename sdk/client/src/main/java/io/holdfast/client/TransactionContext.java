@@ -103,7 +103,7 @@ public interface TransactionContext {
     static void independently(Runnable code) {
         if (Scope.current() instanceof BranchScope branch) {
             throw new IllegalStateException("branch " + branch.branch() + " cannot leave its transaction. Use"
-                    + " REQUIRES_NEW, and name the fence in holdfast.branches.NAME.fence");
+                    + " REQUIRES_NEW, and set holdfast.branches.NAME.fence explicitly");
         }
         Runnable block = () -> Scope.runIn(OutsideScope.INSTANCE, code);
         if (Scope.current() instanceof BodyScope body) {

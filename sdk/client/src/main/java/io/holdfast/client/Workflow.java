@@ -90,8 +90,8 @@ public final class Workflow {
         RecordedSteps steps = RecordedSteps.current();
         if (steps == null || !(Scope.current() instanceof BranchScope workflow)) {
             throw new IllegalStateException(
-                    "step \"" + name + "\" is called outside a workflow, in an undo, or on another thread than"
-                            + " its action. A workflow is the action of a branch with the fence Fence.steps"
+                    "step \"" + name + "\" is called outside a workflow, in an undo, or on a different thread"
+                            + " from its action. Call steps from the action of a branch that uses Fence.steps"
                             + " (holdfast.branches.NAME.fence=steps)");
         }
         WorkflowStep<T> step = new WorkflowStep<>(steps, workflow, name, type, work);
@@ -100,7 +100,7 @@ public final class Workflow {
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
-            throw new IllegalStateException("step \"" + name + "\" has failed: " + e, e);
+            throw new IllegalStateException("step \"" + name + "\" failed: " + e, e);
         }
     }
 }

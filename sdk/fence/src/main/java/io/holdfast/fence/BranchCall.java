@@ -60,7 +60,7 @@ public record BranchCall(String gid, String branchId, Operation operation) {
         String expected = modeOf(operation).name().toLowerCase(Locale.ROOT);
         if (!expected.equals(transType)) {
             throw new IllegalArgumentException(
-                    "query parameter trans_type" + quoted(transType) + " does not go with op \""
+                    "query parameter trans_type" + quoted(transType) + " does not match op \""
                             + operation.wireName() + "\"; allowed: " + OPERATIONS);
         }
         return new BranchCall(gid, branchId, operation);
@@ -111,8 +111,8 @@ public record BranchCall(String gid, String branchId, Operation operation) {
     private static String required(Map<String, String> parameters, String name) {
         String value = parameters.get(name);
         if (value == null || value.isEmpty()) {
-            throw new IllegalArgumentException("query parameter " + name
-                    + " is missing; a participant call has gid, trans_type, branch_id and op");
+            throw new IllegalArgumentException("query parameter " + name + " is missing; a participant call"
+                    + " requires gid, trans_type, branch_id and op");
         }
         return value;
     }
@@ -143,7 +143,7 @@ public record BranchCall(String gid, String branchId, Operation operation) {
         value.codePoints().forEach(point -> {
             if (Character.isISOControl(point) || Character.getType(point) == Character.SURROGATE) {
                 throw new IllegalArgumentException(String.format(Locale.ROOT,
-                        "%s contains U+%04X; allowed: no control characters and no broken Unicode",
+                        "%s contains U+%04X; allowed: valid Unicode without control characters",
                         name, point));
             }
         });

@@ -22,7 +22,7 @@ public record Delivery(BranchCall call, Duration timeout, @Nullable Callable<?> 
      */
     public Delivery {
         if (timeout.isNegative() || timeout.isZero()) {
-            throw new IllegalArgumentException("timeout=" + timeout + "; allowed: more than nothing");
+            throw new IllegalArgumentException("timeout=" + timeout + "; allowed: a positive duration");
         }
     }
 

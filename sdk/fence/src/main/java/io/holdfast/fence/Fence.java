@@ -104,8 +104,8 @@ public interface Fence {
      */
     static Fence xa(DataSource db, FenceSettings settings) {
         if (settings.transactions() != null) {
-            throw new IllegalArgumentException("withTransactions is not for Fence.xa, which prepares its transactions."
-                    + " Leave it out, and use Fence.joining for the methods");
+            throw new IllegalArgumentException("Fence.xa prepares its own transactions and does not support"
+                    + " withTransactions. Remove that setting, and use Fence.joining in the participant");
         }
         return new XaFence(new FenceDatabase<>(JoiningDataSource.target(db), settings,
                 dialect -> FenceTable.of(dialect, settings.table())));
@@ -182,8 +182,8 @@ public interface Fence {
      * @throws IllegalStateException if this is not a {@code local} or {@code dtm} fence, or if the branch is already cancelled
      */
     default boolean enter(BranchCall call, Connection transaction) throws SQLException {
-        throw new IllegalStateException("a fence of the kind " + kind() + " is no part of a database transaction;"
-                + " allowed: Fence.local, Fence.dtm");
+        throw new IllegalStateException("the fence " + kind() + " cannot join a database transaction; allowed:"
+                + " Fence.local, Fence.dtm");
     }
 
     /**

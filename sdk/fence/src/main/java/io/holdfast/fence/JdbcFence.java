@@ -108,8 +108,8 @@ public final class JdbcFence {
             throws SQLException, X {
         if (connection.getAutoCommit()) {
             throw new IllegalStateException(
-                    "the connection is in auto-commit mode: the fence row would become final before the"
-                            + " business. Call setAutoCommit(false) and commit after guard, or use inTransaction");
+                    "the connection is in auto-commit mode, so the fence row would commit before the business"
+                            + " logic runs. Call setAutoCommit(false) and commit after guard, or use inTransaction");
         }
         return guard(connection, call, work, false);
     }
@@ -128,9 +128,9 @@ public final class JdbcFence {
                 // After an SQLException the caller rolls back the whole transaction anyway.
                 if (!OwnTransactions.undo(e, before::rollBack) && !rollsBack && e instanceof Exception
                         && !(e instanceof SQLException)) {
-                    throw new RollbackRequiredException("what the business of " + call
-                            + " wrote before it failed cannot"
-                            + " be undone alone, and earlier work may be lost. Roll back the whole transaction now", e);
+                    throw new RollbackRequiredException("the business logic of " + call + " failed and its"
+                            + " writes cannot be rolled back separately; earlier work may be lost. Roll back the"
+                            + " whole transaction now", e);
                 }
                 throw e;
             }
@@ -211,8 +211,9 @@ public final class JdbcFence {
         @Nullable
         BranchState found = transition.found();
         if (found != null && found.isUnfinished()) {
-            throw new IllegalStateException("the branch of " + call + " is " + found.column() + " under Fence.local or"
-                    + " Fence.intent, and JdbcFence cannot go on with it. Deliver the call to that fence");
+            throw new IllegalStateException("the branch of " + call + " is " + found.column() + " under"
+                    + " Fence.local or Fence.intent, so JdbcFence cannot continue it. Deliver the call to"
+                    + " that fence");
         }
         return transition;
     }

@@ -52,7 +52,7 @@ public final class PreparingDataSource extends WrappingDataSource {
         @Nullable
         Opening opening = current.get();
         if (opening == null) {
-            throw new SQLException("only the Try of a branch has a transaction to prepare", "25000");
+            throw new SQLException("an XA connection is available only during the Try of a branch", "25000");
         }
         Connection connection = target.getConnection();
         try {
@@ -65,6 +65,7 @@ public final class PreparingDataSource extends WrappingDataSource {
 
     @Override
     public Connection getConnection(String username, String password) throws SQLException {
-        throw new SQLException("another user could not end the prepared transaction; allowed: getConnection()");
+        throw new SQLException("a different database user could not complete the prepared transaction; allowed:"
+                + " getConnection()");
     }
 }

@@ -94,8 +94,8 @@ final class XaFence implements Fence, Routed, PreparedLocks {
             case TRY -> tryBranch(now.xa(), xid, delivery, method);
             case CONFIRM, CANCEL -> new Passage(new XaDecision(now.xa(), xid, database.rows(), call)
                     .apply(new DecisionConnections(database.source())), null);
-            case ACTION, COMPENSATE -> throw new IllegalArgumentException("XA prepares the Try of a TCC, and " + call
-                    + " is part of a Saga. Choose another fence for it");
+            case ACTION, COMPENSATE -> throw new IllegalArgumentException("the fence xa supports only TCC, but " + call
+                    + " is part of a Saga. Use a different fence for this branch");
         };
     }
 

@@ -47,8 +47,8 @@ class BranchCallTest {
             "gid=%ff&trans_type=tcc&branch_id=01&op=try | query parameter gid is not valid percent-encoding",
             "gid=g&trans_type=tcc&branch_id=01%0A&op=try | branch_id contains U+000A",
             "gid=g&trans_type=tcc&branch_id=01&op=rollback | op \"rollback\" is unknown; allowed: try, confirm, cancel",
-            "gid=g&trans_type=saga&branch_id=01&op=confirm | trans_type \"saga\" does not go with op \"confirm\"",
-            "gid=g&trans_type=xa&branch_id=01&op=try | trans_type \"xa\" does not go with op \"try\""})
+            "gid=g&trans_type=saga&branch_id=01&op=confirm | trans_type \"saga\" does not match op \"confirm\"",
+            "gid=g&trans_type=xa&branch_id=01&op=try | trans_type \"xa\" does not match op \"try\""})
     void saysWhatIsWrongAndWhatIsAllowed(String query, String message) {
         assertThatThrownBy(() -> BranchCall.fromQuery(query)).isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);

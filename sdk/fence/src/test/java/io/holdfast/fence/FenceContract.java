@@ -659,7 +659,7 @@ abstract class FenceContract {
         assertThatThrownBy(() -> fence.pass(delivery, () -> {
             expire();
             return deliver(fence, gid, CANCEL);
-        })).isInstanceOf(IllegalStateException.class).hasMessageContaining("by hand")
+        })).isInstanceOf(IllegalStateException.class).hasMessageContaining("manually")
                 .hasRootCauseMessage("Redis is down");
         assertThat(attempts).hasValueGreaterThan(1);
     }

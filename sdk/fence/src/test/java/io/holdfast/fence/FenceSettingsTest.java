@@ -49,7 +49,7 @@ class FenceSettingsTest {
         assertThatThrownBy(() -> defaults.withBarrierTable("")).hasMessageContaining("allowed: [a-z_]");
         assertThatThrownBy(() -> defaults.withKeep(Duration.ofMinutes(59))).hasMessageContaining("allowed: PT1H");
         assertThatThrownBy(() -> new Delivery(new BranchCall("g", "01", TRY), Duration.ZERO))
-                .hasMessageContaining("allowed: more than nothing");
+                .hasMessageContaining("allowed: a positive duration");
     }
 
     @Test

@@ -54,7 +54,7 @@ class OverdueTryIT {
             assertThatThrownBy(() -> fence.pass(delivery, () -> {
                 Thread.sleep(2);
                 return isClosed.getAndSet(true);
-            })).hasMessageContaining("release by hand");
+            })).hasMessageContaining("release its reservation manually");
         }
     }
 }

@@ -63,7 +63,7 @@ class RejectionsAfterFaultsIT {
         Callable<String> failing = () -> rejectAfter(state);
 
         assertThatThrownBy(() -> fence.pass(action, hasSteps ? inStep(failing) : failing))
-                .isNotInstanceOf(RejectedException.class).hasStackTraceContaining("does not count");
+                .isNotInstanceOf(RejectedException.class).hasStackTraceContaining("is not final");
         assertThat(fence.pass(action, hasSteps ? inStep(() -> "") : () -> "").result()).isEqualTo(FenceResult.RAN);
     }
 

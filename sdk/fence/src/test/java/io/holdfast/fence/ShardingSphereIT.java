@@ -67,7 +67,7 @@ class ShardingSphereIT {
                 String gid = Participant.newGid();
                 assertThat(write(fence, sharded, gid, Operation.TRY, "near")).isEqualTo(FenceResult.RAN);
                 assertThatThrownBy(() -> write(fence, sharded, gid, Operation.CANCEL, "far"))
-                        .hasMessageContaining("one after the other");
+                        .hasMessageContaining("commits separately");
                 assertThat(write(fence, sharded, gid, Operation.CANCEL, "near")).isEqualTo(FenceResult.RAN);
             }
             if (variant.dialect() == Dialect.POSTGRESQL) {
@@ -164,7 +164,7 @@ class ShardingSphereIT {
             BooleanSupplier isUnchanged = Objects.requireNonNull(fence.watchWrites(call));
             execute(sharded, "insert into far_entries (amount) values (6)");
             throw new IllegalStateException("taken for an empty wait: " + isUnchanged.getAsBoolean());
-        })).hasMessageContaining("one after the other");
+        })).hasMessageContaining("commits separately");
     }
 
     private static void aWaitingStepIsUndone(DataSource sharded) throws Exception {

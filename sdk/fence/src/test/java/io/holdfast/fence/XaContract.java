@@ -302,7 +302,7 @@ abstract class XaContract {
     @Test
     void aSagaNeedsAnotherFence() {
         assertThatThrownBy(() -> deliver(gid, ACTION)).isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("Choose another fence");
+                .hasMessageContaining("Use a different fence");
     }
 
     @Test

@@ -300,7 +300,7 @@ class XaIT extends XaContract {
             try (EmbeddedPostgres server = EmbeddedPostgres.start()) {
                 Fence fence = Fence.xa(server.getPostgresDatabase());
                 assertThatThrownBy(fence::id).isInstanceOf(IllegalStateException.class).hasMessage(
-                        "this PostgreSQL prepares no transactions: max_prepared_transactions is 0. Set it to the value"
+                        "prepared transactions are disabled in PostgreSQL: max_prepared_transactions is 0. Set it to the value"
                                 + " of max_connections, and restart PostgreSQL");
             }
         }

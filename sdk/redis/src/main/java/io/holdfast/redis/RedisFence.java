@@ -109,7 +109,7 @@ public final class RedisFence implements Fence, AutoCloseable {
             this.log = log == null ? null : ChangeLog.open(log);
         } catch (IOException e) {
             this.redis.close();
-            throw new UncheckedIOException("the log of the fence cannot be used: " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot open the log of the fence: " + e.getMessage(), e);
         }
         Keys keys = new Keys(keep);
         actionRetention = Duration.ofMillis(keys.keepOfActionsMillis());
@@ -162,23 +162,24 @@ public final class RedisFence implements Fence, AutoCloseable {
     public long hold(String account, long amount) {
         Accounts.Move move = move(Accounts.Kind.HOLD, account, amount, false);
         if (ClientRuntime.operation() != Operation.TRY && ClientRuntime.operation() != Operation.ACTION) {
-            throw new IllegalStateException("hold(\"" + account + "\", " + amount + ") belongs into a Try or an action:"
-                    + " after that nothing releases it");
+            throw new IllegalStateException("hold(\"" + account + "\", " + amount + ") is allowed only in a Try"
+                    + " or an action, because a later reservation would never be released");
         }
         if (RecordedSteps.current() != null) {
-            throw new IllegalStateException("hold(\"" + account + "\", " + amount + ") is called in a workflow, where"
-                    + " nothing releases it if its step rejects. Hold it in an action before the workflow, in the same Saga");
+            throw new IllegalStateException("hold(\"" + account + "\", " + amount + ") is called in a workflow,"
+                    + " where a rejected step would not release the reservation. Reserve the amount in an"
+                    + " earlier action of the same Saga");
         }
         if (CurrentScope.skipsUndoOfFailure()) {
-            throw new IllegalStateException("hold(\"" + account + "\", " + amount
-                    + ") is called behind a fence that rolls"
-                    + " back only its database, so nothing releases it if the method fails. Use the fence redis or intent");
+            throw new IllegalStateException("hold(\"" + account + "\", " + amount + ") is called behind a fence"
+                    + " that rolls back only its database, so a failure would not release the reservation."
+                    + " Use the fence redis or intent");
         }
         long left = once(move, reply -> {
             return switch (reply.result()) {
                 case DONE -> reply.number();
                 case INSUFFICIENT -> throw new RejectedException("insufficient",
-                        account + " has " + reply.number() + " left, and " + amount + " are asked for");
+                        account + " has " + reply.number() + " left, but the request is for " + amount);
                 case CANCELLED -> throw heldAfterRelease(account);
                 default -> throw refused(move, reply);
             };
@@ -200,7 +201,7 @@ public final class RedisFence implements Fence, AutoCloseable {
 
     /** An action can no longer succeed then, so it repeats the rejection of the run that has released. */
     private static RuntimeException heldAfterRelease(String account) {
-        String problem = "this branch was cancelled before, or an earlier run of it has released " + account;
+        String problem = "this branch is already cancelled, or an earlier attempt has released " + account;
         return ClientRuntime.operation() == Operation.ACTION
                 ? new RejectedException("released", problem)
                 : new CancelledException(TransactionContext.current().gid(), problem, null);
@@ -234,8 +235,9 @@ public final class RedisFence implements Fence, AutoCloseable {
             return;
         }
         if (operation == Operation.ACTION && TransactionContext.current().remaining().isZero()) {
-            throw new IllegalStateException("release(\"" + account + "\") is called after the timeout of its action,"
-                    + " which a later run may have completed. Reject without it: the Compensate releases the amount");
+            throw new IllegalStateException("release(\"" + account + "\") is called after the timeout of its"
+                    + " action, which a retry may have completed. Reject without calling release: the"
+                    + " Compensate releases the amount");
         }
         Accounts.Move move = move(Accounts.Kind.RELEASE, account, Math.max(1, Math.min(MAX_AMOUNT, amount)),
                 operation == Operation.COMPENSATE || operation == Operation.ACTION);
@@ -251,9 +253,10 @@ public final class RedisFence implements Fence, AutoCloseable {
     private static long released(Accounts.Move move, Accounts.Reply reply) {
         if (reply.result() == Accounts.Result.NOTHING) {
             throw new IllegalStateException(nameOf(move) + " would refund nothing, because branch "
-                    + TransactionContext.current().branch() + " of " + TransactionContext.current().gid()
-                    + " has not held that account. Only the branch that has taken an amount can return it: make it an"
-                    + " earlier action of the same Saga, and call release in its Compensate");
+                    + TransactionContext.current().branch() + " of " + TransactionContext.current().gid() + " has"
+                    + " no reservation on that account. Only the branch that reserved an amount can release"
+                    + " it: reserve it in an earlier action of the same Saga, and call release in its"
+                    + " Compensate");
         }
         // Without an account nothing is held.
         return reply.result() == Accounts.Result.UNKNOWN ? 0 : done(move, reply);
@@ -276,8 +279,8 @@ public final class RedisFence implements Fence, AutoCloseable {
         Set<String> before = named.computeIfAbsent(CurrentScope.run(), run -> ConcurrentHashMap.newKeySet());
         String name = nameOf(move);
         if (!before.add(name)) {
-            throw new IllegalStateException(name + " is called twice in one method of a branch, where only one call"
-                    + " counts. Add the amounts, and call it once");
+            throw new IllegalStateException(name + " is called twice in one branch method, but only the first"
+                    + " call would take effect. Call it once with the total amount");
         }
         boolean isDone = false;
         try {
@@ -336,7 +339,7 @@ public final class RedisFence implements Fence, AutoCloseable {
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
-            throw new IllegalStateException("Redis does not answer: " + e.getMessage(), e);
+            throw new IllegalStateException("the Redis request failed: " + e.getMessage(), e);
         }
     }
 
@@ -350,12 +353,12 @@ public final class RedisFence implements Fence, AutoCloseable {
     private static IllegalStateException refused(Accounts.Move move, Accounts.Reply reply) {
         String branch = "branch " + TransactionContext.current().branch() + " of " + TransactionContext.current().gid();
         return new IllegalStateException(switch (reply.result()) {
-            case UNKNOWN -> "Redis has no account " + move.account() + ". Call load(\"" + move.account()
-                    + "\", free, version) at the start";
-            case AMOUNT -> branch + " holds " + reply.number() + " of " + move.account() + ", and not " + move.amount();
-            case NOTHING -> branch + " holds nothing of " + move.account() + ". Call hold first";
-            case CANCELLED -> branch + " has released " + move.account() + " before";
-            case CONFIRMED -> branch + " has confirmed " + reply.number() + " of " + move.account() + " before";
+            case UNKNOWN -> "Redis has no account " + move.account() + ". Call load(\"" + move.account() + "\","
+                    + " free, version) at startup";
+            case AMOUNT -> branch + " reserved " + reply.number() + " of " + move.account() + ", not " + move.amount();
+            case NOTHING -> branch + " has no reservation on " + move.account() + ". Call hold first";
+            case CANCELLED -> branch + " has already released " + move.account();
+            case CONFIRMED -> branch + " has already confirmed " + reply.number() + " of " + move.account();
             case DONE, OTHER, LOST, INSUFFICIENT -> String.valueOf(reply);
         });
     }

@@ -117,7 +117,8 @@ class RedisFenceIT {
             return 200;
         }
         // The caller of a Try has cancelled it, so it needs no definite no.
-        boolean isLate = answer instanceof Answer.Failed failed && failed.why().contains("was cancelled before");
+        boolean isLate = answer instanceof Answer.Failed failed
+                && failed.why().matches(".*(was cancelled before|is already cancelled).*");
         return isLate || answer instanceof Answer.Rejected ? 409 : 500;
     }
 
@@ -183,7 +184,7 @@ class RedisFenceIT {
         })) {
             assertThat(counting.deliver(gid, TRY, new Wish("tea", 3))).isInstanceOf(Answer.Done.class);
             assertThat(counting.deliver(gid + "b", TRY, new Wish("tea", 3))).isEqualTo(
-                    new Answer.Rejected("insufficient", "tea has 2 left, and 3 are asked for"));
+                    new Answer.Rejected("insufficient", "tea has 2 left, but the request is for 3"));
         }
         assertThat(left).containsExactly(2L);
     }
@@ -370,12 +371,12 @@ class RedisFenceIT {
     void amountsNeedNoFenceOfThisKind() {
         try (Shelf alone = new Shelf(Fence.none(), new Amounts(fence))) {
             alone.deliver(gid, CANCEL, ONE);
-            assertThat(alone.deliver(gid, TRY, ONE)).asString().contains("cancelled before");
+            assertThat(alone.deliver(gid, TRY, ONE)).asString().contains("already cancelled");
             String other = gid + "b";
             for (Operation operation : new Operation[]{TRY, TRY, CONFIRM, CONFIRM, TRY}) {
                 assertThat(alone.deliver(other, operation, ONE)).isInstanceOf(Answer.Done.class);
             }
-            assertThat(alone.deliver(other, CANCEL, ONE)).asString().contains("has confirmed 1 of tea before");
+            assertThat(alone.deliver(other, CANCEL, ONE)).asString().contains("has already confirmed 1 of tea");
         }
         assertThat(amounts()).containsExactly("4", "0");
     }
@@ -386,7 +387,7 @@ class RedisFenceIT {
         assertThat(shelf.deliver(gid, CANCEL, new Wish("coffee", 1))).isInstanceOf(Answer.Done.class);
         String other = gid + "b";
         shelf.deliver(other, TRY, new Wish("tea", 2));
-        assertThat(shelf.deliver(other, CONFIRM, ONE)).asString().contains("holds 2 of tea, and not 1");
+        assertThat(shelf.deliver(other, CONFIRM, ONE)).asString().contains("reserved 2 of tea, not 1");
         assertThat(shelf.deliver(other + "c", TRY, new Wish("tea", 0))).asString().contains("allowed: 1 to");
         assertThat(shelf.deliver(other + "c", CANCEL, new Wish("tea", 0))).isInstanceOf(Answer.Done.class);
         assertThat(shelf.deliver(other + "d", TRY, new Wish("}tea", 1))).asString().contains("slots");

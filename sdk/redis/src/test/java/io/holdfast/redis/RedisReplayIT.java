@@ -98,7 +98,8 @@ class RedisReplayIT {
                 unfenced.done("paid", ACTION, 60);
                 unfenced.done("refunded", i == 0 ? ACTION : COMPENSATE, 30);
             }
-            assertThat(repeating.deliver("paid", ACTION, new Wish("tea", 5))).asString().contains("has confirmed 60");
+            assertThat(repeating.deliver("paid", ACTION, new Wish("tea", 5))).asString()
+                    .contains("has already confirmed 60");
         }
         first.stop();
         server.restart();

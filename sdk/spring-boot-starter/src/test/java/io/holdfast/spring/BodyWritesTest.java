@@ -197,7 +197,7 @@ class BodyWritesTest {
                     }
                 }).run(context -> {
                     assertThatThrownBy(inBody(context, () -> context.getBean(Stock.class).reserve("tea"))::get)
-                            .hasStackTraceContaining("on another thread than its branch");
+                            .hasStackTraceContaining("on a different thread from its branch");
                     assertThat(free()).isEqualTo(5);
                 });
     }
@@ -327,7 +327,7 @@ class BodyWritesTest {
         application().run(context -> {
             Consumer<String> notABranch = context.getBean(JdbcTemplate.class)::update;
             assertThatThrownBy(() -> context.getBean(Holdfast.class).tcc().and(notABranch, WRITE))
-                    .hasMessageContaining("names no branch");
+                    .hasMessageContaining("does not refer to a branch");
             assertThat(free()).isEqualTo(5);
         });
     }

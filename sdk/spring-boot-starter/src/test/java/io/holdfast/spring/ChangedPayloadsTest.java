@@ -256,7 +256,7 @@ class ChangedPayloadsTest {
     @Test
     void aRetryNeverGetsThePayloadThatAFailedAttemptHasChanged() {
         Banks.with(AddsASample.class).withPropertyValues("holdfast.checks=D01").run(context -> {
-            assertThatThrownBy(create(context, 7L)::get).hasStackTraceContaining("has changed its payload");
+            assertThatThrownBy(create(context, 7L)::get).hasStackTraceContaining("modified its payload");
             assertThat(context.getBean(AddsASample.class).sizes()).containsExactly(2);
         });
     }

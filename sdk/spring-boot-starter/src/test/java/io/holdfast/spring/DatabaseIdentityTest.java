@@ -185,7 +185,7 @@ class DatabaseIdentityTest extends TwoTenants {
             KEY.set("us");
             assertThatThrownBy(() -> context.getBean(Holdfast.class).saga()
                     .then(context.getBean(Payment.class)::pay, "tea").start())
-                    .hasMessageContaining("one name and one fence id");
+                    .hasMessageContaining("the same name and fence id");
         });
     }
 

@@ -33,7 +33,7 @@ class DirectCallsTest {
     @Test
     void aStepFails() {
         Banks.withWorkflow(Banks.database()).withBean(Forwarder.class).run(context -> {
-            assertThat(Banks.deliverPayment(context, 30)).asString().contains("is a step of a Saga");
+            assertThat(Banks.deliverPayment(context, 30)).asString().contains("is a Saga action");
             assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
         });
     }

@@ -417,7 +417,7 @@ class MessagePhasesTest {
                 transaction.executeWithoutResult(status -> {
                     sender.send("tea", "order-1");
                     sender.send("tea", "order-1");
-                    assertThatThrownBy(() -> sender.send("milk", "order-1")).hasMessageContaining("other content");
+                    assertThatThrownBy(() -> sender.send("milk", "order-1")).hasMessageContaining("different content");
                 });
             }
             transaction.executeWithoutResult(status -> sender.send("water"));

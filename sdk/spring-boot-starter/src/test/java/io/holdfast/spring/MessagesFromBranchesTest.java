@@ -287,7 +287,7 @@ class MessagesFromBranchesTest extends BranchApplication {
             assertThatThrownBy(() -> client.saga().then((String text) -> {
                 mail.send(text);
                 effect.run();
-            }, "late")).hasMessageContaining("to learn its branch");
+            }, "late")).hasMessageContaining("to identify the branch");
         }
     }
 

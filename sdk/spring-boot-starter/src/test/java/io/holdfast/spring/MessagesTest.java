@@ -153,7 +153,7 @@ class MessagesTest {
             assertThatThrownBy(() -> shop.transaction().executeWithoutResult(status -> {
                 shop.database().update("insert into orders values ('tea')");
                 shop.messages().then(shop.mail()::send, "tea").gid("order-1").send();
-            })).isInstanceOf(IllegalStateException.class).hasMessageContaining("was cancelled before");
+            })).isInstanceOf(IllegalStateException.class).hasMessageContaining("is already cancelled");
             assertThat(shop.orders()).isZero();
         });
     }

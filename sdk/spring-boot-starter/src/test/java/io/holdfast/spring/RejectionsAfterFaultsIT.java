@@ -39,7 +39,7 @@ class RejectionsAfterFaultsIT {
                     .withPropertyValues("holdfast.branches.payment.fence=intent", "holdfast.fence.create=always")
                     .run(context -> {
                         assertThat(Banks.deliverPayment(context, 53200)).asString().startsWith("Failed")
-                                .contains("does not count");
+                                .contains("is not final");
                         assertThat(Banks.deliverPayment(context, 23505)).asString().startsWith("Rejected");
                     });
         }

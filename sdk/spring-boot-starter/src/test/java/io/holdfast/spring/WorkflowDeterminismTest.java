@@ -343,9 +343,9 @@ class WorkflowDeterminismTest {
     @Test
     void anUndoFailsIfAFieldThatItReadsDiffers() {
         assertThat(deliver(RestoresAStatus.class, 1, Operation.COMPENSATE, "paid")).asString()
-                .contains("has other values");
+                .contains("has different values");
         assertThat(deliver(CapturesAVariable.class, 1, Operation.COMPENSATE, "paid")).asString()
-                .contains("has other values");
+                .contains("has different values");
         assertThat(deliver(UndoesByTheId.class, 1, Operation.COMPENSATE, "was new", "undo 7"))
                 .isInstanceOf(Answer.Done.class);
     }
@@ -354,13 +354,13 @@ class WorkflowDeterminismTest {
     @ValueSource(classes = {SavesBesideAnUndoThatLoads.class, PassesAnOrderToAMapper.class,
             RestoresDatesInABatch.class})
     void soDoesOneThatWritesAWholeObject(Class<? extends Base> workflow) {
-        assertThat(deliver(workflow, 1, Operation.COMPENSATE, "paid")).asString().contains("has other values");
+        assertThat(deliver(workflow, 1, Operation.COMPENSATE, "paid")).asString().contains("has different values");
     }
 
     @Test
     void orOneThatReadsItThroughAnotherObject() {
         assertThat(deliver(KeepsAnIdInAContext.class, 1, Operation.COMPENSATE, "paid")).asString()
-                .contains("has other values");
+                .contains("has different values");
         assertThat(deliver(KeepsAnIdInAContext.class, 2, Operation.COMPENSATE, "paid", "undo tea"))
                 .isInstanceOf(Answer.Done.class);
     }
@@ -368,7 +368,7 @@ class WorkflowDeterminismTest {
     @Test
     void anUndoFailsIfTheConditionsOfItsWrapperDiffer() {
         assertThat(deliver(CapturesAWrapper.class, 1, Operation.COMPENSATE, "paid false")).asString()
-                .contains("has other values");
+                .contains("has different values");
         assertThat(deliver(CapturesAWrapper.class, 2, Operation.COMPENSATE, "paid false", "undo false"))
                 .isInstanceOf(Answer.Done.class);
     }

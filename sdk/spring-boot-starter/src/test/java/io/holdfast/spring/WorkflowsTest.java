@@ -57,8 +57,8 @@ class WorkflowsTest extends WorkflowApplication {
 
     @ParameterizedTest
     @CsvSource({"a loop in another order, has already run, ann", "a loop over open work, the loop around, ann",
-            "an undo with another amount, has other values, pay 1",
-            "an undo with other ids, has other values, add [1]",
+            "an undo with another amount, has different values, pay 1",
+            "an undo with other ids, has different values, add [1]",
             "an undo that another release lacks, had an undo, book"})
     void aReplayWithOtherValuesIsRefused(String detour, String refusal, String effect) {
         REFUSALS.clear();
@@ -137,8 +137,8 @@ class WorkflowsTest extends WorkflowApplication {
             for (String way : List.of("a thread-local", "a thread-local", "a context", "a context")) {
                 assertThat(problem(test, way)).contains("leaves a thread-local changed");
             }
-            assertThat(problem(test, "a hidden wait")).contains("has caught the UnknownOutcomeException");
-            assertThat(problem(test, "a thread")).contains("another thread");
+            assertThat(problem(test, "a hidden wait")).contains("caught the UnknownOutcomeException");
+            assertThat(problem(test, "a thread")).contains("different thread");
         });
         run("local", test -> assertThat(problem(test, "")).contains("holdfast.branches.NAME.fence=steps"));
     }

@@ -277,13 +277,13 @@ class XaTest {
     void anotherFenceIsRefusedAtTheStart() {
         Consumer<AssertableApplicationContext> refused = context -> assertThat(context).getFailure()
                 .hasStackTraceContaining(
-                        "branch account has the fence local; allowed: Fence.xa, because its Try is marked"
-                                + " (xa = true)");
+                        "branch account has the fence local; allowed: Fence.xa, because the branch declares"
+                                + " @Try(xa = true)");
         application().withUserConfiguration(Participants.class)
                 .withPropertyValues("holdfast.branches.account.fence=local").run(refused::accept);
         application().withUserConfiguration(Participants.class).withPropertyValues("holdfast.branches.limit.fence=xa")
                 .run(context -> assertThat(context).getFailure()
                         .hasStackTraceContaining("branch limit has the fence xa;"
-                                + " allowed: any other, or @Try(xa = true) without Confirm and Cancel"));
+                                + " allowed: any other fence, or @Try(xa = true) without Confirm and Cancel"));
     }
 }

@@ -117,7 +117,8 @@ class CallerTest {
         List<Runnable> late = new ArrayList<>();
         holdfast.tcc().run(() -> late.add(TransactionContext.propagating(() -> stock.reserve("tea")))).get();
 
-        assertThatThrownBy(late.get(0)::run).isInstanceOf(CancelledException.class).hasMessageContaining("wait");
+        assertThatThrownBy(late.get(0)::run).isInstanceOf(CancelledException.class)
+                .hasMessageContaining("Wait for all branch calls");
         assertThat(warehouse.amounts()).isEqualTo("5 free, 0 held, 0 sold");
     }
 
@@ -251,7 +252,7 @@ class CallerTest {
         }, Fence.none());
         holdfast.tcc().and(seat::take, Integer.valueOf(1)).run();
         coordinator.settle();
-        assertThat(failures).singleElement().asString().contains("other arguments", "gid(...)");
+        assertThat(failures).singleElement().asString().contains("different arguments", "gid(...)");
     }
 
     @Test

@@ -23,7 +23,7 @@ public final class ContextSignature {
             mac.init(new SecretKeySpec(token.getBytes(StandardCharsets.UTF_8), ALGORITHM));
             return HexFormat.of().formatHex(mac.doFinal(content.getBytes(StandardCharsets.US_ASCII)), 0, BYTES);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has " + ALGORITHM, e);
+            throw new IllegalStateException("this JVM does not provide " + ALGORITHM, e);
         }
     }
 

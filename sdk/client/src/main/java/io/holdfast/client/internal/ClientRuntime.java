@@ -186,8 +186,8 @@ public final class ClientRuntime extends Client {
         String complete = tenant + ":" + gid;
         String problem = Ids.gidProblem(complete);
         if (tenant.indexOf(':') >= 0 || !problem.isEmpty()) {
-            throw new IllegalArgumentException("tenant \"" + tenant + "\" cannot begin a gid: "
-                    + (problem.isEmpty() ? "it has a colon" : problem));
+            throw new IllegalArgumentException("tenant \"" + tenant + "\" is not a valid gid prefix: "
+                    + (problem.isEmpty() ? "it contains a colon" : problem));
         }
         return complete;
     }
@@ -321,7 +321,7 @@ public final class ClientRuntime extends Client {
         return new Outcomes.Pending<>(gid,
                 Thread.currentThread().isInterrupted()
                         ? "the thread was interrupted"
-                        : "the coordinator does not answer");
+                        : "the coordinator did not respond");
     }
 
     private Outcome<Void> learned(Outcome<Void> outcome) {
@@ -344,7 +344,7 @@ public final class ClientRuntime extends Client {
             }
             return outcome;
         }
-        return new Outcomes.Pending<>(gid, "the coordinator has refused to answer: " + refused.getMessage());
+        return new Outcomes.Pending<>(gid, "the coordinator rejected the request: " + refused.getMessage());
     }
 
     public UnansweredSagas unansweredSagas() {
@@ -352,8 +352,8 @@ public final class ClientRuntime extends Client {
     }
 
     public static NoTransactionException notFound(String gid, RefusedException refused) {
-        return new NoTransactionException(gid, "there is no transaction " + gid
-                + ": it never began, or its retention is over", refused);
+        return new NoTransactionException(gid, "there is no transaction " + gid + ": it was never started, or"
+                + " its retention period has expired", refused);
     }
 
     /** Runs a transaction whose caller waits for the outcome. */
@@ -429,7 +429,8 @@ public final class ClientRuntime extends Client {
     public Messages messages(Fence fence, Commits framework) {
         CommitCheck check = new CommitCheck(this, fence, framework);
         if (!commitCheck.compareAndSet(null, check)) {
-            throw new IllegalStateException("messages(fence) was called before. Keep what it has returned");
+            throw new IllegalStateException("messages(fence) can be called only once. Reuse the instance that it"
+                    + " returned");
         }
         register(check);
         return check;

@@ -25,7 +25,7 @@ public final class RemoteProvider implements LinkProvider {
 
     @Override
     public String allowed() {
-        return "http://HOST:PORT or https://HOST:PORT, several with commas";
+        return "a comma-separated list of http://HOST:PORT or https://HOST:PORT";
     }
 
     @Override

@@ -32,7 +32,7 @@ public final class AbortedTransactions {
 
     /** As {@link #refuse}, for what a listener has written after a message that has committed on its own. */
     public static void refuseAfterMessage(Connection transaction) {
-        refuse(transaction, "what a listener has written after its message");
+        refuse(transaction, "the work that a listener did after sending its message");
     }
 
     private static void refuse(Connection transaction, String subject) {
@@ -52,8 +52,9 @@ public final class AbortedTransactions {
                 throw e;
             }
         } catch (SQLException e) {
-            throw new IllegalStateException(subject + " cannot commit. After an SQL error PostgreSQL"
-                    + " rolls all of it back: let the exception propagate, or avoid it with \"on conflict\"", e);
+            throw new IllegalStateException(subject + " cannot commit, because PostgreSQL aborts the whole"
+                    + " transaction after an SQL error. Let the exception propagate, or avoid it with \"on"
+                    + " conflict\"", e);
         }
     }
 

@@ -47,8 +47,8 @@ public final class BoundTransaction {
         try {
             T result = body.run(connection);
             if (bound.rolledBack) {
-                throw new IllegalStateException("the method of a branch rolled back its connection and then returned."
-                        + " Nothing was kept. To undo what it wrote, the method has to throw an exception");
+                throw new IllegalStateException("a branch method rolled back its connection and then returned"
+                        + " normally. Nothing was committed. Throw an exception to roll back instead");
             }
             return result;
         } finally {
@@ -88,11 +88,12 @@ public final class BoundTransaction {
                     "08003");
         }
         if (rolledBack) {
-            throw new SQLException("the method of this branch has rolled back its connection: end it with an exception",
+            throw new SQLException("this branch method has rolled back its connection and must now throw an"
+                    + " exception",
                     "25000");
         }
         if (System.nanoTime() - deadlineNanos > 0) {
-            throw new SQLTimeoutException("the branch has run longer than its time-out", "57014");
+            throw new SQLTimeoutException("the branch exceeded its timeout", "57014");
         }
     }
 }

@@ -7,6 +7,6 @@ final class CancelledBeforeException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
     CancelledBeforeException(BranchCall call) {
-        super(call.gid() + " was cancelled before");
+        super(call.gid() + " is already cancelled");
     }
 }

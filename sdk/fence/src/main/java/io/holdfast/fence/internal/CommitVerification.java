@@ -53,9 +53,10 @@ public final class CommitVerification {
     }
 
     public static RollbackRequiredException ended(BranchCall call, @Nullable SQLException cause) {
-        return new RollbackRequiredException("the business of " + call
-                + " ended the transaction that it was given: it committed, rolled back, ran a statement that commits, or"
-                + " went on after an error on which the database rolls back, such as a deadlock. Roll back now", cause);
+        return new RollbackRequiredException("the business logic of " + call + " ended the transaction of the"
+                + " fence: it committed, rolled back, ran a statement that commits implicitly, or"
+                + " continued after an error that aborts the transaction, such as a deadlock. Roll back"
+                + " now", cause);
     }
 
     /** For a call that finds a committed row in the state {@code running}. */

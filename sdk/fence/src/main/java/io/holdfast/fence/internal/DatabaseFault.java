@@ -41,7 +41,7 @@ public final class DatabaseFault {
 
     /** @throws IllegalStateException always. The rejection is not its cause, because callers search the causes for one */
     public void refuse(RejectedException rejection) {
-        throw new IllegalStateException("the rejection \"" + rejection.getMessage() + "\" does not count, because"
-                + " the database has failed before it: " + error.getMessage(), error);
+        throw new IllegalStateException("the rejection \"" + rejection.getMessage() + "\" is not final, because"
+                + " it followed a database failure: " + error.getMessage(), error);
     }
 }

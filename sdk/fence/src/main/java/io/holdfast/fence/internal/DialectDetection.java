@@ -31,8 +31,8 @@ public final class DialectDetection {
                 yield Dialect.MARIADB;
             }
             case "H2" -> Dialect.H2;
-            default -> throw new UnsupportedException("the database " + product
-                    + " has no fence; allowed: PostgreSQL, MariaDB, MySQL, and H2 for tests");
+            default -> throw new UnsupportedException("the database " + product + " is not supported by the"
+                    + " fence; allowed: PostgreSQL, MariaDB, MySQL, and H2 for tests");
         };
     }
 

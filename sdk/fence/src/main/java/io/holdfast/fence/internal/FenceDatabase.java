@@ -211,7 +211,8 @@ public final class FenceDatabase<R extends OwnTable> {
         found = session.<@Nullable String>run(connection -> FenceIds.find(table, connection));
         if (found == null) {
             throw new SQLTransientException(
-                    "the id in " + table.table() + " cannot be read yet. A replica may be behind");
+                    "the fence id in " + table.table() + " cannot be read yet, possibly because of replication"
+                            + " lag");
         }
         return found;
     }

@@ -202,8 +202,8 @@ public abstract sealed class FenceTable implements BranchRows
     public final void requireNoIntent(Connection connection, BranchCall call) throws SQLException {
         Row row = lock(connection, call);
         if (row != null && row.met() >= MET_OF_INTENT) {
-            throw new IllegalStateException(call + " continues what an instance with the fence intent has begun, which"
-                    + " may have had any part of its effect. It waits for an instance with that fence");
+            throw new IllegalStateException(call + " continues an operation that started under the fence intent"
+                    + " and may have been partially applied. It waits for an instance with that fence");
         }
     }
 

@@ -80,8 +80,9 @@ public final class IntentFence implements Fence, Routed {
         @Nullable
         Callable<?> undo = delivery.undo();
         if (isTry && undo == null) {
-            throw new IllegalArgumentException("the delivery of " + delivery.call() + " has no undo, which the fence \""
-                    + kind() + "\" needs for a Try or an action that was cancelled meanwhile");
+            throw new IllegalArgumentException("the delivery of " + delivery.call() + " has no undo, which the"
+                    + " fence \"" + kind() + "\" requires to revert a Try or action that is cancelled while"
+                    + " it runs");
         }
         IntentRows.Found found = rows.begin(delivery, Objects.requireNonNull(BEGINNINGS.get(operation)),
                 delivery.timeout().multipliedBy(TIMEOUTS));
@@ -147,8 +148,8 @@ public final class IntentFence implements Fence, Routed {
                 }
                 Duration limit = SqlErrors.isPoolClosed(e) ? MAX_POOL_CHANGE : MAX_OUTAGE;
                 if (System.nanoTime() - endedNanos > limit.toNanos() || Thread.currentThread().isInterrupted()) {
-                    throw new IllegalStateException(delivery.call() + " ended after its timeout, and its fence cannot"
-                            + " be reached. If the branch was cancelled, release by hand what it holds", e);
+                    throw new IllegalStateException(delivery.call() + " ended after its timeout, and its fence"
+                            + " cannot be reached. If the branch was cancelled, release its reservation manually", e);
                 }
                 LockSupport.parkNanos(RETRY_PAUSE.toNanos());
             }
@@ -163,8 +164,8 @@ public final class IntentFence implements Fence, Routed {
                 return;
             } catch (Exception e) {
                 if (attempt == MAX_UNDO_ATTEMPTS) {
-                    throw new IllegalStateException(delivery.call() + " ended after its branch was cancelled, and "
-                            + attempt + " attempts to undo it have failed. Release by hand what it holds", e);
+                    throw new IllegalStateException(delivery.call() + " ended after its branch was cancelled,"
+                            + " and " + attempt + " attempts to undo it failed. Release its reservation manually", e);
                 }
             }
         }

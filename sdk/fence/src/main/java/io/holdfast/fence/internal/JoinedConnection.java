@@ -40,7 +40,8 @@ public final class JoinedConnection implements InvocationHandler {
             case "commit", "setAutoCommit" :
                 return null;
             case "abort" :
-                throw new SQLException("abort on the connection of a branch; allowed: an exception from its method");
+                throw new SQLException("abort() is not allowed on the connection of a branch. Throw an exception"
+                        + " from the branch method instead");
             case "rollback" :
                 if (arguments == null) {
                     transaction.rollBack();

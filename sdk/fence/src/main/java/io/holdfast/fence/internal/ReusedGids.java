@@ -19,10 +19,9 @@ final class ReusedGids {
     static void refuse(BranchCall call, Duration ageOfRow) {
         if (ageOfRow.compareTo(MARGIN) > 0 && isYoungerThan(call, ageOfRow.minus(MARGIN))) {
             throw new IllegalStateException(
-                    "branch " + call.branchId() + " has already run in an earlier transaction with"
-                            + " the gid " + call.gid()
-                            + ", which the coordinator no longer knows. This one needs manual review:"
-                            + " revert its other branches, and settle it. Use a gid for one operation only");
+                    "branch " + call.branchId() + " has already run in an earlier transaction with the gid "
+                            + call.gid() + ", which the coordinator has deleted. This transaction needs manual"
+                            + " review: revert its other branches, then settle it. Do not reuse gids");
         }
     }
 
@@ -30,7 +29,8 @@ final class ReusedGids {
         try {
             return TransactionSources.isYoungerThan(call.gid(), age);
         } catch (Exception e) {
-            throw new IllegalStateException("the coordinator does not tell when " + call.gid() + " began", e);
+            throw new IllegalStateException("cannot get the start time of " + call.gid() + " from the"
+                    + " coordinator", e);
         }
     }
 }

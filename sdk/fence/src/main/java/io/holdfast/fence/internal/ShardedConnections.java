@@ -97,13 +97,13 @@ public final class ShardedConnections {
             }
         }
         if (written.size() > 1) {
-            throw new IllegalStateException(subject + " uses the databases " + written
-                    + ", which ShardingSphere commits one after the other: a failure in between would lose or repeat"
-                    + " it. On MariaDB and MySQL a read counts too, as does a statement that is sent to all shards (see sql-show)."
-                    + " Keep its data and the fence table in one database, use ShardingSphere's XA transactions,"
-                    + " or give a branch that is no workflow the fence intent and idempotent methods. Read/write splitting needs"
-                    + " transactionalReadQueryStrategy: PRIMARY. If a database is named twice, set"
-                    + " max-connections-size-per-query to 1");
+            throw new IllegalStateException(subject + " uses the databases " + written + ", which ShardingSphere"
+                    + " commits separately, so a failure between the commits would lose or duplicate its"
+                    + " effect. On MariaDB and MySQL this includes reads and statements sent to all shards"
+                    + " (see sql-show). Keep the data and the fence table in one database, use"
+                    + " ShardingSphere's XA transactions, or, except in a workflow, use the fence intent with"
+                    + " idempotent methods. Read/write splitting requires transactionalReadQueryStrategy:"
+                    + " PRIMARY. If a database is listed twice, set max-connections-size-per-query to 1");
         }
     }
 

@@ -69,8 +69,8 @@ public final class ChangeLog {
         try {
             processLock = ProcessLock.take(folder.resolve("lock"));
         } catch (InUseException e) {
-            throw new IOException(folder + " is in use by " + e.owner()
-                    + ". Each instance needs a folder of its own, and accounts of its own", e);
+            throw new IOException(folder + " is in use by " + e.owner() + ". Each instance needs its own folder"
+                    + " and its own accounts", e);
         }
         boolean isOpen = false;
         try {
@@ -172,8 +172,8 @@ public final class ChangeLog {
                 Change change = Change.parse(new String(bytes, from, i - from, StandardCharsets.UTF_8));
                 if (change == null) {
                     throw new IOException(
-                            file + " is damaged at byte " + from + ". If Redis has its data, move the folder"
-                                    + " away: a new one begins with what is in Redis");
+                            file + " is damaged at byte " + from + ". If the data in Redis is intact, move the"
+                                    + " folder away: a new log is then initialized from Redis");
                 }
                 reader.accept(change);
                 from = i + 1;
@@ -294,7 +294,7 @@ public final class ChangeLog {
         IOException before = failure;
         if (before != null) {
             throw new IOException(
-                    "a sync of " + folder + " has failed. Restart this service once the disk is fine again",
+                    "a sync of " + folder + " failed. Fix the disk problem, then restart this service",
                     before);
         }
     }

@@ -41,9 +41,9 @@ public record Keys(Duration keep) {
             throw new IllegalArgumentException("the name of the account " + problem);
         }
         if (name.charAt(0) == '}') {
-            throw new IllegalArgumentException("the account " + name
-                    + " begins with a closing brace; allowed: any other"
-                    + " character. In a cluster the account and the marks of its branches would lie in different slots");
+            throw new IllegalArgumentException("the account " + name + " begins with a closing brace; allowed:"
+                    + " any other character. In a cluster, the account and its branch records would hash to"
+                    + " different slots");
         }
         // The braces let a cluster keep the account and the marks of its branches in one slot.
         return "holdfast:{" + name + "}";

@@ -138,7 +138,7 @@ public final class Recovery {
             log.write(new Change(Change.Kind.ID, Keys.ID, "", id));
         }
         log.sync();
-        LOG.atInfo().log("Redis has what the log says");
+        LOG.atInfo().log("Redis is consistent with the log");
     }
 
     private void restoreAccounts(List<String> accounts) throws Exception {

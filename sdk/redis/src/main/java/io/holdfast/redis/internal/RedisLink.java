@@ -91,8 +91,8 @@ public final class RedisLink implements AutoCloseable {
         }
         String policy = evictionPolicy;
         if (policy != null) {
-            throw new IllegalStateException("this Redis deletes holds or the records of finished branches when it is"
-                    + " full: maxmemory-policy is " + policy + ". Write noeviction");
+            throw new IllegalStateException("Redis may evict reservations or branch records when its memory is"
+                    + " full: maxmemory-policy is " + policy + ". Set it to noeviction");
         }
         return connected.commands();
     }
@@ -117,7 +117,7 @@ public final class RedisLink implements AutoCloseable {
             throw new IllegalStateException("this RedisFence is closed");
         }
         if (!client.getOptions().isAutoReconnect()) {
-            throw new IllegalStateException("this client does not come back after a lost connection: remove"
+            throw new IllegalStateException("the Redis client must reconnect automatically: remove"
                     + " autoReconnect(false) from its ClientOptions");
         }
         Deployment opened = client instanceof RedisClusterClient cluster

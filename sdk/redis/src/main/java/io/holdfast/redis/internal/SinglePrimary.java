@@ -71,8 +71,9 @@ final class SinglePrimary implements Deployment {
         }
         ServerInfo info = primary.info();
         if (info.get("cluster_enabled").equals("1")) {
-            throw new IllegalStateException("this Redis belongs to a cluster: write RedisClusterClient instead of"
-                    + " RedisClient, or spring.data.redis.cluster.nodes instead of spring.data.redis.host");
+            throw new IllegalStateException("this Redis server belongs to a cluster: use RedisClusterClient"
+                    + " instead of RedisClient, or spring.data.redis.cluster.nodes instead of"
+                    + " spring.data.redis.host");
         }
         if (!runId.equals(info.get("run_id"))) {
             runId = info.get("run_id");

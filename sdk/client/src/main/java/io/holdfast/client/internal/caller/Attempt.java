@@ -74,8 +74,9 @@ public final class Attempt {
             cancels = hasCalledBranch;
         }
         if (cancels) {
-            caller.transaction().abort(new CancelledException(caller.gid(), "a call behind a retry, circuit breaker or"
-                    + " time limiter has failed after it called a branch. Retry the whole transaction instead", null));
+            caller.transaction().abort(new CancelledException(caller.gid(), "a call wrapped in a retry, circuit"
+                    + " breaker or time limiter failed after it called a branch. Retry the whole transaction"
+                    + " instead", null));
         } else {
             sent.forEach(OutgoingRequest::abandon);
         }

@@ -136,7 +136,8 @@ public final class BodyScope extends Scope {
 
     @Override
     public String key() {
-        throw new IllegalStateException("only a branch has a key, because only a branch is delivered again");
+        throw new IllegalStateException("key() is available only in a branch method, because a transaction body"
+                + " is never redelivered");
     }
 
     @Override

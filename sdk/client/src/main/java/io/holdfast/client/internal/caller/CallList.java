@@ -57,7 +57,8 @@ public abstract class CallList<P> implements Calls<P> {
 
     private P add(boolean newStage, Runnable reference) {
         if (hasRun) {
-            throw new IllegalStateException("this plan has begun, so the call would never be made. Make a new one");
+            throw new IllegalStateException("this builder has already run, so the call would never be made."
+                    + " Create a new builder");
         }
         Capture.Call call = Capture.of(reference, contract -> Selection.current(client, contract));
         check(call);
@@ -124,7 +125,7 @@ public abstract class CallList<P> implements Calls<P> {
     /** @throws IllegalStateException if this plan has run before */
     public final void begin() {
         if (hasRun) {
-            throw new IllegalStateException("a plan runs once. Make a new one");
+            throw new IllegalStateException("a builder can run only once. Create a new builder");
         }
         Capture.refuse("a transaction begins");
         WorkflowRules.requireStep("a transaction begins");

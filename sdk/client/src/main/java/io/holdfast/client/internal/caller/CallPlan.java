@@ -31,7 +31,7 @@ abstract class CallPlan<P> extends CallList<P> implements Plan<P> {
 
     private static Duration positive(String name, Duration time) {
         if (time.isZero() || time.isNegative()) {
-            throw new IllegalArgumentException(name + "=" + time + "; allowed: more than nothing");
+            throw new IllegalArgumentException(name + "=" + time + "; allowed: a positive duration");
         }
         return time;
     }

@@ -53,19 +53,21 @@ public final class Capture {
         Call call = capture.call;
         if (call == null) {
             throw new IllegalArgumentException(
-                    "this names no branch. Write the method of one, for example stock::reserve");
+                    "the argument does not refer to a branch method. Pass a method reference such as"
+                            + " stock::reserve");
         }
         if (capture.calls > 1 || capture.isResultVisible && dependsOnResult(reference)) {
             throw new IllegalArgumentException(
-                    "this calls several branches, or uses the result of one, which a plan does"
-                            + " not have yet. Pass one method, for example stock::reserve, or call them in the body of run."
-                            + " In Kotlin, a Try whose result validates its values needs a body too");
+                    "the function calls several branches or uses the result of a branch, which is not available"
+                            + " while the transaction is being built. Pass one method reference, such as"
+                            + " stock::reserve, or make the calls in the body of run. In Kotlin, a Try whose result"
+                            + " validates its values also needs a body");
         }
         return new Call(call.contract(), call.method(), call.payload(), selection.apply(call.contract()));
     }
 
     private static Capture run(Runnable reference, boolean returnsSample) {
-        refuse("another plan is built");
+        refuse("another transaction is built");
         Capture capture = new Capture(returnsSample);
         CURRENT.set(capture);
         try {
@@ -117,8 +119,9 @@ public final class Capture {
     /** @throws IllegalStateException if a plan is calling its function, whose effects would be no part of the transaction */
     public static void refuse(String what) {
         if (isRunning()) {
-            throw new IllegalStateException(what + " in the function that a plan calls to learn its branch, outside the"
-                    + " transaction. Pass only the method of a branch, or use the body of run");
+            throw new IllegalStateException(what + " in a function passed to a transaction builder, which"
+                    + " invokes it outside the transaction to identify the branch. Pass only a branch method"
+                    + " reference, or use the body of run");
         }
     }
 

@@ -12,9 +12,10 @@ import java.util.regex.Pattern;
  */
 public record DerivedGid(String prefix, String role, boolean isForward, Positions.Position position) {
 
-    static final String ADVICE = "A transaction without a gid is identified by its position in the operation. Name each one with"
-            + " gid(...), or begin the same ones in the same order in every attempt. If a release has changed a payload,"
-            + " run the earlier one until this operation has ended";
+    static final String ADVICE = "A transaction without a gid is identified by its position in the operation."
+            + " Name each one with gid(...), or start the same transactions in the same order in"
+            + " every attempt. If a release changed a payload, keep the previous release running"
+            + " until this operation completes";
 
     private static final String REFUND = "refund";
     private static final Pattern FROM_COMPENSATION = derivedBy("cancel|compensate|undo|" + REFUND);

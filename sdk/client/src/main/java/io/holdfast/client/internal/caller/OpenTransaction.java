@@ -289,7 +289,7 @@ public final class OpenTransaction {
             return false;
         } catch (NoAnswerException e) {
             throw new UnknownOutcomeException(gid,
-                    "it is not known whether an earlier attempt has made the same calls: "
+                    "cannot determine whether an earlier attempt made the same calls: "
                             + e.asUnavailable().getMessage(),
                     e);
         }
@@ -305,15 +305,15 @@ public final class OpenTransaction {
         HeldRequest request = heldRequest;
         if (isConfirmedElsewhere && request != null && !includes(
                 Stream.concat(Stream.of(request.marker()), refusedBranches.stream()).distinct().toList())) {
-            throw new IllegalStateException("transaction " + gid + " was confirmed by another request, and the calls of"
-                    + " this one are not known to be part of it", cause);
+            throw new IllegalStateException("transaction " + gid + " was confirmed by another request and may"
+                    + " not include the calls of this request", cause);
         }
     }
 
     /** Registers branches that the body calls. Their Trys may run only after that: no other branch is ever cancelled. */
     void registerInBody(List<Planned> planned) {
         if (!register(planned)) {
-            throw new CancelledException(gid, "another request has decided transaction " + gid + " already", null);
+            throw new CancelledException(gid, "another request has already decided transaction " + gid, null);
         }
     }
 
@@ -338,9 +338,10 @@ public final class OpenTransaction {
         }
         return entered(() -> {
             if (isExpired()) {
-                throw new CancelledException(gid, "this request cannot join transaction " + gid + ": it was sent after"
-                        + " the end, or from a thread that does not carry the transaction. Use an executor bean,"
-                        + " TransactionContext.propagating or, in Kotlin, TransactionElement, and wait for the task",
+                throw new CancelledException(gid, "this request cannot join transaction " + gid + ": it was sent"
+                        + " after the transaction ended, or from a thread that does not carry the transaction."
+                        + " Use an executor bean, TransactionContext.propagating or, in Kotlin,"
+                        + " TransactionElement, and wait for the task",
                         null);
             }
             return part.run();
@@ -349,8 +350,8 @@ public final class OpenTransaction {
 
     /** For a branch that is called too late. */
     CancelledException ended() {
-        return new CancelledException(gid, "transaction " + gid + " has ended before this call. Let its body wait for"
-                + " every branch, or start a new transaction in the task", null);
+        return new CancelledException(gid, "transaction " + gid + " has ended before this call. Wait for all"
+                + " branch calls in the transaction body, or start a new transaction in the task", null);
     }
 
     private <T extends @Nullable Object, E extends Exception> T entered(Part<T, E> part) throws E {
@@ -398,7 +399,7 @@ public final class OpenTransaction {
             client.link().register(gid, new Registration(branches, false, tried, terms.limit()));
         } catch (RefusedException | NoAnswerException e) {
             throw new CancelledException(gid,
-                    "a Try has succeeded, and the coordinator has not acknowledged that: " + e.getMessage(), e);
+                    "a Try succeeded, but the coordinator did not acknowledge its result: " + e.getMessage(), e);
         }
     }
 
@@ -507,8 +508,8 @@ public final class OpenTransaction {
             activity.awaitIdle();
         }
         if (!activity.end()) {
-            activity.fail(new CancelledException(gid, "the body has returned while a branch was still called, or a"
-                    + " task that calls branches was still running: wait for it", null));
+            activity.fail(new CancelledException(gid, "the transaction body returned while a branch call or a"
+                    + " task that calls branches was still running: wait for it before returning", null));
         }
         Throwable failure = activity.failure();
         if (failure != null) {
@@ -540,10 +541,12 @@ public final class OpenTransaction {
                 throw misuse;
             }
             if (terms.isNamed() && cause instanceof UnavailableException) {
-                return new Outcomes.Pending<>(gid, "no coordinator answers, and an earlier attempt may have been made");
+                return new Outcomes.Pending<>(gid, "the coordinator is unreachable, and an earlier attempt may"
+                        + " have been made");
             }
             if (terms.isNamed() && cause != null && client.mayKnow(gid)) {
-                return new Outcomes.Pending<>(gid, "an earlier attempt may have been made, and this one has failed: "
+                return new Outcomes.Pending<>(gid, "this attempt failed, but an earlier attempt may have been"
+                        + " made: "
                         + Reasons.of(cause));
             }
             return cause == null
@@ -573,9 +576,9 @@ public final class OpenTransaction {
                 throw ClientRuntime.notFound(gid, e);
             }
             // Nothing has changed, so the holds would stay until the deadline.
-            return cancel(new CancelledException(gid, "the coordinator has refused to confirm: " + e.getMessage(), e));
+            return cancel(new CancelledException(gid, "the coordinator refused to confirm: " + e.getMessage(), e));
         } catch (NoAnswerException e) {
-            return new Outcomes.Pending<>(gid, "the coordinator has not answered to the decision");
+            return new Outcomes.Pending<>(gid, "the coordinator did not acknowledge the decision");
         }
         return Outcomes.afterConfirm(status, value, requests::explain);
     }
@@ -606,7 +609,7 @@ public final class OpenTransaction {
         }
         return isUnanswered && (role == Role.HOLDER || mayBeHeld)
                 ? new Outcomes.Pending<>(gid,
-                        "the coordinator has not answered to the cancel after: " + Reasons.of(cause))
+                        "the coordinator did not acknowledge the cancellation caused by: " + Reasons.of(cause))
                 : new Outcomes.Cancelled<>(gid, Reasons.of(cause), cause);
     }
 }

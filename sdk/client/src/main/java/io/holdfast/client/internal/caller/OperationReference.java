@@ -29,14 +29,15 @@ public record OperationReference(String branch, Operation operation, boolean isX
                 last = e;
             }
         }
-        throw new IllegalArgumentException("this names no branch. Write the method of one, for example stock::sell",
+        throw new IllegalArgumentException("the argument does not refer to a branch method. Pass a method"
+                + " reference such as stock::sell",
                 last);
     }
 
     private static Operation operationOf(Capture.Call call) {
         return call.contract().operations().entrySet().stream().filter(one -> one.getValue().equals(call.method()))
                 .map(Map.Entry::getKey).findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(call.method() + " is none of "
+                .orElseThrow(() -> new IllegalArgumentException(call.method() + " is not one of the operations "
                         + Arrays.toString(Operation.values())));
     }
 }

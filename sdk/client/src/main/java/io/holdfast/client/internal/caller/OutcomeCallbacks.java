@@ -40,7 +40,7 @@ public final class OutcomeCallbacks implements OutcomeCallback {
                 callback.afterOutcome(outcome);
             } catch (RuntimeException e) {
                 LOG.atError().addKeyValue("gid", outcome.gid()).setCause(e)
-                        .log("A listener has failed after the end of a global transaction");
+                        .log("A listener failed after a global transaction completed");
             }
         }
     }

@@ -49,7 +49,7 @@ public final class Outcomes {
                 branch.sagas().reportedPending(gid);
             }
             WorkflowRules.waitBetweenSteps();
-            throw new UnknownOutcomeException(gid, why + ": ask for " + gid + " later", null);
+            throw new UnknownOutcomeException(gid, why + ": query the status of " + gid + " later", null);
         }
     }
 
@@ -69,7 +69,7 @@ public final class Outcomes {
             case CONFIRMING, CONFIRMED -> new Confirmed<>(status.gid(), nothing(), state.isFinished());
             case CANCELLING, COMPENSATING, CANCELLED -> cancelled(status);
             case SETTLED_BY_HAND -> settled(status);
-            case TRYING, RUNNING -> new Pending<>(status.gid(), "it is not decided yet");
+            case TRYING, RUNNING -> new Pending<>(status.gid(), "the transaction is not decided yet");
         };
     }
 
@@ -89,7 +89,7 @@ public final class Outcomes {
     private static Outcome<Void> settled(TransactionStatus status) {
         if (status.decision() == null) {
             return new Pending<>(status.gid(),
-                    "an operator has settled it without a decision (" + status.reason() + ")");
+                    "an operator settled the transaction without a decision (" + status.reason() + ")");
         }
         return status.decision() == Decision.CONFIRM
                 ? new Confirmed<>(status.gid(), nothing(), true)

@@ -79,8 +79,9 @@ public final class ReturnedValues {
         }
         if (value != null && isLazy(value.getClass()) && !Coroutines.isSuccessfulJob(value)
                 || value instanceof Future<?> future && !future.isDone()) {
-            throw new IllegalStateException("[holdfast T07] the body returns " + value.getClass().getName()
-                    + ": the transaction would be decided before that is done. Wait for it, and return the value");
+            throw new IllegalStateException("[holdfast T07] the body returns " + value.getClass().getName() + ","
+                    + " so the transaction would be decided before the result is computed. Wait for the"
+                    + " result and return its value");
         }
     }
 }

@@ -58,7 +58,7 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         // A refund has to succeed, however late.
         Duration bound = deadline == null || DerivedGid.isFromCompensation(id) ? Duration.ZERO : deadline;
         return client.watchers().during(id, Mode.SAGA, () -> new Outcomes.Pending<>(
-                submit(id, bound, false), "it has only begun")).gid();
+                submit(id, bound, false), "the Saga has just started")).gid();
     }
 
     /** Returns the gid once it is durable. */
@@ -79,7 +79,8 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         Scope scope = Scope.current();
         if (scope instanceof BodyScope) {
             throw new IllegalStateException(
-                    "a Saga cannot join transaction " + scope.gid() + ". Start it after that is decided");
+                    "a Saga cannot join transaction " + scope.gid() + ". Start the Saga after that transaction"
+                            + " is decided");
         }
         if (isWaitedFor || !(scope instanceof BranchScope branch && branch.isCalledUntilDone())) {
             client.surroundings().requireNoDatabaseTransaction("a global transaction begins");
@@ -117,7 +118,7 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
                 if (!(scope instanceof BranchScope)) {
                     client.unansweredSagas().add(id, gid != null);
                 }
-                throw new UnknownOutcomeException(id, "the coordinator has not answered to the begin", e);
+                throw new UnknownOutcomeException(id, "the coordinator did not acknowledge the start of the Saga", e);
             }
             throw e.asUnavailable();
         }
@@ -130,7 +131,7 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         } catch (IllegalStateException e) {
             if (gid != null && client.mayKnow(id)) {
                 throw new UnknownOutcomeException(id,
-                        "an earlier attempt may have been made, and this one has failed: " + e.getMessage(), e);
+                        "this attempt failed, but an earlier attempt may have been made: " + e.getMessage(), e);
             }
             throw e;
         }

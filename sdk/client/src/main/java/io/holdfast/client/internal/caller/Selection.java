@@ -39,9 +39,9 @@ public record Selection(@Nullable String tenant, @Nullable String route) {
         return client.tenants().planning(call, stages, () -> {
             BranchRouting routing = hasSelection ? routingOf(client, call.contract()) : null;
             if (routing != null && !routing.isStillSelected(call.selection().route())) {
-                throw new IllegalStateException("the call of " + call.contract() + " was added while another database"
-                        + " was selected than now, and would run on this one. Select one database for the whole plan,"
-                        + " or declare a TenantSource bean that implements callAs");
+                throw new IllegalStateException("the call of " + call.contract() + " was added while another"
+                        + " database was selected, and would now run on the wrong database. Select one database"
+                        + " for the whole transaction, or declare a TenantSource bean that implements callAs");
             }
             return plan.get();
         });

@@ -68,8 +68,9 @@ public final class StandIn implements InvocationHandler {
         }
         if (contract.isSaga()) {
             throw lasting(
-                    new IllegalStateException(method.getName() + " is a step of a Saga. Write: holdfast.saga().then("
-                            + contract.name() + "::" + method.getName() + ", input)."
+                    new IllegalStateException(method.getName() + " is a Saga action and cannot be called"
+                            + " directly. Use holdfast.saga().then(" + contract.name() + "::" + method.getName() + ","
+                            + " input)."
                             + (scope instanceof BranchScope ? "start()" : "run().get()")));
         }
         if (Scope.bound() instanceof BodyScope over) {
@@ -88,7 +89,8 @@ public final class StandIn implements InvocationHandler {
         String problem = scope instanceof BranchScope branch
                 ? "in the " + name(branch.operation()) + " of branch " + branch.branch()
                         + ". Call both branches from the body, or use holdfast.tcc() under the fence intent"
-                : "outside a transaction. Mark the method that calls it with @GlobalTransaction, or use holdfast.tcc()";
+                : "outside a transaction. Annotate the calling method with @GlobalTransaction, or use"
+                        + " holdfast.tcc()";
         throw lasting(new NoTransactionException("", "branch " + contract.name() + " was called " + problem, null));
     }
 

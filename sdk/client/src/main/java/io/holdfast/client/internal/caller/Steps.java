@@ -22,7 +22,8 @@ public final class Steps {
         String method = call.method().getName();
         if (!call.contract().isSaga()) {
             throw new IllegalArgumentException(
-                    "[holdfast K03] " + method + " is a Try, and " + what + " runs actions. Use holdfast.tcc()");
+                    "[holdfast K03] " + method + " is a Try, but " + what + " accepts only actions. Use"
+                            + " holdfast.tcc()");
         }
         if (!call.method().equals(call.contract().method(Operation.ACTION))) {
             throw new IllegalArgumentException(

@@ -66,7 +66,7 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
     public void check(Capture.Call call) {
         String method = call.method().getName();
         if (call.contract().isSaga()) {
-            throw new IllegalArgumentException(method + " is a step of a Saga. Use holdfast.saga()");
+            throw new IllegalArgumentException(method + " is a Saga action. Use holdfast.saga()");
         }
         if (!call.method().equals(call.contract().method(Operation.TRY))) {
             throw new IllegalArgumentException("[holdfast K01] " + method
@@ -145,8 +145,8 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
     private void requireSameInput(String id) {
         if (fingerprint != null && new LegacyTransactions(client).hasOtherInput(id, fingerprint)) {
             throw new IllegalStateException(
-                    "an earlier attempt of this operation has begun transaction " + id + " at this"
-                            + " position with other arguments. " + DerivedGid.ADVICE);
+                    "an earlier attempt of this operation started transaction " + id + " at this position with"
+                            + " different arguments. " + DerivedGid.ADVICE);
         }
     }
 
@@ -241,7 +241,8 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
     private <T extends @Nullable Object> Outcome<T> existing(String id, boolean hasValue) {
         Outcome<Void> outcome = client.outcome(id, wait == null ? client.settings().deadline() : wait);
         return hasValue && outcome instanceof Outcome.Confirmed
-                ? new Outcomes.Pending<>(id, "an earlier attempt was confirmed, and its value is not kept")
+                ? new Outcomes.Pending<>(id, "an earlier attempt was confirmed, but its return value is not"
+                        + " stored")
                 : (Outcome<T>) outcome;
     }
 
@@ -250,7 +251,7 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
         OpenTransaction met = scope.transaction();
         if (gid != null || held != null) {
             throw new IllegalStateException(
-                    "this plan runs in transaction " + met.gid() + " and can have no gid of its own");
+                    "these calls join transaction " + met.gid() + ", so gid(...) is not allowed");
         }
         try {
             scope.beforePart();
@@ -277,7 +278,8 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
         begin();
         Scope scope = Scope.current();
         if (scope instanceof BodyScope) {
-            throw new IllegalStateException("hold() begins a transaction of its own. Call it outside others");
+            throw new IllegalStateException("hold() starts a new transaction and cannot be called inside another"
+                    + " one");
         }
         requireNothingOpen();
         OpenTransaction transaction = open(scope, false);
@@ -293,10 +295,10 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
             transaction.requireNoMissedBranch(e);
             if (transaction.isDecidedElsewhere()) {
                 throw new UnknownOutcomeException(transaction.gid(),
-                        "another request has confirmed it while this one failed: " + Reasons.of(e), e);
+                        "this request failed, but another request confirmed the transaction: " + Reasons.of(e), e);
             }
             outcome.get();
-            throw new IllegalStateException("a cancelled transaction throws", e);
+            throw new IllegalStateException("expected the cancelled transaction to throw an exception", e);
         }
         requireHeldBefore(transaction);
         return transaction.gid();
@@ -310,7 +312,8 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
             first.get();
         } else if (!transaction.isHeld()) {
             throw new UnknownOutcomeException(transaction.gid(),
-                    "an earlier attempt has not completed its reservations. It is cancelled at its deadline unless it does",
+                    "an earlier attempt has not completed its reservations. The transaction is cancelled unless"
+                            + " they complete before the deadline",
                     null);
         }
     }

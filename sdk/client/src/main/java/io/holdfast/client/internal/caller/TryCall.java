@@ -57,8 +57,8 @@ public final class TryCall {
         while (true) {
             Duration timeout = shorter(planned.contract().timeout(), remaining.get());
             if (timeout.isZero()) {
-                throw new CancelledException(gid, "the deadline has passed before branch " + branch.branchId()
-                        + " was tried", null);
+                throw new CancelledException(gid, "the deadline expired before the Try of branch "
+                        + branch.branchId() + " was called", null);
             }
             BranchRequest request = new BranchRequest(gid, branch.branchId(), Operation.TRY,
                     branch.address(Operation.TRY), branch.payload(), timeout);
@@ -81,7 +81,7 @@ public final class TryCall {
             client.pause(time);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CancelledException(gid, "interrupted while a Try was not done yet", e);
+            throw new CancelledException(gid, "interrupted while waiting for a Try to complete", e);
         }
     }
 
@@ -93,7 +93,7 @@ public final class TryCall {
         } catch (RejectedException | OngoingException | CancelledException e) {
             throw e;
         } catch (Exception e) {
-            throw new CancelledException(gid, "the Try of branch " + planned.contract().name() + " has failed: "
+            throw new CancelledException(gid, "the Try of branch " + planned.contract().name() + " failed: "
                     + Reasons.withDatabaseError(
                             e instanceof UndeclaredThrowableException && e.getCause() != null ? e.getCause() : e),
                     e);
@@ -107,7 +107,7 @@ public final class TryCall {
         }
         throw new CancelledException(gid, passage.result() == FenceResult.REFUSED
                 ? "branch " + request.branchId() + " was cancelled before its Try"
-                : "the Try of branch " + request.branchId() + " was done before, and what it returned is lost", null);
+                : "the Try of branch " + request.branchId() + " already ran, but its return value was lost", null);
     }
 
     private Held elsewhere(BranchRequest request) {
@@ -117,7 +117,7 @@ public final class TryCall {
                     ? HttpCalls.call(request)
                     : client.link().callTry(request);
         } catch (NoAnswerException | RefusedException e) {
-            throw new CancelledException(gid, "the Try of branch " + request.branchId() + " has no answer: "
+            throw new CancelledException(gid, "no response to the Try of branch " + request.branchId() + ": "
                     + e.getMessage(), e);
         }
         if (answer instanceof Answer.Done done) {
@@ -130,7 +130,7 @@ public final class TryCall {
             Duration askAgain = ongoing.askAgain();
             throw askAgain == null ? new OngoingException() : new OngoingException(askAgain);
         }
-        throw new CancelledException(gid, "the Try of branch " + request.branchId() + " has failed: "
+        throw new CancelledException(gid, "the Try of branch " + request.branchId() + " failed: "
                 + ((Answer.Failed) answer).why(), null);
     }
 
@@ -142,7 +142,7 @@ public final class TryCall {
                     : new Held(null, result);
         }
         if (result == null) {
-            throw new CancelledException(gid, "the Try of branch " + request.branchId() + " has returned nothing",
+            throw new CancelledException(gid, "the Try of branch " + request.branchId() + " returned no value",
                     null);
         }
         return new Held(Payloads.read(result,

@@ -53,7 +53,8 @@ public final class UnansweredSagas {
         if (begin == null) {
             return null;
         }
-        Outcome<Void> pending = new Outcomes.Pending<>(gid, "its begin may still arrive");
+        Outcome<Void> pending = new Outcomes.Pending<>(gid, "the request to start the Saga may still reach the"
+                + " coordinator");
         if (begin.isNamed() && !cancels) {
             return pending;
         }

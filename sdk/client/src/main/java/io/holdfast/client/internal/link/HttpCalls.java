@@ -48,7 +48,7 @@ public final class HttpCalls {
                     .header("holdfast-op", request.operation().wireName())
                     .POST(HttpRequest.BodyPublishers.ofByteArray(request.payload())).build();
         } catch (IllegalArgumentException e) {
-            return new Answer.Failed(request.address() + " is no address: " + e.getMessage());
+            return new Answer.Failed(request.address() + " is not a valid URL: " + e.getMessage());
         }
         try {
             HttpResponse<InputStream> answer = Http.CLIENT.send(sent, HttpResponse.BodyHandlers.ofInputStream());
@@ -59,13 +59,13 @@ public final class HttpCalls {
                 byte[] content = body.readNBytes(MOST_BYTES);
                 return end.cancel(false)
                         ? answer(answer, content)
-                        : new Answer.Failed("the answer from " + request.address() + " has no end");
+                        : new Answer.Failed("timed out reading the response from " + request.address());
             }
         } catch (IOException e) {
-            return new Answer.Failed("no answer from " + request.address() + ": " + e);
+            return new Answer.Failed("no response from " + request.address() + ": " + e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new Answer.Failed("interrupted while " + request.address() + " was called");
+            return new Answer.Failed("interrupted while calling " + request.address());
         }
     }
 

@@ -26,7 +26,7 @@ public final class NoAnswerException extends RuntimeException {
     public UnavailableException asUnavailable() {
         String summary = Thread.currentThread().isInterrupted()
                 ? "the thread was interrupted"
-                : "no coordinator answers";
+                : "the coordinator is unreachable";
         return new UnavailableException(ErrorCode.NO_LEADER, summary + ": " + getMessage(), this);
     }
 }

@@ -71,7 +71,7 @@ public final class CommitCheck implements Participant, Messages {
         try {
             fence.id();
         } catch (Exception e) {
-            LOG.debug("The fence of messages cannot be reached yet", e);
+            LOG.debug("The fence for messages is not reachable yet", e);
         }
     }
 
@@ -206,7 +206,7 @@ public final class CommitCheck implements Participant, Messages {
             return new Answer.Ongoing(LOCKED);
         }
         LOG.atWarn().addKeyValue("gid", request.gid()).setCause(why)
-                .log("the database does not say whether message {} is to be sent", request.gid());
+                .log("Cannot determine whether the database transaction of message {} committed", request.gid());
         return new Answer.Failed(why.toString());
     }
 

@@ -8,7 +8,8 @@ public interface Commits {
 
     /** Plain Java has none. */
     Commits NONE = sender -> {
-        throw new IllegalStateException("no framework opens database transactions here. Use send(connection)");
+        throw new IllegalStateException("send() requires a framework-managed database transaction. Use"
+                + " send(connection)");
     };
 
     /** Where in a transaction a message is sent. */

@@ -69,8 +69,8 @@ final class MessagePlan extends CallList<Message> implements Message {
         begin();
         requireNoBody();
         if (transaction.getAutoCommit()) {
-            throw new IllegalStateException("this connection commits each statement by itself, so nothing belongs to"
-                    + " the message. Call setAutoCommit(false) before your first statement");
+            throw new IllegalStateException("a message requires a database transaction, but the connection is in"
+                    + " auto-commit mode. Call setAutoCommit(false) before the first statement");
         }
         OutgoingMessage message = write(transaction, Phase.BODY, true);
         // Nothing reports the end of this transaction, so the check waits for the lock of the marker.
@@ -81,8 +81,9 @@ final class MessagePlan extends CallList<Message> implements Message {
 
     private static void requireNoBody() {
         if (Scope.current() instanceof BodyScope body) {
-            throw new IllegalStateException("a message cannot join transaction " + body.gid()
-                    + ", which is undecided. Make the calls in it, or send from a Confirm instead of the body or its listeners");
+            throw new IllegalStateException("a message cannot join transaction " + body.gid() + ", which is"
+                    + " undecided. Call the branches in that transaction, or send from a Confirm instead of"
+                    + " the body or its listeners");
         }
     }
 
@@ -206,9 +207,10 @@ final class MessagePlan extends CallList<Message> implements Message {
             case OTHER_CONTENT -> {
                 // Earlier versions stored no digest.
                 if (!new LegacyTransactions(client).messageExists(id, stages)) {
-                    throw new IllegalStateException("gid " + id + " is taken by a message with other content, so this"
-                            + " one would never be delivered. Give each message its own gid. If a release has changed the"
-                            + " payload, run the earlier one until this operation has ended");
+                    throw new IllegalStateException("gid " + id + " is already used by a message with different"
+                            + " content, so this message would never be delivered. Give each message its own gid. If"
+                            + " a release changed the payload, keep the previous release running until this operation"
+                            + " completes");
                 }
                 yield new OutgoingMessage(client, commits, id, null);
             }

@@ -107,7 +107,7 @@ final class OutgoingMessage implements Commits.Part {
         } catch (RefusedException e) {
             throw e.code() == ErrorCode.BRANCH_CONFLICT
                     ? new IllegalStateException(
-                            "gid " + gid + " is taken by another transaction or message, so this one"
+                            "gid " + gid + " is already used by another transaction or message, so this message"
                                     + " would never be delivered. Give each message its own gid",
                             e)
                     : OpenTransaction.refusedBegin(e);
@@ -115,7 +115,7 @@ final class OutgoingMessage implements Commits.Part {
             // If it has begun, it finds that nothing was committed.
             throw e.asUnavailable();
         }
-        return new Outcomes.Pending<>(gid, "it has only begun");
+        return new Outcomes.Pending<>(gid, "the message has just been submitted");
     }
 
     @Override
@@ -127,6 +127,6 @@ final class OutgoingMessage implements Commits.Part {
     }
 
     static IllegalStateException cancelledBefore(String gid) {
-        return new IllegalStateException(gid + " was cancelled before. Send with another gid");
+        return new IllegalStateException(gid + " is already cancelled. Send with another gid");
     }
 }

@@ -120,8 +120,9 @@ public final class BranchRouting {
         }
         if (routes.isAmbiguous(route) && !tenants.areRestorable()) {
             throw new IllegalStateException(
-                    "the data source leads to several databases with one name and one fence id, so a"
-                            + " Confirm or Cancel could reach another one. Declare a TenantSource bean that implements callAs");
+                    "the data source routes to several databases with the same name and fence id, so a Confirm"
+                            + " or Cancel could reach the wrong one. Declare a TenantSource bean that implements"
+                            + " callAs");
         }
     }
 

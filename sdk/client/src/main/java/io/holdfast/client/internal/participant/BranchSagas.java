@@ -89,7 +89,8 @@ public final class BranchSagas {
     void requireResponses() {
         if (!unanswered.isEmpty()) {
             throw new IllegalStateException(
-                    "this operation or step has asked for " + unanswered + ", and the coordinator has not responded");
+                    "this operation or step queried the status of " + unanswered + ", but the coordinator has"
+                            + " not responded");
         }
     }
 
@@ -106,8 +107,9 @@ public final class BranchSagas {
     public void requireNoUndecided() {
         for (Outcome<Void> outcome : asked.values()) {
             if (outcome instanceof Outcome.Pending && !started.containsKey(outcome.gid())) {
-                throw new IllegalStateException("this compensation has asked for " + outcome.gid()
-                        + ", which may still be confirmed. It runs again until that is decided");
+                throw new IllegalStateException("this compensation queried transaction " + outcome.gid() + ","
+                        + " which may still be confirmed. The compensation is retried until that transaction is"
+                        + " decided");
             }
         }
     }
@@ -147,7 +149,7 @@ public final class BranchSagas {
         }
         Outcome<Void> outcome = Lookups.outcome(link, gid);
         if (outcome == null) {
-            throw refusal(gid, "is past the retention of the coordinator, and may have been cancelled");
+            throw refusal(gid, "is past the retention period of the coordinator and may have been cancelled");
         }
         if (outcome instanceof Outcome.Pending) {
             // Unlike an OngoingException, this rolls back what the undo has written.
@@ -159,8 +161,8 @@ public final class BranchSagas {
     }
 
     private static IllegalStateException refusal(String gid, String problem) {
-        return new IllegalStateException("this undo starts a Saga or message, but transaction " + gid + " of its step "
-                + problem
-                + ". Wait for that outcome in the step, or let the undo ask for it and refund only if it is confirmed");
+        return new IllegalStateException("this undo starts a Saga or message, but transaction " + gid + " of its"
+                + " step " + problem + ". Wait for the outcome in the step, or query it in the undo and"
+                + " refund only if it is confirmed");
     }
 }

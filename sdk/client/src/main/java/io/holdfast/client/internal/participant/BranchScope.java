@@ -193,7 +193,7 @@ public final class BranchScope extends Scope {
     public void resumeWith(List<String> gids) {
         gids.forEach(gid -> sagas.startedEarlier(gid, () -> Objects.requireNonNullElse(
                 offer == null ? null : offer.outcomeOf(gid),
-                new Outcomes.Pending<>(gid, "the coordinator no longer knows it"))));
+                new Outcomes.Pending<>(gid, "the coordinator no longer has a record of the transaction"))));
     }
 
     /** See {@link CurrentScope#requireActionWithin}. */
@@ -372,7 +372,7 @@ public final class BranchScope extends Scope {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("this JVM does not provide SHA-256", e);
         }
     }
 

@@ -23,7 +23,7 @@ final class EmptyWaits {
         private final OngoingException waits;
 
         RollbackException(OngoingException waits) {
-            super("the method waits, and has had no effect", null, false, false);
+            super("the method is waiting and has had no effect", null, false, false);
             this.waits = waits;
         }
     }

@@ -24,9 +24,9 @@ record ExpiredActions(Link link, Fence fence) {
     private void refuse(BranchRequest request, Duration retention, String store) {
         if (request.operation() == Operation.COMPENSATE && isFromOwnCoordinator(request)
                 && new CoordinatorTransactions(link).isOlderThan(request.gid(), retention)) {
-            throw new IllegalStateException("the Saga is older than the " + retention.toDays() + " days for which "
-                    + store + " remembers an action, so it needs manual review. Revert the action of branch "
-                    + request.branchId() + " yourself, and settle the transaction");
+            throw new IllegalStateException("the Saga is older than the " + retention.toDays() + " days for"
+                    + " which " + store + " retains an action, so it needs manual review. Revert the action"
+                    + " of branch " + request.branchId() + " manually, then settle the transaction");
         }
     }
 

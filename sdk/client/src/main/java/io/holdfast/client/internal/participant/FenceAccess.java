@@ -115,8 +115,8 @@ public final class FenceAccess {
         BranchRouting routes = routing();
         if (routes == null && BranchAddress.hasOriginOrRoute(request.address())) {
             throw new IllegalStateException(
-                    "this call belongs to a target of a routing data source, which this instance"
-                            + " does not have. It waits for an instance with that data source");
+                    "this call requires a target of a routing data source that this instance does not have. It"
+                            + " is retried until it reaches an instance with that data source");
         }
         return routes;
     }

@@ -61,7 +61,8 @@ public final class NestedAttempts {
         try {
             return Lookups.exists(link, gid);
         } catch (UnavailableException e) {
-            throw new UnknownOutcomeException(gid, "no coordinator answers, and an earlier attempt may have been made",
+            throw new UnknownOutcomeException(gid, "the coordinator is unreachable, and an earlier attempt may"
+                    + " have been made",
                     e);
         }
     }
@@ -129,10 +130,9 @@ public final class NestedAttempts {
 
     private IllegalStateException unreached(int offset) {
         return new IllegalStateException(
-                "an earlier delivery of this operation has handled the failure of a transaction"
-                        + " and then begun " + positions.apply(offset)
-                        + ", which this delivery does not reach. It gets a"
-                        + " CancelledException in place of the original exception: handle both in the same way");
+                "an earlier delivery of this operation handled a failed transaction and then started "
+                        + positions.apply(offset) + ", which this delivery does not reach. A redelivery receives"
+                        + " a CancelledException instead of the original exception: handle both in the same way");
     }
 
     private boolean isReleased(Link coordinator, String gid) {

@@ -66,8 +66,8 @@ public final class Offer implements Participant {
         if (contract.isXa() != fence.kind().equals(XA)) {
             throw new IllegalArgumentException(contract + " has the fence " + fence.kind() + "; allowed: "
                     + (contract.isXa()
-                            ? "Fence.xa, because its Try is marked (xa = true)"
-                            : "any other, or @Try(xa = true) without Confirm and Cancel"));
+                            ? "Fence.xa, because the branch declares @Try(xa = true)"
+                            : "any other fence, or @Try(xa = true) without Confirm and Cancel"));
         }
         this.contract = contract;
         this.participant = participant;
@@ -172,7 +172,7 @@ public final class Offer implements Participant {
             // An Error too: without an answer the call would never be repeated.
             LOG.atWarn().addKeyValue("branch", contract.name()).addKeyValue("gid", request.gid())
                     .addKeyValue("operation", operation.wireName()).setCause(e)
-                    .log("a participant has failed: {} of branch {} in transaction {}", operation.wireName(),
+                    .log("Participant call failed: {} of branch {} in transaction {}", operation.wireName(),
                             request.branchId(), request.gid());
             return new Answer.Failed(Reasons.withDatabaseError(e));
         }
@@ -193,16 +193,17 @@ public final class Offer implements Participant {
     /** The transaction that has started a refund is reported as cancelled, so the refund must not end without its effect. */
     private Answer rejection(BranchRequest request, String code, String reason) {
         if (DerivedGid.isFromConfirm(request.gid())) {
-            LOG.atError().addKeyValue("gid", request.gid()).log("branch {} rejects transaction {}, which a Confirm has"
-                    + " started. Unless that one asks for the outcome, the effect is missing: {}", contract.name(),
+            LOG.atError().addKeyValue("gid", request.gid()).log("Branch {} rejected transaction {}, which was"
+                    + " started by a Confirm. The effect is lost unless that Confirm checks the outcome: {}",
+                    contract.name(),
                     request.gid(), reason);
         }
         if (request.operation() != Operation.ACTION || !DerivedGid.isFromCompensation(request.gid())) {
             return new Answer.Rejected(code, reason);
         }
         String remedy = isWorkflow()
-                ? "The rejection of a step is recorded, so no retry can succeed: cancel this transaction, and repeat the"
-                        + " refund. Let such a step wait with OngoingException"
+                ? "The rejection of a step is recorded, so no retry can succeed: cancel this transaction and"
+                        + " issue the refund again. Throw OngoingException from such a step to wait instead"
                 : "It is retried until it succeeds or an operator cancels it";
         String problem = "branch " + contract.name() + " rejects a call that is part of a Cancel, Compensate or undo: "
                 + reason + ". " + remedy + ". If it may be rejected, name its Saga or message with gid(...)";
@@ -224,7 +225,7 @@ public final class Offer implements Participant {
         }
         boolean hasResult = operation == Operation.TRY && contract.returnsHold();
         if (hasResult && result != FenceResult.RAN) {
-            return new Answer.Failed("this Try was done before, and what it returned is lost");
+            return new Answer.Failed("this Try already ran, but its return value was lost");
         }
         return new Answer.Done(result != FenceResult.RAN, hasResult ? contract.result(passage.value()) : null);
     }
@@ -297,10 +298,10 @@ public final class Offer implements Participant {
         Method method = scope.isCalledUntilDone() ? contract.operations().get(scope.operation()) : null;
         String skipped = method != null && advice.startsSagasInOneTransaction(method) ? scope.skippedSaga() : null;
         if (skipped != null) {
-            throw new IllegalStateException("an earlier attempt of this " + scope.operation().wireName()
-                    + " has started Saga " + skipped + " and was rolled back, and this one takes another path although"
-                    + " that Saga is not cancelled. Send a message instead, which commits with the data. If it is meant"
-                    + " so, name the Saga with gid(...)");
+            throw new IllegalStateException("an earlier attempt of this " + scope.operation().wireName() + " started"
+                    + " Saga " + skipped + " and was rolled back. This attempt takes another path, although"
+                    + " that Saga is not cancelled. Send a message instead, which commits with the data. If"
+                    + " this is intended, name the Saga with gid(...)");
         }
     }
 
@@ -322,8 +323,9 @@ public final class Offer implements Participant {
             // A rollback does not restore the argument that a retry by advice passes again.
             if (hasPassed.getAndSet(true)
                     && !PayloadComparison.isExact(arguments, Contract.arguments(method, request.payload()))) {
-                throw new IllegalStateException(method.getName() + " of branch " + branch() + " has changed its payload"
-                        + " and failed, so advice cannot retry it with that object. Change a copy");
+                throw new IllegalStateException(method.getName() + " of branch " + branch() + " modified its"
+                        + " payload and then failed, so advice cannot retry it with the same object. Modify a"
+                        + " copy instead");
             }
             return gate.pass(remainder);
         });

@@ -99,9 +99,10 @@ final class MissingFields {
     }
 
     private static IllegalArgumentException renamed(String unknown, String missing, JavaType type) {
-        return new IllegalArgumentException("a payload has the unknown field " + unknown + " and lacks the field "
-                + missing + " of " + type.toCanonical() + ". If another release has renamed it, this one needs"
-                + " @JsonAlias. Otherwise declare @JsonIgnoreProperties(\"" + unknown + "\")");
+        return new IllegalArgumentException("a payload has the unknown field " + unknown + " and lacks the"
+                + " field " + missing + " of " + type.toCanonical() + ". If the field was renamed in"
+                + " another release, add @JsonAlias. Otherwise declare @JsonIgnoreProperties(\"" + unknown
+                + "\")");
     }
 
     /** A default such as a random id differs between the operations of a branch. The current time is accepted: it identifies nothing. */

@@ -49,7 +49,7 @@ public final class PayloadComparison {
                     "(kotlinx?|io\\.vavr|com\\.(google|alibaba)|cn\\.hutool|org\\.(apache|eclipse|hibernate|springframework))\\..*");
     private static final Difference CHANGED = new Difference("", "is lost or changed");
     private static final Difference CASE_SENSITIVE = new Difference("",
-            "ignores the case of its keys, and its copy would not");
+            "has case-insensitive keys, but its deserialized copy would not");
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {

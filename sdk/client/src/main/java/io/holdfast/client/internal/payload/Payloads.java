@@ -252,8 +252,8 @@ public final class Payloads {
     }
 
     private static IllegalArgumentException unknownFields(JsonNode sent, String type) {
-        return new IllegalArgumentException("a payload with the fields " + sent.propertyNames() + " cannot be read as "
-                + type + ", which has none of them. Another release has written it");
+        return new IllegalArgumentException("a payload with the fields " + sent.propertyNames() + " cannot be"
+                + " read as " + type + ", which has none of them. It was written by a different release");
     }
 
     /** Otherwise an alias has matched. */

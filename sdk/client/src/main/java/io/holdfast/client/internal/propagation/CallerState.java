@@ -49,10 +49,10 @@ public final class CallerState {
         try {
             if (!expected.value().equals(tenants.asCoordinator(expected.tenant(), reader::get))) {
                 throw new IllegalStateException(name
-                        + " depends on a thread-local of the caller, which the coordinator's"
-                        + " calls to branch " + branch + " do not have, so they would write other rows. Declare a"
-                        + " TenantSource bean that implements callAs. If the participant sets it from its payload, set"
-                        + " holdfast.branches." + branch + ".thread-locals=ignore");
+                        + " depends on a thread-local of the caller, which is not set when the coordinator calls"
+                        + " branch " + branch + ", so those calls would write different rows. Declare a"
+                        + " TenantSource bean that implements callAs. If the participant sets the value from its"
+                        + " payload, set holdfast.branches." + branch + ".thread-locals=ignore");
             }
         } catch (SQLException e) {
             throw new IllegalStateException(name + " cannot be read", e);

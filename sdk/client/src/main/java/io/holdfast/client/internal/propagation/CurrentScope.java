@@ -34,9 +34,9 @@ public final class CurrentScope {
     public static @Nullable Object forCoroutine() {
         OpenTransaction origin = Strays.isPossible() ? Strays.origin() : null;
         if (origin != null) {
-            throw new IllegalStateException("transaction " + origin.gid() + " waits for this code, but its thread does"
-                    + " not carry the transaction, so TransactionElement.current() cannot pass it on. Write"
-                    + " runBlocking(TransactionElement.current()) in the body");
+            throw new IllegalStateException("transaction " + origin.gid() + " waits for this code, but its"
+                    + " thread does not carry the transaction, so TransactionElement.current() cannot"
+                    + " propagate it. Use runBlocking(TransactionElement.current()) in the body");
         }
         return get();
     }
@@ -163,7 +163,7 @@ public final class CurrentScope {
         if (Scope.current() instanceof BranchScope branch) {
             return branch.run();
         }
-        throw new IllegalStateException("no operation of a branch runs on this thread");
+        throw new IllegalStateException("no branch operation is running on this thread");
     }
 
     /** Whether no Cancel or Compensate would run if the Try or action of this thread failed. */

@@ -174,7 +174,7 @@ public final class IncomingRequest {
             }
         } catch (RuntimeException e) {
             LOG.atError().addKeyValue("gid", transaction.gid()).setCause(e)
-                    .log("A joined request cancels its transaction");
+                    .log("Cancelling the transaction because a joined request failed verification");
             transaction.abort(e);
         }
     }
@@ -188,9 +188,9 @@ public final class IncomingRequest {
         } catch (RefusedException | NoAnswerException e) {
             boolean isRepeated = e instanceof RefusedException refused && refused.code() == ErrorCode.BRANCH_CONFLICT;
             transaction.cancel(new CancelledException(transaction.gid(), isRepeated
-                    ? "request " + reservations.path().text() + " repeats an earlier request, and both have made"
-                            + " reservations. If both are meant, send each with TransactionContext.send"
-                    : "a Try has succeeded, and could not be recorded: " + e.getMessage(), e));
+                    ? "request " + reservations.path().text() + " repeats an earlier request, and both made"
+                            + " reservations. If both are intended, send each with TransactionContext.send"
+                    : "a Try succeeded but could not be recorded: " + e.getMessage(), e));
         }
     }
 }

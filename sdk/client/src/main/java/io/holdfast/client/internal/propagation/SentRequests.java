@@ -64,10 +64,10 @@ public final class SentRequests {
     /** The coordinator only knows that a Try was not recorded, although it may have succeeded in a request that has failed later. */
     public String explain(String reason) {
         return unsuccessful().stream().filter(path -> reason.startsWith("the Try of branch " + path + ".")).findFirst()
-                .map(path -> "request " + path + " to another service has failed or has no response, and has begun a"
+                .map(path -> "request " + path + " to another service has failed or got no response after starting a"
                         + " reservation (" + reason + "). Retry the whole transaction")
                 .orElse(UNRECORDED_TRY.matcher(reason).matches()
-                        ? reason + ", or the handler of its request has failed after it"
+                        ? reason + ", or its request handler failed afterwards"
                         : reason);
     }
 }

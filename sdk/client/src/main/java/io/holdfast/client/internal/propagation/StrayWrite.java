@@ -8,19 +8,21 @@ import org.jspecify.annotations.Nullable;
 /** A database write that would remain although its transaction is cancelled. */
 public enum StrayWrite {
     /** Of a body or of a task that it waits for, outside a branch. */
-    IN_BODY("in a global transaction, outside a branch: that would stay when the rest is cancelled. Make it a branch,"
-            + " or run it in TransactionContext.independently if it is meant to stay"),
+    IN_BODY("in a global transaction, outside a branch: the write would persist if the transaction is cancelled."
+            + " Move it into a branch, or use TransactionContext.independently if this is intended"),
     /** Of a task on a thread that does not carry the transaction, for which a body or one of its Trys waits. */
-    IN_TASK("in a task or parallel stream that a global transaction waits for: that would stay when the rest is"
-            + " cancelled. Write on the thread of a branch, or in TransactionContext.independently if it is meant to"
-            + " stay"),
+    IN_TASK("in a task or parallel stream that a global transaction waits for: the write would persist if the"
+            + " transaction is cancelled. Write on the thread of a branch, or use"
+            + " TransactionContext.independently if this is intended"),
     /** Of a task for which a branch waits. */
-    BESIDE_BRANCH("on another thread than its branch, outside the transaction of the fence: that would stay when the"
-            + " operation fails. Write on the thread of the branch, or name the fence in holdfast.branches.NAME.fence"
-            + " if it may stay (for a workflow, set holdfast.checks=P03)"),
+    BESIDE_BRANCH("on a different thread from its branch, outside the transaction of the fence: the write would"
+            + " persist if the operation fails. Write on the thread of the branch or, if this is"
+            + " intended, set holdfast.branches.NAME.fence explicitly (for a workflow, set"
+            + " holdfast.checks=P03)"),
     /** Of a method reference that a plan calls to find out which branch it names. */
-    IN_REFERENCE("in a method reference that names no branch, or in the lambda of a plan. Move the write into a branch,"
-            + " and take the reference from the injected contract or from holdfast.branch(...), not from this");
+    IN_REFERENCE("in a lambda passed to a transaction builder, or in a method reference that does not refer to a"
+            + " branch. Move the write into a branch, and take the reference from the injected"
+            + " contract or from holdfast.branch(...), not from this");
 
     private final String explanation;
 

@@ -54,8 +54,8 @@ public final class Tenants {
     public void requireNoPrefix(String gid) {
         String prefix = BranchTenant.ofGid(gid);
         if (restores && prefix != null && !prefix.equals(ofCaller())) {
-            throw new IllegalArgumentException("gid " + gid + " would run as the tenant \"" + prefix + "\", but this"
-                    + " thread has no tenant. Use another separator than the colon, or make that tenant current");
+            throw new IllegalArgumentException("gid " + gid + " would run as the tenant \"" + prefix + "\", but"
+                    + " this thread has no tenant. Use a separator other than a colon, or select that tenant");
         }
     }
 
@@ -97,8 +97,8 @@ public final class Tenants {
 
     private static IllegalStateException withoutTenant() {
         return new IllegalStateException(
-                "a branch is called without a tenant in a transaction that has one, so it would"
-                        + " run as that tenant. Make a tenant current, for example one that names the default database");
+                "a branch is called without a tenant in a transaction that has one, so it would run as that"
+                        + " tenant. Select a tenant, for example one that maps to the default database");
     }
 
     /** The application's tenant on this thread; null if it has none, or Holdfast could not make it current again. */
@@ -156,7 +156,7 @@ public final class Tenants {
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
-            throw new IllegalStateException("the TenantSource cannot make " + tenant + " current", e);
+            throw new IllegalStateException("the TenantSource cannot switch to tenant " + tenant, e);
         }
     }
 

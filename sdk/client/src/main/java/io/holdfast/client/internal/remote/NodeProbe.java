@@ -61,9 +61,9 @@ final class NodeProbe {
 
     private static String problem(Status answer) {
         return switch (answer.getCode()) {
-            case UNAUTHENTICATED -> "it asks for another token: set holdfast.token";
-            case UNIMPLEMENTED -> "its version is older than this client needs";
-            case DEADLINE_EXCEEDED -> "no answer within " + ANSWER_LIMIT_MILLIS + " ms";
+            case UNAUTHENTICATED -> "authentication failed: set holdfast.token to a valid token";
+            case UNIMPLEMENTED -> "the node runs a version that is too old for this client";
+            case DEADLINE_EXCEEDED -> "no response within " + ANSWER_LIMIT_MILLIS + " ms";
             default -> RemoteLink.reason(answer.asRuntimeException());
         };
     }

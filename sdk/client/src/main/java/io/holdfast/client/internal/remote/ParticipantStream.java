@@ -103,7 +103,7 @@ final class ParticipantStream {
      */
     void awaitEnd(long untilNanos) throws InterruptedException {
         if (!ended.await(untilNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-            LOG.debug("{} has not ended the stream: it repeats the calls whose responses are lost", node);
+            LOG.debug("{} did not close the stream; it will retry calls whose responses were lost", node);
         }
     }
 
@@ -137,7 +137,7 @@ final class ParticipantStream {
             lastProblem = why;
             // Before the first connection this is no news: the coordinator may be started later.
             LOG.atLevel(wasOpen ? Level.WARN : Level.INFO).addArgument(node).addArgument(why)
-                    .log("the participants of this application get no calls from {}: {}. Trying again");
+                    .log("Participants cannot receive calls from {}: {}. Reconnecting");
         }
         var unused = loop.schedule(this::connect, retryMillis, TimeUnit.MILLISECONDS);
         retryMillis = Math.min(LAST_RETRY_MILLIS, retryMillis * 2);
@@ -211,7 +211,7 @@ final class ParticipantStream {
         Participant participant = participant(call);
         Operation operation = operation(call);
         if (participant == null || operation == null) {
-            return unknown("this service does not do " + call.getOperation() + " of " + call.getUrl());
+            return unknown("this service does not implement " + call.getOperation() + " of " + call.getUrl());
         }
         return result(participant.call(new BranchRequest(call.getGid(), call.getBranchId(), operation, call.getUrl(),
                 call.getBody().toByteArray(), Duration.ofMillis(Math.max(1, call.getTimeoutMillis())))));
@@ -283,7 +283,7 @@ final class ParticipantStream {
 
         @Override
         public void onCompleted() {
-            onLoop(() -> lost(this, "the node has ended the stream"));
+            onLoop(() -> lost(this, "the node closed the stream"));
         }
 
         private void take(PoolFrame frame) {
@@ -334,9 +334,9 @@ final class ParticipantStream {
             if (now - heardNanos > SILENT_NANOS) {
                 ClientCallStreamObserver<WorkerFrame> open = to;
                 if (open != null) {
-                    open.cancel("nothing was heard", null);
+                    open.cancel("no message received", null);
                 }
-                lost(this, "nothing was heard for " + TimeUnit.NANOSECONDS.toSeconds(SILENT_NANOS) + " s");
+                lost(this, "no message received for " + TimeUnit.NANOSECONDS.toSeconds(SILENT_NANOS) + " s");
                 return;
             }
             send(WorkerFrame.newBuilder().setPing(WorkerPing.newBuilder().setNumber(pings.next(now)).setCpuLoad(-1))

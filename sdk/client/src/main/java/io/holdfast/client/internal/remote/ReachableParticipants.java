@@ -53,7 +53,8 @@ record ReachableParticipants(Map<String, Participant> offered,
         } catch (RuntimeException e) {
             String problem = String.valueOf(e.getMessage());
             if (!problem.equals(problems.put(participant.branch(), problem))) {
-                LOG.warn("Branch {} gets no calls in this instance: {}. Retrying", participant.branch(), problem);
+                LOG.warn("Branch {} cannot receive calls in this instance: {}. Retrying", participant.branch(),
+                        problem);
             }
             return false;
         }

@@ -116,7 +116,7 @@ public final class RemoteLink implements Link {
             if (preferred == silent) {
                 preferred = (silent + 1) % nodes.size();
             }
-            open.close("the node does not answer");
+            open.close("the node did not respond");
         }
     }
 
@@ -245,7 +245,7 @@ public final class RemoteLink implements Link {
                 }
             }
             if (patience.isOver() || System.nanoTime() - giveUpNanos > 0) {
-                throw new NoAnswerException(mayHaveArrived, "no node of " + nodes + " takes requests: "
+                throw new NoAnswerException(mayHaveArrived, "no node of " + nodes + " is accepting requests: "
                         + (last == null ? "" : reason(last)), last);
             }
             sleep();
@@ -308,7 +308,7 @@ public final class RemoteLink implements Link {
         }
         if (failure.getStatus().getCode() == Status.Code.UNAUTHENTICATED) {
             return new RefusedException(ErrorCode.UNAUTHENTICATED,
-                    "the coordinator asks for another token: set holdfast.token", null);
+                    "authentication with the coordinator failed: set holdfast.token to a valid token", null);
         }
         if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED || "no_such_endpoint".equals(code(failure))) {
             return new RefusedException(ErrorCode.UNSUPPORTED,

@@ -39,7 +39,7 @@ public record RemoteSettings(List<URI> nodes, String name, @Nullable String toke
         try {
             uri = URI.create(text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("holdfast.server=" + text + " is no URL", e);
+            throw new IllegalArgumentException("holdfast.server=" + text + " is not a valid URL", e);
         }
         boolean isPlain = uri.getScheme() != null && uri.getScheme().matches("https?") && uri.getHost() != null
                 && uri.getPort() > 0 && (uri.getPath() == null || uri.getPath().matches("/?"))

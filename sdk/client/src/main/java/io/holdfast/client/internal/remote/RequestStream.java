@@ -157,7 +157,7 @@ final class RequestStream {
 
         @Override
         public void onCompleted() {
-            onError(new IllegalStateException("the node has ended the stream"));
+            onError(new IllegalStateException("the node closed the stream"));
         }
     }
 }

@@ -147,8 +147,8 @@ public final class StepInputs {
         hasRunAStep = true;
         if (input.ids().hashes().stream().anyMatch(unstableIds::contains)) {
             throw refusal(
-                    "step \"" + input.name()
-                            + "\" shares an id or number with an earlier step, which ran with another one");
+                    "step \"" + input.name() + "\" shares an id or number with an earlier step, which ran with a"
+                            + " different value");
         }
         requireNotRecorded(input);
     }
@@ -189,14 +189,15 @@ public final class StepInputs {
     /** A loop over the items that are still open has one left, which has taken the record of a finished one. */
     void requireLastStepDone() {
         if (lastChanged != null && !hasRunAStep) {
-            throw refusal("the last step, \"" + lastChanged + "\", has other values than when it ran");
+            throw refusal("the last step, \"" + lastChanged + "\", has different values than in the recorded run");
         }
     }
 
     /** In a loop, other values mean that an item has taken the record of another one. */
     private void requireStableLoop(Input input) {
         if (passed.contains(input.loop()) && changed.contains(input.loop())) {
-            throw refusal("the loop around step \"" + input.name() + "\" has other values than when it ran");
+            throw refusal("the loop around step \"" + input.name() + "\" has different values than in the"
+                    + " recorded run");
         }
     }
 
@@ -206,16 +207,18 @@ public final class StepInputs {
         if (recorded != null && recorded != Undoing.UNKNOWN && recorded != input.undoing()) {
             throw new IllegalStateException("step \"" + input.name() + "\" had "
                     + (recorded == Undoing.PRESENT
-                            ? "an undo when it ran, and has none"
-                            : "no undo when it ran, and has one")
-                    + " in this code. It waits for an instance with the former code. Give a changed workflow another branch");
+                            ? "an undo when it ran, but has none"
+                            : "no undo when it ran, but has one")
+                    + " in this version. The workflow waits for an instance with the previous version. Use a new"
+                    + " branch name for a changed workflow");
         }
     }
 
     static void requireSameUndo(Input input, String stored) {
         Input recorded = Input.in(stored, input.name());
         if (recorded != null && recorded.ofUndo().contradicts(input.ofUndo())) {
-            throw refusal("the undo of step \"" + input.name() + "\" has other values than when the step ran");
+            throw refusal("the undo of step \"" + input.name() + "\" has different values than in the recorded"
+                    + " run");
         }
     }
 

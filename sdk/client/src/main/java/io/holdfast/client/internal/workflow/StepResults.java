@@ -28,15 +28,17 @@ record StepResults<T extends @Nullable Object>(String name, Class<T> type) {
     T read(String result) {
         if (type != Void.class && StepInputs.hadNoResult(result)) {
             throw new IllegalStateException(
-                    "step \"" + name + "\" had no result when it ran, and has one in this code. It"
-                            + " waits for an instance with the former code. Give a changed workflow another branch");
+                    "step \"" + name + "\" had no result when it ran, but has one in this version. The workflow"
+                            + " waits for an instance with the previous version. Use a new branch name for a changed"
+                            + " workflow");
         }
         String text = StepInputs.json(result);
         int jsonAt = text.startsWith(TYPE) ? text.indexOf('\n') + 1 : 0;
         if (jsonAt > 0 && type != Void.class && !text.startsWith(typeLine())) {
             throw new IllegalStateException("step \"" + name + "\" had a result of the type "
-                    + text.substring(TYPE.length(), jsonAt).strip() + " when it ran, and has another in this code. It"
-                    + " waits for an instance with the former code. Give a changed workflow another branch");
+                    + text.substring(TYPE.length(), jsonAt).strip() + " when it ran, but has a different type"
+                    + " in this version. The workflow waits for an instance with the previous version. Use a"
+                    + " new branch name for a changed workflow");
         }
         try {
             return (T) Payloads.read(text.substring(jsonAt).getBytes(StandardCharsets.UTF_8), Payloads.type(type));

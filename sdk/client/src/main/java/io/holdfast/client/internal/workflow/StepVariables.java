@@ -6,10 +6,10 @@ record StepVariables(CapturedState state) {
     void requireUnchanged(String subject, String name) {
         Object changed = state.changed();
         if (changed != null) {
-            throw new IllegalStateException(subject + " \"" + name + "\" changes a variable or object of its workflow ("
-                    + simpleName(changed)
-                    + "). A later run skips the step, and would not see the"
-                    + " change. Load or create the object in the step, and return what later steps need");
+            throw new IllegalStateException(subject + " \"" + name + "\" changes a variable or object of its"
+                    + " workflow (" + simpleName(changed) + "). A replay skips the step and would miss the"
+                    + " change. Load or create the object in the step, and return the values that later steps"
+                    + " need");
         }
     }
 

@@ -13,8 +13,8 @@ public final class WorkflowRules {
     public static void requireStep(String what) {
         if (RecordedSteps.isBetweenSteps()) {
             throw new IllegalStateException(
-                    what + " between the steps of a workflow, which would repeat it in each run."
-                            + " Write it into a step, and let a Saga start() there");
+                    what + " between the steps of a workflow, so every replay would repeat it. Move it into a"
+                            + " step, and use start() for a Saga");
         }
     }
 
@@ -30,8 +30,8 @@ public final class WorkflowRules {
     public static void refuse(String what) {
         if (RecordedSteps.current() != null) {
             throw new IllegalStateException(
-                    what + " cannot begin in a workflow, where a crash would cancel it. Let a step"
-                            + " start() a Saga, whose action can run it");
+                    what + " cannot begin in a workflow, where a crash would cancel it. Run it in the action of"
+                            + " a Saga, and start() that Saga from a step");
         }
     }
 }

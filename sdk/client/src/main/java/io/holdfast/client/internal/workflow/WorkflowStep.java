@@ -141,9 +141,10 @@ public final class WorkflowStep<T extends @Nullable Object> {
 
     private void requireUnchanged(ThreadLocalValues threadLocals) {
         if (threadLocals.revert()) {
-            throw new IllegalStateException("step \"" + name + "\" leaves a thread-local changed. A later run skips the"
-                    + " step, and would not see the change. Restore it in a finally block, and return what later steps"
-                    + " need. If none needs it, set holdfast.branches.NAME.thread-locals=ignore");
+            throw new IllegalStateException("step \"" + name + "\" leaves a thread-local changed. A replay skips"
+                    + " the step and would miss the change. Restore it in a finally block, and return the"
+                    + " values that later steps need. If no step needs it, set"
+                    + " holdfast.branches.NAME.thread-locals=ignore");
         }
     }
 
@@ -151,8 +152,8 @@ public final class WorkflowStep<T extends @Nullable Object> {
     private void requireNoHiddenWait() {
         String gid = scope.sagas().pending();
         if (gid != null) {
-            throw new IllegalStateException("step \"" + name + "\" has caught the UnknownOutcomeException of " + gid
-                    + ", which may still be confirmed. Let that exception leave the step, so that it waits");
+            throw new IllegalStateException("step \"" + name + "\" caught the UnknownOutcomeException of " + gid + ","
+                    + " which may still be confirmed. Let the exception propagate so that the step waits");
         }
     }
 
@@ -166,9 +167,10 @@ public final class WorkflowStep<T extends @Nullable Object> {
     private void requireNoSkippedSaga() {
         String skipped = steps.mayRepeatLostRun() ? scope.skippedSaga() : null;
         if (skipped != null) {
-            throw new IllegalStateException("an earlier run of step \"" + name + "\" has started Saga " + skipped
-                    + ", and this run takes another path although that Saga is not cancelled. Decide in one step, and"
-                    + " start the Saga in the next one, without a condition. If it is meant so, name the Saga with gid(...)");
+            throw new IllegalStateException("an earlier run of step \"" + name + "\" started Saga " + skipped + ","
+                    + " but this run takes another path although that Saga is not cancelled. Decide in one"
+                    + " step, and start the Saga unconditionally in the next. If this is intended, name the"
+                    + " Saga with gid(...)");
         }
     }
 

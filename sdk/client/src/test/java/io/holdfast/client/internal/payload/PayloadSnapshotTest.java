@@ -246,9 +246,9 @@ class PayloadSnapshotTest {
         codes.add("SAVE");
 
         assertThatThrownBy(() -> Payloads.snapshot(new Prices(row, Set.of()), Prices.class))
-                .hasMessageContaining("Prices.byName ignores the case of its keys");
+                .hasMessageContaining("Prices.byName has case-insensitive keys");
         assertThatThrownBy(() -> Payloads.snapshot(new Prices(Map.of(), codes), Prices.class))
-                .hasMessageContaining("Prices.codes ignores the case of its keys");
+                .hasMessageContaining("Prices.codes has case-insensitive keys");
         Prices bothCases = new Prices(Map.of("a", 1, "A", 2), Set.of("b", "B"));
         assertThat(Payloads.snapshot(bothCases, Prices.class).value()).isEqualTo(bothCases);
     }

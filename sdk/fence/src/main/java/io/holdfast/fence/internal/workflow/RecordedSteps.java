@@ -372,10 +372,10 @@ public final class RecordedSteps {
     }
 
     private IllegalStateException changed(String how) {
-        return new IllegalStateException("the workflow " + log.call().branchId() + " of " + log.call().gid() + " " + how
-                + ". Its code has changed, or"
-                + " depends on something that no step has recorded. Read changing data in a step. If the code has changed, put the"
-                + " old order of steps back until it has ended, and give the new one another branch");
+        return new IllegalStateException("the workflow " + log.call().branchId() + " of " + log.call().gid() + " "
+                + how + ". Its code has changed or depends on data that no step recorded. Read changing"
+                + " data in a step. If the code has changed, restore the previous order of steps until"
+                + " this workflow finishes, and use a new branch name for the new version");
     }
 
     /**
@@ -387,7 +387,8 @@ public final class RecordedSteps {
      */
     public String step(String name, Callable<String> work, @Nullable Undo undo) throws Exception {
         if (isInStep) {
-            throw new IllegalStateException("step \"" + name + "\" is called within a step. Call it after that one");
+            throw new IllegalStateException("step \"" + name + "\" is called within a step. Steps cannot be"
+                    + " nested: call it after the enclosing step");
         }
         raise(end);
         raise(refusedWrite);
@@ -441,8 +442,8 @@ public final class RecordedSteps {
         }
         if (found == null || found.state() == StepState.BEGUN) {
             if (number > MAX_STEPS) {
-                throw new IllegalStateException("a workflow has at most " + MAX_STEPS + " steps. Start another one for"
-                        + " the rest");
+                throw new IllegalStateException("a workflow can have at most " + MAX_STEPS + " steps. Start"
+                        + " another workflow for the remaining steps");
             }
             requireTime();
             if (found == null && undo != null) {

@@ -41,8 +41,9 @@ public final class StepFence extends InDatabase<StepTable> implements Fence, Rou
         return switch (delivery.call().operation()) {
             case ACTION -> run(log, delivery, method);
             case COMPENSATE -> takeBack(log, delivery, method);
-            case TRY, CONFIRM, CANCEL -> throw new IllegalArgumentException("a workflow is the action of a Saga, and "
-                    + delivery.call() + " is part of a TCC. Choose another fence for it");
+            case TRY, CONFIRM, CANCEL -> throw new IllegalArgumentException("a workflow must be the action of a"
+                    + " Saga, but " + delivery.call() + " is part of a TCC transaction. Use a different fence"
+                    + " for this branch");
         };
     }
 
@@ -98,7 +99,8 @@ public final class StepFence extends InDatabase<StepTable> implements Fence, Rou
             return now;
         });
         // From now on no run records a step.
-        Callable<?> action = Objects.requireNonNull(delivery.undo(), "the delivery of a Compensate needs its action");
+        Callable<?> action = Objects.requireNonNull(delivery.undo(), "the delivery of a Compensate must provide"
+                + " the action in Delivery.undo");
         new RecordedSteps(log, log.read(), true, delivery.timeout()).takeBack(action);
         log.change(BUSY, (connection, now) -> {
             if (now != StepState.CANCELLED) {

@@ -91,9 +91,9 @@ record WaitingStep(StepLog log, int number, Undo undo) {
         BegunStep stored = BegunStep.of(begun);
         StepProgress progress = stored.progress();
         if (progress == StepProgress.UNCOUNTED) {
-            throw new IllegalStateException("step \"" + begun.name() + "\" of " + log.call() + " rejects after it has"
-                    + " waited, and the database does not tell whether it had written, so its undo may or may not be due."
-                    + " It needs manual review. Let one step act, and the next one wait");
+            throw new IllegalStateException("step \"" + begun.name() + "\" of " + log.call() + " rejects after"
+                    + " it has waited, and the database cannot report whether it wrote anything that must be"
+                    + " undone. It needs manual review. Write in one step and wait in the next");
         }
         if (hasSkippedSaga(progress) && !undo.areEarlierTransactionsCancelled()) {
             throw new IllegalStateException("step \"" + begun.name() + "\" of " + log.call() + " rejects without"
@@ -102,9 +102,9 @@ record WaitingStep(StepLog log, int number, Undo undo) {
         }
         if (undo.needsResult() || hasStartedSaga() || !stored.sagas().isEmpty()) {
             if (progress == StepProgress.WRITTEN) {
-                throw new IllegalStateException("step \"" + begun.name() + "\" of " + log.call() + " rejects after it"
-                        + " has written and waited, and its undo needs a result or a confirmed Saga. It needs manual"
-                        + " review. Let one step act, and the next one wait");
+                throw new IllegalStateException("step \"" + begun.name() + "\" of " + log.call() + " rejects"
+                        + " after it has written and waited, but its undo needs a result or a confirmed Saga. It"
+                        + " needs manual review. Write in one step and wait in the next");
             }
             return;
         }

@@ -234,8 +234,8 @@ public final class MariaDbXa extends XaDatabase {
             return xids;
         } catch (SQLException e) {
             if (NOT_ALLOWED.contains(e.getErrorCode())) {
-                throw new IllegalStateException("this user of MySQL cannot list prepared transactions."
-                        + " Run: grant XA_RECOVER_ADMIN on *.* to the user", e);
+                throw new IllegalStateException("this MySQL user cannot list prepared transactions. Run: grant"
+                        + " XA_RECOVER_ADMIN on *.* to the user", e);
             }
             throw e;
         }

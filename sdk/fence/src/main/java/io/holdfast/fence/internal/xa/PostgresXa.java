@@ -31,8 +31,9 @@ final class PostgresXa extends XaDatabase {
 
     static PostgresXa on(Connection connection) throws SQLException {
         if (number(connection, "show max_prepared_transactions").orElse(0) == 0) {
-            throw new IllegalStateException("this PostgreSQL prepares no transactions: max_prepared_transactions is 0."
-                    + " Set it to the value of max_connections, and restart PostgreSQL");
+            throw new IllegalStateException("prepared transactions are disabled in PostgreSQL:"
+                    + " max_prepared_transactions is 0. Set it to the value of max_connections, and restart"
+                    + " PostgreSQL");
         }
         return new PostgresXa();
     }
