@@ -57,15 +57,17 @@ old_classpath=$(printf ':%s' "$earlier"/*/target/quick/*.jar)
 new_classpath=$(printf ':%s' ./*/*/target/quick/*.jar)
 status=0
 for library in "${libraries[@]}"; do
+    # Do not use --only-incompatible: it discards source incompatibilities before they are counted.
     # Third-party supertypes are not on the class path; those of Holdfast must be. That option goes last, or japicmp hangs.
     if report=$("$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar "$japicmp" \
         --old "$(newest "$earlier"/*/target/quick/"$library"-[0-9]*.jar)" --old-classpath "${old_classpath#:}" \
         --new "$(newest ./*/*/target/quick/"$library"-[0-9]*.jar)" --new-classpath "${new_classpath#:}" \
-        --exclude "$exclusions" --only-incompatible --error-on-binary-incompatibility --error-on-source-incompatibility \
+        --exclude "$exclusions" --only-modified --error-on-binary-incompatibility --error-on-source-incompatibility \
         --ignore-missing-classes-by-regex '(?!io\.holdfast\.).*' 2>&1); then
         echo "$library: compatible with $baseline"
     else
-        printf '%s: FAILED\n%s\n' "$library" "$report"
+        echo "$library: FAILED"
+        grep '^E: ' <<<"$report" || echo "$report"
         status=1
     fi
 done
