@@ -131,7 +131,7 @@ class CallsBesideTheFenceTest extends JpaApplication {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, another tenant", "false, Done"})
+    @CsvSource({"true, different tenant", "false, Done"})
     void aDeferredListenerCannotLoseTheTenantOfItsEvent(boolean isScoped, String response) {
         ThreadLocal<String> tenant = ThreadLocal.withInitial(() -> "default");
         application(Voucher.class).withUserConfiguration(EntitiesBetweenCallsTest.Advice.class)

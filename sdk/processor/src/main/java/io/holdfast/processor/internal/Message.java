@@ -3,7 +3,6 @@ package io.holdfast.processor.internal;
 import io.holdfast.api.internal.contract.ContractMessage;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
