@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the participants of this application, each call on a thread of the executor. Thread-safe. */
+/** Dispatches calls to the participants of this application on an executor. Public only for the test library. Thread-safe. */
 public class BranchCalls implements Participants {
 
     /** Does the branches of other languages. */
@@ -54,7 +54,7 @@ public class BranchCalls implements Participants {
         }
     }
 
-    /** @param slots calls at a time */
+    /** @param slots the maximum number of concurrent calls */
     public BranchCalls(Executor executor, int slots) {
         this.executor = executor;
         this.slots = slots;
@@ -87,18 +87,18 @@ public class BranchCalls implements Participants {
         }
     }
 
-    /** Takes the calls to a branch from now on. */
+    /** Registers the participant for its branch, replacing any previous one. */
     public void offer(Participant participant) {
         participants.put(participant.branch(), participant);
     }
 
-    /** The participant of an address; null if there is none here. */
+    /** Returns the participant for an address, or null if this application has none. */
     @Nullable
     protected Participant at(String address) {
         return HttpCalls.isUrl(address) ? ELSEWHERE : participants.get(nameIn(address));
     }
 
-    /** The name of the branch in an address such as {@code branch:stock@4f2a}; empty if it is no branch address. */
+    /** Returns the branch name of an address such as {@code branch:stock@4f2a}, or the empty string for any other kind of address. */
     protected static String nameIn(String address) {
         BranchAddress parsed = BranchAddress.tryParse(address);
         return parsed == null ? "" : parsed.name();

@@ -16,13 +16,26 @@ import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code holdfast.server=embedded}: in memory, or in the folder {@code holdfast.data}. */
+/**
+ * Runs a coordinator inside the application when {@code holdfast.server} is {@code embedded}. Intended for development and for applications
+ * with a single instance. It validates requests like a server with default limits.
+ *
+ * <pre>{@code
+ * try (Holdfast holdfast = Holdfast.connect(Map.of("holdfast.server", "embedded", "holdfast.data", "data/holdfast"))) {
+ *     Stock stock = holdfast.register(Stock.class, warehouse, fence);
+ *     holdfast.tcc().and(stock::reserve, "tea").run();
+ * }
+ * }</pre>
+ *
+ * {@code holdfast.data} requires {@code holdfast-embedded-store} on the class path. Without that setting, transactions are kept in memory
+ * and are lost when the process exits. {@code holdfast.slots} limits concurrent participant calls (default: 256).
+ */
 public final class EmbeddedProvider implements LinkProvider {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedProvider.class);
     private static final int DEFAULT_SLOTS = 256;
 
-    /** For {@link ServiceLoader}. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public EmbeddedProvider() {
     }
 

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A log that lives as long as this object: a new engine on it continues where the last one stopped. */
+/** An in-memory log. Passing the same instance to a new engine simulates a restart. Thread-safe. */
 public final class MemoryLog implements Log {
 
     private static final long ROOM = 1L << 40;

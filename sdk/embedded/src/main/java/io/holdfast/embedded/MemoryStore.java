@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A store that lives as long as this object. A new engine on it finds what the last snapshot held. */
+/** An in-memory store. A new engine that is given the same instance recovers from its last snapshot. Thread-safe. */
 public final class MemoryStore implements Store {
 
     private static final long ROOM = 1L << 40;

@@ -7,21 +7,21 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Polls an engine, and waits for it. Thread-safe. */
+/** Drives an engine in real or virtual time. Public only for the test library. Implementations are thread-safe. */
 public interface Runner extends AutoCloseable {
 
-    /** The engine that runs now. */
+    /** Returns the current engine, which changes after a simulated restart. */
     Engine engine();
 
     /**
-     * Waits for an answer.
+     * Blocks until the future completes.
      *
-     * @throws TimeoutException if there is none after this time of the engine
+     * @throws TimeoutException if it does not complete in time, as measured by the engine's clock
      */
     <T extends @Nullable Object> T await(CompletableFuture<T> answer, Duration atMost)
             throws InterruptedException, ExecutionException, TimeoutException;
 
-    /** Lets time of the engine pass. */
+    /** Blocks until the engine's clock has advanced by this duration. */
     void pause(Duration duration) throws InterruptedException;
 
     /** Stops the engine. */

@@ -1,4 +1,4 @@
-/** The engine of the server inside an application. */
+/** A coordinator that runs inside the application. See {@link io.holdfast.embedded.EmbeddedProvider} for its configuration. */
 @NullMarked
 package io.holdfast.embedded;
 

@@ -9,9 +9,27 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives the tests of a class a coordinator of their own, in this process and in virtual time. Test methods may have a parameter of type
- * {@link TestCoordinator}, or a {@link io.holdfast.client.Holdfast} that is connected with it. With Spring, the application is connected
- * with it too.
+ * Runs a JUnit test class against an in-process coordinator with a virtual clock. The coordinator validates requests like a server with
+ * default limits. Test methods can declare a {@link TestCoordinator} parameter and, without Spring, a {@link io.holdfast.client.Holdfast}
+ * parameter. In a Spring test, the application context is connected to the test coordinator.
+ *
+ * <pre>
+ * &#64;SpringBootTest
+ * &#64;HoldfastTest
+ * class OrderTest {
+ *     &#64;Autowired Holdfast holdfast;
+ *     &#64;Autowired Stock stock;
+ *
+ *     &#64;Test
+ *     void orderIsConfirmed(TestCoordinator coordinator) {
+ *         holdfast.tcc().and(stock::reserve, "tea").run();
+ *         assertEquals(State.CONFIRMED, coordinator.last());
+ *     }
+ * }
+ * </pre>
+ *
+ * A branch without a participant is stubbed and succeeds. If a test fails, its participant calls are printed to standard error. Tests must
+ * not be {@code @Transactional}, because Confirm and Cancel commit on other threads.
  */
 @Documented
 @Inherited

@@ -5,84 +5,114 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
-/** The coordinator of a test. Its time stands still unless a test moves it. Thread-safe. */
+/**
+ * Controls the coordinator of a {@link HoldfastTest}: injects faults, advances the virtual clock and inspects transactions. Retries and
+ * deadlines fire only when the clock advances. Thread-safe.
+ *
+ * <pre>{@code
+ * coordinator.on(stock::sell).fails(2);
+ * holdfast.tcc().and(stock::reserve, "tea").run();
+ * assertEquals(State.CONFIRMING, coordinator.last());
+ *
+ * coordinator.settle();
+ * assertEquals(State.CONFIRMED, coordinator.last());
+ * }</pre>
+ */
 public interface TestCoordinator {
 
     /**
-     * Disturbs the next calls of a method.
+     * Selects a branch method for fault injection. Faults apply to its next calls, in the order in which they are added.
      *
-     * @param method Try, Confirm, Cancel, Action or Compensate of a branch, for example {@code stock::sell}
+     * @param method a Try, Confirm, Cancel, Action or Compensate method, for example {@code stock::sell}
      */
     <I> Fault on(Consumer<? super I> method);
 
-    /** Lets time pass until no call is owed to any participant. */
+    /**
+     * Advances the clock until no participant call is pending.
+     *
+     * @throws IllegalStateException if a call is still pending after one year of virtual time
+     */
     void settle();
 
-    /** Lets this time pass, with everything that is due in it. */
+    /**
+     * Advances the clock, running all retries and deadlines that become due.
+     *
+     * @throws IllegalArgumentException if {@code time} is negative
+     */
     void advance(Duration time);
 
-    /** Ends the coordinator as a crash would, and starts it again with what it had stored. */
+    /** Simulates a coordinator crash, followed by recovery from the stored state. */
     void restart();
 
-    /** The state of the latest transaction, once nothing moves without time. */
+    /**
+     * Returns the state of the most recent transaction, after running all work that is due. Does not advance the clock.
+     *
+     * @throws io.holdfast.api.NoTransactionException if no transaction has begun
+     */
     State last();
 
     /**
-     * The state of a transaction, once nothing moves without time.
+     * Returns the state of a transaction, after running all work that is due. Does not advance the clock.
      *
-     * @throws io.holdfast.api.NoTransactionException if there is none with this id
+     * @throws io.holdfast.api.NoTransactionException if the gid is unknown
      */
     State state(String gid);
 
     /**
-     * Checks a participant of this test: calls it in every legal order, repeated, late, lost and at once.
+     * Prepares a check that calls a participant in every legal order, including duplicate, delayed, lost and concurrent calls.
      *
-     * @param method Try or Action, for example {@code stock::reserve}
-     * @param input  what it gets. What Confirm makes final is used up, so take something that no other test needs
+     * <pre>{@code
+     * coordinator.check(stock::reserve, "tea")
+     *         .watching(() -> Map.of("free", warehouse.free(), "reserved", warehouse.reserved(), "sold", warehouse.sold()))
+     *         .run();
+     * }</pre>
+     *
+     * @param method the Try or Action method
+     * @param input  its argument. Confirmed changes are not rolled back, so use data that no other test depends on
      */
     <I> Check check(Consumer<? super I> method, I input);
 
-    /** A check that has not begun. */
+    /** A participant check. Call {@link #watching}, then {@link #run}. */
     interface Check {
 
         /**
-         * Says what the calls move.
+         * Sets the amounts that the participant changes. The check reads them to verify the effect of each call.
          *
-         * @param amounts returns numbers with names: a map, a record, or one number
+         * @param amounts returns a number, or a map or record of numbers
          */
         Check watching(Callable<?> amounts);
 
         /**
          * Runs the check.
          *
-         * @throws AssertionError        if a rule is broken; the message shows the calls and what is wrong
-         * @throws IllegalStateException if the participant cannot be checked as it stands
+         * @throws AssertionError        if the participant violates a rule; the message lists the calls and the violation
+         * @throws IllegalStateException if the check cannot run, for example because {@link #watching} was not called
          */
         void run();
     }
 
-    /** What happens to a call. */
+    /** The faults that can be injected into the method selected with {@link TestCoordinator#on}. */
     interface Fault {
 
-        /** So many calls are lost on their way. */
+        /** Drops the next {@code times} calls before they reach the participant. */
         void fails(int times);
 
-        /** The call is done, but its answer is lost. */
+        /** Executes the next call, but drops its response. */
         void losesAnswer();
 
-        /** The call is lost, and arrives after the Cancel or Compensate of its branch. */
+        /** Delays the next call until after the Cancel or Compensate of its branch. The caller sees it as lost. */
         void arrivesLate();
 
-        /** The call arrives twice at once. */
+        /** Delivers the next call twice, concurrently. */
         void arrivesTwice();
 
-        /** The participant dies before it commits. */
+        /** Simulates a participant crash after the method has run and before it commits. */
         void crashes();
 
-        /** The method says no. */
+        /** Rejects the next call with this code, without running the method. */
         void rejects(String code);
 
-        /** The Try of a branch that no participant of the test does returns this. */
+        /** Sets the Try result of a stubbed branch, that is, one without a participant in this test. */
         void answers(Object value);
     }
 }

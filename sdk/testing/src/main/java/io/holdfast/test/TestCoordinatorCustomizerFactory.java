@@ -11,10 +11,10 @@ import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
 
-/** Connects the application of a test class with {@link HoldfastTest} with the coordinator of the test. */
+/** Connects the Spring context of a {@link HoldfastTest} to the test coordinator. Registered automatically. */
 public final class TestCoordinatorCustomizerFactory implements ContextCustomizerFactory {
 
-    /** For Spring. */
+    /** Called by the Spring TestContext framework. */
     public TestCoordinatorCustomizerFactory() {
     }
 

@@ -4,12 +4,12 @@ import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.LinkProvider;
 import java.util.Map;
 
-/** {@code holdfast.server=test}: {@link HoldfastTest} sets it. */
+/** Provides the test coordinator for {@code holdfast.server=test}, which {@link HoldfastTest} sets automatically. */
 public final class TestLinkProvider implements LinkProvider {
 
     static final String SERVER = "test";
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public TestLinkProvider() {
     }
 

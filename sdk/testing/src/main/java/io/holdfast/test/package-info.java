@@ -1,4 +1,4 @@
-/** Tests of services that take part in transactions. */
+/** JUnit support for callers and participants. Start with {@link io.holdfast.test.HoldfastTest}. */
 @NullMarked
 package io.holdfast.test;
 

@@ -13,10 +13,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.random.RandomGenerator;
 
-/** Log and store of the server, in its layout: {@code holdfast server --data FOLDER} can take the folder over. */
+/**
+ * Stores an embedded coordinator in the directory named by {@code holdfast.data}. The format is that of a server, so
+ * {@code holdfast server --data DIR} can take over the directory.
+ */
 public final class FolderStorage implements StorageProvider {
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public FolderStorage() {
     }
 

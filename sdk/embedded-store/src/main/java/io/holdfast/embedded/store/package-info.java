@@ -1,4 +1,4 @@
-/** Keeps an embedded coordinator in a folder, as a server does. */
+/** Durable storage for the embedded coordinator. */
 @NullMarked
 package io.holdfast.embedded.store;
 
