@@ -46,8 +46,9 @@ final class BoundParticipant implements Participant {
             }
         }
         if (!address.fence().isEmpty() && !address.fence().equals(own)) {
-            return new Answer.Failed(address.target() + " belongs to another database than that of this application"
-                    + " (fence " + own + "): start the application with the original database, or settle by hand");
+            return new Answer.Failed(
+                    address.target() + " belongs to another database, not the one this application uses (fence " + own
+                            + "): start the application with the original database, or settle by hand");
         }
         return delegate.call(new BranchRequest(request.gid(), request.branchId(), request.operation(),
                 address.toString(), request.payload(), request.timeout()));

@@ -119,7 +119,7 @@ public class BranchCalls implements Participants {
         Participant participant = at(call.url());
         if (participant == null) {
             whenDone.accept(new Result.Unknown(Trouble.NOT_CONNECTED,
-                    "no participant here does " + call.url()));
+                    "no participant in this application implements " + call.url()));
             return;
         }
         running.incrementAndGet();
@@ -163,7 +163,7 @@ public class BranchCalls implements Participants {
         Call call = job.call;
         executor.execute(() -> {
             // The engine waits for a result, and would never repeat a call without one.
-            Result result = new Result.Unknown(Trouble.UNEXPECTED_ANSWER, "the participant has died");
+            Result result = new Result.Unknown(Trouble.UNEXPECTED_ANSWER, "the participant terminated unexpectedly");
             try {
                 result = result(call.operation(), job.participant.call(new BranchRequest(call.gid(), call.branchId(),
                         call.operation(), call.url(), call.body().bytes(), Duration.ofMillis(call.timeoutMillis()))));
@@ -195,7 +195,7 @@ public class BranchCalls implements Participants {
             case Answer.Rejected no when operation == Operation.ACTION ->
                 new Result.Failure(no.reason());
             case Answer.Rejected no -> new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
-                    operation.wireName() + " says no after the decision: " + no.why());
+                    operation.wireName() + " was rejected after the decision: " + no.why());
             case Answer.Ongoing ongoing -> {
                 Duration askAgain = ongoing.askAgain();
                 yield new Result.Ongoing("", askAgain == null ? 0 : askAgain.toMillis());

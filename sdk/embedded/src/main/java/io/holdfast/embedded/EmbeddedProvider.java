@@ -107,7 +107,8 @@ public final class EmbeddedProvider implements LinkProvider {
 
     private static IllegalArgumentException refused(String folder, StorageException why) {
         String help = why.kind() == StorageException.Kind.LOCKED
-                ? ". An embedded coordinator is for one instance. For more, start: holdfast server --data " + folder
+                ? ". An embedded coordinator supports one instance. To run several, start: holdfast server "
+                        + "--data " + folder
                         + ", and set in every instance: holdfast.server=http://HOST:36789"
                 : "";
         return new IllegalArgumentException("holdfast.data=" + folder + ": " + why.getMessage() + help, why);

@@ -129,7 +129,7 @@ public class EngineLink implements Link {
         } catch (ApiProblem e) {
             throw linkFailure(e);
         } catch (TimeoutException e) {
-            throw new NoAnswerException(true, "no answer after " + atMost.toMillis() + " ms", e);
+            throw new NoAnswerException(true, "no response after " + atMost.toMillis() + " ms", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NoAnswerException(true, "interrupted while waiting for the coordinator", e);
@@ -207,8 +207,8 @@ public class EngineLink implements Link {
         }, ANSWER_LIMIT);
         Participant participant = calls.at(address.toString());
         if (participant == null) {
-            return new Answer.Failed("no participant here does " + address
-                    + ", and the embedded coordinator has no others");
+            return new Answer.Failed("no participant in this application implements " + address
+                    + ", and the embedded coordinator cannot reach other services");
         }
         return participant.call(new BranchRequest(request.gid(), request.branchId(), request.operation(),
                 address.toString(), request.payload(), Duration.ofMillis(timeoutMillis)));

@@ -52,7 +52,7 @@ final class ThreadRunner implements Runner {
             try {
                 threads.close();
             } catch (StorageException e) {
-                LOG.atError().setCause(e).log("the embedded coordinator could not save its last state");
+                LOG.atError().setCause(e).log("the embedded coordinator could not write its final snapshot");
             }
         }
     }

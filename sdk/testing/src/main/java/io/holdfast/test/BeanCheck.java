@@ -42,12 +42,13 @@ final class BeanCheck implements TestCoordinator.Check, Subject {
     /** @param threads runs the calls, as in production */
     BeanCheck(OperationReference checked, Participant participant, byte[] payload, Executor threads) {
         if (checked.operation() != Operation.TRY && checked.operation() != Operation.ACTION) {
-            throw new IllegalArgumentException("a check begins with the Try or Action of " + checked.branch()
-                    + ", and calls its " + checked.operation().wireName() + " by itself. Name that method");
+            throw new IllegalArgumentException("pass the Try or Action method of " + checked.branch()
+                    + " to check(); the check calls " + checked.operation().wireName() + " automatically");
         }
         if (checked.isXa()) {
-            throw new IllegalArgumentException("branch " + checked.branch() + " has @Try(xa = true): its database does"
-                    + " what a check would look at. Check branches with Confirm and Cancel");
+            throw new IllegalArgumentException("branch " + checked.branch()
+                    + " has @Try(xa = true), so the database commits and rolls back for it. Only branches with "
+                    + "Confirm and Cancel methods can be checked");
         }
         this.checked = checked;
         this.participant = participant;
@@ -64,7 +65,9 @@ final class BeanCheck implements TestCoordinator.Check, Subject {
     @Override
     public void run() {
         if (watched == null) {
-            throw new IllegalStateException("a check has to know what the calls move. Write: .watching(() -> amounts)");
+            throw new IllegalStateException(
+                    "the check needs the amounts that the participant changes. Call .watching(() -> amounts) "
+                            + "before run()");
         }
         Report report;
         try {
@@ -104,7 +107,7 @@ final class BeanCheck implements TestCoordinator.Check, Subject {
         try {
             return reply(key, delivery, answer.get(), probe.result());
         } catch (ExecutionException e) {
-            throw new IllegalStateException("the participant has died: " + e.getCause(), e);
+            throw new IllegalStateException("the participant terminated unexpectedly: " + e.getCause(), e);
         }
     }
 

@@ -123,20 +123,20 @@ final class Faults implements Deliveries {
             return delivery.call();
         }
         switch (kind) {
-            case LOST -> throw new LostException("the call was lost on its way, as the test has ordered");
+            case LOST -> throw new LostException("injected fault: the call was lost");
             case LATE -> {
                 synchronized (this) {
                     late.computeIfAbsent(request.gid() + "\n" + request.branchId(), key -> new ArrayList<>())
                             .add(delivery);
                 }
-                throw new LostException("the call is late, as the test has ordered");
+                throw new LostException("injected fault: the call is delayed");
             }
             case TWICE -> {
                 return twice(delivery);
             }
             default -> {
                 T unheard = delivery.call();
-                throw new LostException("the answer was lost, as the test has ordered: " + unheard);
+                throw new LostException("injected fault: the response was lost: " + unheard);
             }
         }
     }
@@ -174,9 +174,9 @@ final class Faults implements Deliveries {
         }
         for (Callable<?> one : arriving) {
             try {
-                tell("late, after that: " + one.call());
+                tell("delayed call arrived: " + one.call());
             } catch (Exception e) {
-                tell("late, after that: " + e);
+                tell("delayed call arrived: " + e);
             }
         }
     }
@@ -189,11 +189,11 @@ final class Faults implements Deliveries {
         }
         Fault fault = take(request, true);
         if (fault != null && fault.kind() == Kind.REJECTED) {
-            throw new RejectedException(fault.code(), "the test has ordered a no");
+            throw new RejectedException(fault.code(), "injected fault: the call was rejected");
         }
         Object value = method.call();
         if (fault != null) {
-            throw new LostException("the participant died before its commit, as the test has ordered");
+            throw new LostException("injected fault: the participant crashed before its commit");
         }
         return value;
     }

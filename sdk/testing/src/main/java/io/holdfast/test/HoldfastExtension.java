@@ -46,7 +46,7 @@ final class HoldfastExtension implements ParameterResolver, BeforeEachCallback, 
     public void afterEach(ExtensionContext context) {
         if (context.getExecutionException().isPresent()) {
             List<String> story = link(context).story();
-            System.err.println("What the participants were told in " + context.getDisplayName() + ":");
+            System.err.println("Participant calls in " + context.getDisplayName() + ":");
             story.forEach(line -> System.err.println("  " + line));
         }
     }
@@ -66,8 +66,9 @@ final class HoldfastExtension implements ParameterResolver, BeforeEachCallback, 
         if (client(context).link() instanceof TestLink link) {
             return link;
         }
-        throw new IllegalStateException("the application of this test has a Holdfast of its own. Remove that bean, or"
-                + " let it connect with holdfast.server=" + TestLinkProvider.SERVER);
+        throw new IllegalStateException(
+                "the application under test defines its own Holdfast bean. Remove the bean, or configure it "
+                        + "with holdfast.server=" + TestLinkProvider.SERVER);
     }
 
     private static ClientRuntime client(ExtensionContext context) {

@@ -51,7 +51,7 @@ final class Probe {
     Object run(Callable<@Nullable Object> method) throws Exception {
         Object value = method.call();
         if (crashes) {
-            throw new Faults.LostException("the participant died before its commit");
+            throw new Faults.LostException("the participant crashed before its commit");
         }
         return value;
     }

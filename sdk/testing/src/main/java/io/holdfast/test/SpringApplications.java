@@ -17,6 +17,6 @@ final class SpringApplications {
             return client;
         }
         throw new IllegalStateException("the bean of type Holdfast is a " + holdfast.getClass().getName()
-                + ", which a test coordinator cannot stand behind");
+                + ", which cannot be connected to the test coordinator");
     }
 }

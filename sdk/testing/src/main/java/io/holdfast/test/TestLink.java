@@ -79,8 +79,8 @@ final class TestLink extends EngineLink implements TestCoordinator {
         OperationReference checked = OperationReference.of(method);
         Participant participant = offered.get(checked.branch());
         if (participant == null) {
-            throw new IllegalStateException("no participant of this test does the branch " + checked.branch()
-                    + ". Offer it, or make it a bean");
+            throw new IllegalStateException("no participant in this test implements the branch " + checked.branch()
+                    + ". Register one, or declare it as a bean");
         }
         return new BeanCheck(checked, participant, Payloads.write(input), time);
     }
@@ -114,7 +114,7 @@ final class TestLink extends EngineLink implements TestCoordinator {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException("the coordinator of this test does not answer", e);
+            throw new IllegalStateException("the test coordinator did not respond", e);
         }
         if (latest.transactions().isEmpty()) {
             throw new NoTransactionException("", "no transaction has begun in this test", null);

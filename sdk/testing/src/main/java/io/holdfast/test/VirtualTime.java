@@ -79,12 +79,12 @@ final class VirtualTime implements Runner, Executor {
         try {
             Engine booted = new Engine(log, store, participants, clock, new SplittableRandom(++boots),
                     EngineOptions.DEFAULT, failure -> {
-                        throw new IllegalStateException("memory does not fail", failure);
+                        throw new IllegalStateException("unexpected failure of the in-memory storage", failure);
                     });
             booted.recover();
             return booted;
         } catch (StorageException e) {
-            throw new IllegalStateException("memory does not fail", e);
+            throw new IllegalStateException("unexpected failure of the in-memory storage", e);
         }
     }
 
@@ -129,7 +129,8 @@ final class VirtualTime implements Runner, Executor {
                 while (!answer.isDone()) {
                     if (poll() == 0 && !answer.isDone()) {
                         if (busy == 0) {
-                            throw new TimeoutException("only time would help, and it stands still");
+                            throw new TimeoutException(
+                                    "no progress is possible until the test advances the virtual clock");
                         }
                         wait(POLL_MILLIS);
                     }
@@ -183,7 +184,9 @@ final class VirtualTime implements Runner, Executor {
             clock.advance(Math.max(1, idleNanos()));
             quiet();
             if (clock.nanos() > giveUpAt) {
-                throw new IllegalStateException("after a year a call is still owed. The story above says which");
+                throw new IllegalStateException(
+                        "a call is still pending after one year of virtual time; see the participant calls in the "
+                                + "test output");
             }
         }
     }

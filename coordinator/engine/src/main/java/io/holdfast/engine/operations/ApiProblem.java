@@ -66,7 +66,7 @@ public final class ApiProblem extends RuntimeException {
     /** The request may or may not have taken effect. */
     public static ApiProblem unknownOutcome(String cause) {
         return new ApiProblem(ErrorCode.UNKNOWN_OUTCOME,
-                "the outcome is unknown, ask again with the same gid: " + cause, null, null);
+                "the outcome is unknown, retry with the same gid: " + cause, null, null);
     }
 
     static ApiProblem invalidCursor(String cursor) {

@@ -40,7 +40,8 @@ public record Beginning(String wire, String gid, String businessKey, Mode mode, 
                 Bounds.headers(headers), false, Bounds.labels(labels));
         Bounds.count("branches", branches.size(), maxBranches);
         if (mode == Mode.SAGA && branches.isEmpty()) {
-            throw ApiProblem.field("branches", "empty", "at least one branch: a Saga cannot get more later");
+            throw ApiProblem.field("branches", "empty",
+                    "at least one branch, because branches cannot be added to a Saga later");
         }
         return new Command.Begin(id, mode, deadline(), policy.policy(mode), order(), attributes,
                 NewBranch.specs(branches));
@@ -59,13 +60,13 @@ public record Beginning(String wire, String gid, String businessKey, Mode mode, 
             for (NewBranch branch : branches) {
                 if (!branch.after().isEmpty()) {
                     throw ApiProblem.field("after of branch " + branch.branchId(), "given",
-                            "only in a Saga of the order graph");
+                            "only in a Saga whose order is graph");
                 }
             }
             return SagaOrder.SEQUENTIAL;
         }
         if (mode != Mode.SAGA) {
-            throw ApiProblem.field("order", "graph", "only of a Saga");
+            throw ApiProblem.field("order", "graph", "only in a Saga");
         }
         Map<String, Integer> indexes = new HashMap<>();
         branches.forEach(branch -> indexes.put(branch.branchId(), indexes.size()));
@@ -76,7 +77,7 @@ public record Beginning(String wire, String gid, String businessKey, Mode mode, 
         SagaOrder order = new SagaOrder(true, predecessors);
         String problem = order.problem(branches.size());
         if (!problem.isEmpty()) {
-            throw ApiProblem.field("after", "a cycle: these actions would wait forever", "no cycle");
+            throw ApiProblem.field("after", "a cycle, so the actions could never start", "no cycle");
         }
         return order;
     }

@@ -88,7 +88,7 @@ public final class Bounds {
     public static String text(String name, String text, int leastChars, int mostChars) {
         if (text.length() < leastChars || text.length() > mostChars || text.chars().anyMatch(Character::isISOControl)) {
             throw ApiProblem.field(name, ApiProblem.shown(text),
-                    leastChars + " to " + mostChars + " characters, none of them a control character");
+                    leastChars + " to " + mostChars + " characters, without control characters");
         }
         return text;
     }
@@ -96,7 +96,7 @@ public final class Bounds {
     /** Checks a text for people, which may contain line breaks. */
     public static String prose(String name, String text, int mostChars) {
         if (text.length() > mostChars) {
-            throw ApiProblem.field(name, "a text of " + text.length() + " characters",
+            throw ApiProblem.field(name, "a string of " + text.length() + " characters",
                     "at most " + mostChars + " characters");
         }
         return text;
@@ -147,8 +147,8 @@ public final class Bounds {
                                 + " that frames or routes a request");
             }
             if (!HEADER_VALUE.matcher(header.value()).matches()) {
-                throw ApiProblem.field("headers." + header.name(), "the value",
-                        "visible ASCII characters, blanks and tabs");
+                throw ApiProblem.field("headers." + header.name(), "malformed",
+                        "visible ASCII characters, spaces and tabs");
             }
         }
         int chars = sum(headers, header -> header.name().length() + header.value().length());

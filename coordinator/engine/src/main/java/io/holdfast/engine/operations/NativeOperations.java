@@ -64,8 +64,9 @@ public final class NativeOperations {
                             : NewBranch.otherThanIn(done.transaction(), begin.branches());
                     if (other != null) {
                         throw new ApiProblem(ErrorCode.BRANCH_CONFLICT, "transaction " + done.transaction().gid()
-                                + " exists already, and branch " + other.branchId()
-                                + " is not registered with these contents", null, done.transaction());
+                                + " already exists, and branch " + other.branchId()
+                                + " is missing from it or has a different address or payload", null,
+                                done.transaction());
                     }
                     return done;
                 });
@@ -87,7 +88,7 @@ public final class NativeOperations {
         for (NewBranch branch : branches) {
             if (!branch.after().isEmpty()) {
                 throw ApiProblem.field("after of branch " + branch.branchId(), "given",
-                        "only in the begin of a Saga of the order graph");
+                        "only when beginning a Saga whose order is graph");
             }
         }
         List<BranchSpec> specs = NewBranch.specs(branches);
@@ -147,7 +148,7 @@ public final class NativeOperations {
         for (String path : decide.givenUp()) {
             if (!CALL_PATH.matcher(path).matches()) {
                 throw ApiProblem.field("givenUp", ApiProblem.shown(path),
-                        "numbers with points between them, for example 2.1");
+                        "numbers separated by dots, for example 2.1");
             }
         }
         return submit(coordinator, decide);
@@ -216,7 +217,7 @@ public final class NativeOperations {
         return coordinator.submit(new Command.Heartbeat(gids)).thenApply(reply -> switch (reply) {
             case Reply.Alive alive -> alive;
             case Reply.Refused refused -> throw ApiProblem.refused(refused);
-            default -> throw new IllegalStateException("no reply to heartbeats: " + reply);
+            default -> throw new IllegalStateException("unexpected reply to a heartbeat: " + reply);
         });
     }
 
@@ -230,10 +231,10 @@ public final class NativeOperations {
         Bounds.knownGid("gid", gid);
         if (command.action() == OperatorAction.SETTLE && !confirmGid.equals(gid)) {
             throw ApiProblem.field("confirmGid", ApiProblem.shown(confirmGid),
-                    "the gid once more, to settle: no participant is called after it");
+                    "the gid of the transaction; required because settle permanently stops all participant calls");
         }
         if (command.action() != OperatorAction.SETTLE && !confirmGid.isEmpty()) {
-            throw ApiProblem.field("confirmGid", "given", "only to settle");
+            throw ApiProblem.field("confirmGid", "given", "only with the action settle");
         }
         return submit(coordinator, command.forGid(gid));
     }

@@ -28,7 +28,8 @@ public record NewBranch(String branchId, String forwardUrl, String backwardUrl, 
             String where = "branches[" + i + "].";
             Bounds.newId(where + "branchId", branch.branchId);
             if (!ids.add(branch.branchId)) {
-                throw ApiProblem.field(where + "branchId", ApiProblem.shown(branch.branchId), "each branch once");
+                throw ApiProblem.field(where + "branchId", ApiProblem.shown(branch.branchId),
+                        "an id that is unique within the request");
             }
             if (branch.payload.sizeBytes() > Bounds.MAX_PAYLOAD_BYTES) {
                 throw ApiProblem.tooLarge(where + "payload", branch.payload.sizeBytes() + " bytes",

@@ -12,7 +12,7 @@ public record OperatorCommand(OperatorAction action, String actor, String reason
         Bounds.text("actor", actor, 0, Bounds.MAX_ACTOR_CHARS);
         Bounds.prose("reason", reason, Bounds.MAX_REASON_CHARS);
         if (action == OperatorAction.SETTLE && reason.isBlank()) {
-            throw ApiProblem.field("reason", "missing", "a reason, to settle: it is kept in the audit trail");
+            throw ApiProblem.field("reason", "missing", "a reason for the audit trail, which settle requires");
         }
         actor = actor.isBlank() ? DEFAULT_ACTOR : actor;
     }

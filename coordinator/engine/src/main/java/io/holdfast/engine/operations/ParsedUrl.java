@@ -23,13 +23,14 @@ public record ParsedUrl(Protocol protocol, boolean tls, String host, int port, S
     }
 
     /** The limit that servers and proxies commonly have. */
-    public static final int MAX_CHARS = 2_048;
+    private static final int MAX_CHARS = 2_048;
 
     private static final Pattern PORT = Pattern.compile(":[1-9][0-9]{0,4}");
     private static final Pattern METHOD = Pattern.compile("/[A-Za-z_][A-Za-z0-9_.]*/[A-Za-z_][A-Za-z0-9_]*");
 
-    private static final Pattern ENCODED_CONTROL = Pattern.compile("(?i)%([01][0-9a-f]|7f)");
-    private static final Pattern ENCODED_CONTROL_IN_QUERY = Pattern.compile("(?i)%(?!0[9ad])([01][0-9a-f]|7f)");
+    /** The escapes that the server's HTTP client rejects. In a query it also accepts line breaks. */
+    private static final Pattern ENCODED_CONTROL = Pattern.compile("(?i)%(0[0-8a-f]|1[0-9ab]|7f)");
+    private static final Pattern ENCODED_CONTROL_IN_QUERY = Pattern.compile("(?i)%(0[0-8bcef]|1[0-9ab]|7f)");
 
     /** Parses a URL, or throws {@link ApiProblem} with the code {@code invalid}. */
     public static ParsedUrl parse(String text) {
@@ -40,7 +41,7 @@ public record ParsedUrl(Protocol protocol, boolean tls, String host, int port, S
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c <= ' ' || c == 0x7f || c == '\\') {
-                throw malformed(text, "blanks, control characters and backslashes are not allowed");
+                throw malformed(text, "spaces, control characters and backslashes are not allowed");
             }
         }
         if (text.indexOf('#') >= 0) {
@@ -54,7 +55,7 @@ public record ParsedUrl(Protocol protocol, boolean tls, String host, int port, S
             }
         }
         throw malformed(text, text.startsWith("topic://")
-                ? "only a step of a message can name a topic"
+                ? "a topic is allowed only in a message step"
                 : "it must begin with http:// or https://, with grpc:// or grpcs:// for gRPC, or with jsonrpc:// or"
                         + " jsonrpcs:// for JSON-RPC");
     }
@@ -92,14 +93,14 @@ public record ParsedUrl(Protocol protocol, boolean tls, String host, int port, S
             host = host.substring(1, host.length() - 1);
         }
         if (!(bracketed ? IpSyntax.isV6(host) : IpSyntax.isV4(host) || HostName.isValid(host))) {
-            throw malformed(text, "it needs a host: a name, an IPv4 address of four decimal parts or an"
-                    + " IPv6 address in brackets");
+            throw malformed(text,
+                    "a host is required: a host name, a dotted-decimal IPv4 address or an IPv6 address in brackets");
         }
         int question = firstOf(rest, 0, "?");
         String path = question == 0 ? "/" : rest.substring(0, question);
         String query = question == rest.length() ? "" : rest.substring(question + 1);
         if (scheme.protocol == Protocol.GRPC && !METHOD.matcher(rest).matches()) {
-            throw malformed(text, "behind the port of gRPC comes /package.Service/Method");
+            throw malformed(text, "the path of a gRPC URL must be /package.Service/Method");
         }
         ParsedUrl url = new ParsedUrl(scheme.protocol, scheme.tls,
                 host,
@@ -110,7 +111,7 @@ public record ParsedUrl(Protocol protocol, boolean tls, String host, int port, S
             throw malformed(text, "encoded control characters are not allowed");
         }
         if (url.protocol == Protocol.JSON_RPC && !namesMethod(url.query)) {
-            throw malformed(text, "the parameter method must name the method of JSON-RPC");
+            throw malformed(text, "a JSON-RPC URL requires the query parameter method");
         }
         return url;
     }

@@ -28,11 +28,12 @@ public record BatchOrder(OperatorCommand order, Filter filter, boolean dryRun, @
     public BatchOrder {
         Bounds.cursor(cursor);
         if (confirmCount != null && order.action() != OperatorAction.SETTLE) {
-            throw ApiProblem.field("confirmCount", "given", "only to settle");
+            throw ApiProblem.field("confirmCount", "given", "only with the action settle");
         }
         if (order.action() == OperatorAction.SETTLE && !dryRun && confirmCount == null) {
             throw ApiProblem.field("confirmCount", "missing",
-                    "for settle, the number that a dry run returned: no participant is called after it");
+                    "the number of matches from a dry run; required because settle permanently stops all "
+                            + "participant calls");
         }
     }
 

@@ -56,7 +56,7 @@ final class BatchRun {
         Integer expected = batch.confirmCount();
         if (expected != null && expected != gids.size()) {
             throw new ApiProblem(ErrorCode.WRONG_STATE, "confirmCount is " + expected + ", but " + gids.size()
-                    + " transactions match now: nothing was done, make another dry run", null, null);
+                    + " transactions match now; nothing was changed, repeat the dry run", null, null);
         }
         List<CompletableFuture<Reply>> replies = new ArrayList<>(gids.size());
         for (String gid : gids) {

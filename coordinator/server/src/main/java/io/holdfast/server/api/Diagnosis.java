@@ -82,7 +82,7 @@ public final class Diagnosis {
     public String stateText() {
         int all = transaction.branches().size();
         return switch (transaction.state()) {
-            case TRYING -> "undecided: its caller tries " + counted(all, "branch", "branches");
+            case TRYING -> "undecided: Try phase with " + counted(all, "branch", "branches");
             case CONFIRMING -> "decided to confirm; " + doneOf(all) + " confirmed";
             case CANCELLING -> "decided to cancel; " + doneOf(all) + " cancelled";
             case RUNNING -> "running; " + branchesDone(transaction) + " of " + counted(all, "action is", "actions are")
@@ -90,9 +90,9 @@ public final class Diagnosis {
             case COMPENSATING -> "decided to compensate; " + branchesDone(transaction) + " of "
                     + counted(started(), "action that may have run is", "actions that may have run are")
                     + " compensated";
-            case CONFIRMED -> "confirmed: everything took effect";
-            case CANCELLED -> "cancelled: everything was taken back";
-            case SETTLED_BY_HAND -> "settled by hand: an operator took over, no participant is called any more";
+            case CONFIRMED -> "confirmed: all branches took effect";
+            case CANCELLED -> "cancelled: all branches were rolled back";
+            case SETTLED_BY_HAND -> "settled by hand: an operator took over, and participants are no longer called";
         };
     }
 
@@ -119,19 +119,19 @@ public final class Diagnosis {
     /** One sentence: what the transaction waits for. */
     public String whyStuck() {
         if (transaction.state().isFinished()) {
-            return "The transaction is finished and waits for nothing.";
+            return "The transaction is finished.";
         }
         if (transaction.isPaused()) {
             return "An operator paused the transaction: " + oneLine(transaction.paused()) + ".";
         }
         if (transaction.state() == State.TRYING) {
             return transaction.heartbeatAtMillis() == 0
-                    ? "Its caller has not decided yet."
-                    : "Its caller has not decided yet, and sent its last heartbeat "
+                    ? "The caller has not decided yet."
+                    : "The caller has not decided yet; its last heartbeat arrived "
                             + Durations.describe(nowMillis - transaction.heartbeatAtMillis()) + " ago.";
         }
         PendingCall worst = worst();
-        return worst == null ? "The server is recording an answer." : waitsFor(worst) + others() + ".";
+        return worst == null ? "The server is recording a participant's response." : waitsFor(worst) + others() + ".";
     }
 
     /** The call with the most attempts. */
@@ -153,7 +153,7 @@ public final class Diagnosis {
         String what = name(operation) + " of branch " + branch.branchId() + " at "
                 + Address.authority(branch.url(operation));
         if (call.waitsForRoom()) {
-            return what + " is due and waits for a free slot: all workers are busy, or none is connected";
+            return what + " is waiting for a free slot: all workers are busy, or none is connected";
         }
         if (call.attempts() == 0) {
             return what + " has not been called yet";
@@ -161,22 +161,23 @@ public final class Diagnosis {
         if (call.lastError().isEmpty()) {
             return call.inFlight()
                     ? what + " has been in progress for " + Durations.describe(call.lastAttemptAgoMillis())
-                    : what + " was called and has not been answered yet";
+                    : what + " was called and has not responded yet";
         }
-        return what + " is not done after " + counted(call.attempts(), "attempt", "attempts") + "; the last error was: "
+        return what + " has not succeeded after " + counted(call.attempts(), "attempt", "attempts")
+                + "; the last error was: "
                 + oneLine(call.lastError());
     }
 
     private String others() {
         return calls.size() < 2
                 ? ""
-                : "; " + counted(calls.size() - 1, "more branch waits", "more branches wait") + " too";
+                : "; " + counted(calls.size() - 1, "more branch is waiting", "more branches are waiting") + " too";
     }
 
     /** One sentence: what happens if no operator intervenes. */
     public String ifNothingIsDone() {
         if (transaction.state().isFinished()) {
-            return "Nothing more happens.";
+            return "No further calls are made.";
         }
         if (transaction.state() == State.TRYING) {
             return undecided();
@@ -185,15 +186,15 @@ public final class Diagnosis {
             return "No participant is called until an operator resumes the transaction"
                     + (transaction.state() == State.RUNNING
                             ? deadlineStillDecides()
-                            : "; the decision stands")
+                            : "; the decision is final")
                     + ".";
         }
         return name(Objects.requireNonNull(transaction.state().operation())) + " is called " + nextAttempt()
-                + ", then repeated with pauses of at most "
+                + ", then retried with a backoff of at most "
                 + Durations.describe(transaction.terms().policy().retryCapMillis())
-                + " until it is answered" + (transaction.state() == State.RUNNING
+                + " until it completes" + (transaction.state() == State.RUNNING
                         ? runningEnds()
-                        : "; the decision stands")
+                        : "; the decision is final")
                 + ".";
     }
 
@@ -202,8 +203,8 @@ public final class Diagnosis {
                 ? ", the coordinator decides to cancel, but calls no participant until an operator resumes the transaction."
                 : ", the coordinator cancels the transaction and calls Cancel for every branch.";
         return hasDeadline()
-                ? "If its caller does not decide within " + Durations.describe(deadlineInMillis()) + then
-                : "The transaction waits for its caller forever.";
+                ? "If the caller does not decide within " + Durations.describe(deadlineInMillis()) + then
+                : "The transaction waits for the caller indefinitely.";
     }
 
     private String nextAttempt() {
@@ -217,12 +218,13 @@ public final class Diagnosis {
 
     private String runningEnds() {
         int limit = transaction.terms().policy().retryLimit();
-        return (limit == 0 ? "" : ", or after " + limit + " failed attempts it compensates") + deadlineStillDecides();
+        return (limit == 0 ? "" : "; after " + limit + " failed attempts the Saga compensates")
+                + deadlineStillDecides();
     }
 
     private String deadlineStillDecides() {
         return hasDeadline()
-                ? "; in " + Durations.describe(deadlineInMillis()) + " its deadline makes it compensate"
+                ? "; in " + Durations.describe(deadlineInMillis()) + " the deadline expires and the Saga compensates"
                 : "";
     }
 
@@ -284,9 +286,9 @@ public final class Diagnosis {
         return switch (branch.backward()) {
             case OWED -> owed(tcc ? Operation.CANCEL : Operation.COMPENSATE, branchIndex);
             case DONE -> tcc ? "cancelled" : "compensated";
-            case FAILED, ABANDONED -> throw new IllegalStateException("only actions end so");
+            case FAILED, ABANDONED -> throw new IllegalStateException("only an action can fail or be abandoned");
             case IDLE -> transaction.state() == State.COMPENSATING && branch.forward() != Progress.IDLE
-                    ? "its compensation waits for its turn"
+                    ? "compensation is waiting for later steps to be compensated"
                     : forwardText(branch, branchIndex, tcc);
         };
     }
@@ -296,15 +298,15 @@ public final class Diagnosis {
             case OWED -> owed(tcc ? Operation.CONFIRM : Operation.ACTION, branchIndex);
             case DONE -> tcc ? "confirmed" : "action done";
             case FAILED -> "action failed";
-            case ABANDONED -> "action given up; it may have run";
+            case ABANDONED -> "action abandoned; it may have run";
             case IDLE -> idle();
         };
     }
 
     private String idle() {
         return switch (transaction.state()) {
-            case TRYING -> "registered; its caller calls Try";
-            case RUNNING -> "waits for its turn";
+            case TRYING -> "registered; the caller invokes Try";
+            case RUNNING -> "waiting for earlier steps";
             case SETTLED_BY_HAND -> "unchanged since the transaction was settled by hand";
             case CONFIRMING, CANCELLING, COMPENSATING, CONFIRMED, CANCELLED -> "never started";
         };
@@ -312,9 +314,9 @@ public final class Diagnosis {
 
     private String owed(Operation operation, int branchIndex) {
         PendingCall call = call(branchIndex);
-        String owed = name(operation) + " is owed";
+        String owed = name(operation) + " is pending";
         if (transaction.state() == State.SETTLED_BY_HAND) {
-            return name(operation) + " was owed when the transaction was settled by hand";
+            return name(operation) + " was pending when the transaction was settled by hand";
         }
         if (call == null || call.attempts() == 0) {
             return owed + (transaction.isPaused() ? "; calls are paused" : "; not called yet");

@@ -116,13 +116,13 @@ public final class Answers {
     /** The server is still reading its log and cannot answer. */
     public static AggregatedHttpResponse starting() {
         return error(HttpStatus.SERVICE_UNAVAILABLE, "starting",
-                "the server is still reading its log: try again later", null);
+                "the server is starting and still replaying its log; retry later", null);
     }
 
     /** The server is stopping and has not carried out the request; the client can repeat it later or at another node. */
     public static AggregatedHttpResponse draining() {
         return lastOfItsConnection(error(ErrorCode.DRAINING,
-                "the server is stopping and has done nothing of this request: send it again later, or to another",
+                "the server is stopping and did not process the request; retry later or on another node",
                 null));
     }
 

@@ -145,7 +145,7 @@ public final class Connections implements RequestFilter {
             // It ends with this answer. Until then it must not count, or clients that try again at once keep each other out.
             left(connection);
             return GrpcRefusal.of(request.headers(), Answers.lastOfItsConnection(Answers.error(ErrorCode.OVERLOADED,
-                    most + " connections are open, with requests under way on all of them: send this one later",
+                    most + " connections are open and all are busy; retry later",
                     null)));
         }
         return delegate.serve(context, request);

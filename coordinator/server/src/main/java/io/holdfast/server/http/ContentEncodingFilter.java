@@ -24,7 +24,7 @@ public final class ContentEncodingFilter implements HeaderFilter {
     private static AggregatedHttpResponse refusal(String coding) {
         AggregatedHttpResponse answer = Answers.error(HttpStatus.UNSUPPORTED_MEDIA_TYPE, "encoding_not_supported",
                 "the request body is compressed (Content-Encoding: " + coding
-                        + "); this server takes it as plain JSON only",
+                        + "); only uncompressed JSON is supported",
                 "no Content-Encoding");
         ResponseHeaders headers = answer.headers().toBuilder().set(HttpHeaderNames.ACCEPT_ENCODING, NONE).build();
         return AggregatedHttpResponse.of(headers, answer.content());

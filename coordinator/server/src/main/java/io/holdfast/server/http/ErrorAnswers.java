@@ -50,8 +50,8 @@ public final class ErrorAnswers implements ServerErrorHandler {
         return switch (cause) {
             case ContentTooLargeException tooLarge -> tooLarge();
             case RequestBodies.Refused refused -> refused.answer();
-            case RequestTimeoutException timeout -> unknownOutcome("the request took too long");
-            case ShuttingDownException stopping -> unknownOutcome("the server stopped before there was an answer");
+            case RequestTimeoutException timeout -> unknownOutcome("the request timed out");
+            case ShuttingDownException stopping -> unknownOutcome("the server stopped before the request completed");
             case ClosedStreamException closed ->
                 Answers.error(ErrorCode.INVALID, "the request ended before its body was complete", null);
             // The client closed the connection; the answer is not read.
@@ -110,7 +110,7 @@ public final class ErrorAnswers implements ServerErrorHandler {
         return switch (status.code()) {
             case 404 -> Answers.error(status, "no_such_endpoint", "there is no such endpoint", null);
             case 405 ->
-                Answers.error(status, "method_not_allowed", "the endpoint does not take this HTTP method", null);
+                Answers.error(status, "method_not_allowed", "the endpoint does not support this HTTP method", null);
             case 413 -> tooLarge();
             case 503 -> Answers.draining();
             default -> Answers.error(status, ErrorCode.INVALID.wireName(),

@@ -50,7 +50,7 @@ public final class InFlightRequests implements DecoratingHttpServiceFunction {
             return GrpcRefusal.of(request.headers(), count.get() < 0
                     ? Answers.draining()
                     : Answers.error(ErrorCode.OVERLOADED,
-                            maxUnderWay + " requests are under way: send this one later", null));
+                            maxUnderWay + " requests are already in progress; retry later", null));
         }
         CompletableFuture<Void> unused = RequestEnd.of(context).thenAccept(log -> left(waiting));
         return delegate.serve(context, request);

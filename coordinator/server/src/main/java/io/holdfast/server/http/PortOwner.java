@@ -35,9 +35,9 @@ public final class PortOwner {
             }
             String process = processWith(socket.inode());
             if (socket.listens()) {
-                return ". " + process + " listens on this port: end it, or choose another port with --port";
+                return ". " + process + " listens on this port: stop it, or choose another port with --port";
             }
-            return ". " + process + " uses this port for an outgoing connection: Linux takes the ports for these from "
+            return ". " + process + " uses this port for an outgoing connection: the ephemeral port range is "
                     + range() + ". Start again when the connection has closed, and reserve the port with the setting"
                     + " net.ipv4.ip_local_reserved_ports (docs/operations/install.md)";
         } catch (IOException e) {

@@ -141,13 +141,13 @@ public final class RequestBodies {
 
         private static Refused slow(long maxMillis) {
             return new Refused(Answers.error(HttpStatus.REQUEST_TIMEOUT, "body_timeout",
-                    "the request body was not complete after " + maxMillis + " ms; nothing was done",
+                    "the request body was not complete after " + maxMillis + " ms; the request was not processed",
                     "at most " + maxMillis + " ms"));
         }
 
         private static Refused noRoom(long maxBytes) {
             return new Refused(Answers.error(ErrorCode.OVERLOADED, "request bodies of " + maxBytes
-                    + " bytes are being worked on: send this one later; nothing was done", null));
+                    + " bytes in total are already in progress; the request was not processed, retry later", null));
         }
 
         AggregatedHttpResponse answer() {

@@ -31,18 +31,18 @@ class DiagnosisTest {
     @Test
     void undecidedItWaitsForItsCaller() {
         Diagnosis told = of(State.TRYING, "", 0, List.of(), idle("01"));
-        assertThat(told.stateText()).isEqualTo("undecided: its caller tries 1 branch");
-        assertThat(told.whyStuck()).isEqualTo("Its caller has not decided yet.");
+        assertThat(told.stateText()).isEqualTo("undecided: Try phase with 1 branch");
+        assertThat(told.whyStuck()).isEqualTo("The caller has not decided yet.");
         assertThat(told.ifNothingIsDone()).isEqualTo(
-                "If its caller does not decide within 25 s, the coordinator cancels the transaction and"
-                        + " calls Cancel for every branch.");
+                "If the caller does not decide within 25 s, the coordinator cancels the transaction and calls"
+                        + " Cancel for every branch.");
         assertThat(told.held()).containsExactly("01");
-        assertThat(told.branchText(0)).isEqualTo("registered; its caller calls Try");
+        assertThat(told.branchText(0)).isEqualTo("registered; the caller invokes Try");
         assertThat(of(State.TRYING, "", 8_000, List.of()).whyStuck())
-                .isEqualTo("Its caller has not decided yet, and sent its last heartbeat 2 s ago.");
+                .isEqualTo("The caller has not decided yet; its last heartbeat arrived 2 s ago.");
         assertThat(of(State.TRYING, "frozen", 0, List.of()).ifNothingIsDone())
-                .isEqualTo("If its caller does not decide within 25 s, the coordinator decides to cancel, but calls"
-                        + " no participant until an operator resumes the transaction.");
+                .isEqualTo("If the caller does not decide within 25 s, the coordinator decides to cancel, but calls no "
+                        + "participant until an operator resumes the transaction.");
     }
 
     @Test
@@ -50,24 +50,25 @@ class DiagnosisTest {
         Diagnosis told = of(State.CONFIRMING, "", 0, List.of(UNDER_WAY, FAILING), owed("01"), owed("02"), done("03"));
         assertThat(told.stateText()).isEqualTo("decided to confirm; 1 of 3 branches are confirmed");
         assertThat(told.whyStuck())
-                .isEqualTo("Confirm of branch 02 at 127.0.0.1 is not done after 12 attempts; the last"
-                        + " error was: status 503: try later; 1 more branch waits too.");
-        assertThat(told.ifNothingIsDone()).isEqualTo("Confirm is called now, then repeated with pauses of at most 5 min"
-                + " until it is answered; the decision stands.");
+                .isEqualTo("Confirm of branch 02 at 127.0.0.1 has not succeeded after 12 attempts; the last error was: "
+                        + "status 503: try later; 1 more branch is waiting too.");
+        assertThat(told.ifNothingIsDone()).isEqualTo(
+                "Confirm is called now, then retried with a backoff of at most 5 min until it completes; the "
+                        + "decision is final.");
         assertThat(told.held()).containsExactly("01", "02");
-        assertThat(told.branchText(0)).isEqualTo("Confirm is owed; 1 attempt, one in progress");
-        assertThat(told.branchText(1)).isEqualTo("Confirm is owed; 12 attempts");
+        assertThat(told.branchText(0)).isEqualTo("Confirm is pending; 1 attempt, one in progress");
+        assertThat(told.branchText(1)).isEqualTo("Confirm is pending; 12 attempts");
         assertThat(told.branchText(2)).isEqualTo("confirmed");
     }
 
     @Test
     void aCallThatWaitsTellsWhenItIsMadeAgain() {
         assertThat(of(State.CONFIRMING, "", 0, List.of(FAILING), done("01"), owed("02")).ifNothingIsDone())
-                .startsWith("Confirm is called again in 1 min 5 s, then repeated with pauses");
+                .startsWith("Confirm is called again in 1 min 5 s, then retried with a backoff");
         assertThat(of(State.CONFIRMING, "", 0, List.of(UNDER_WAY), owed("01")).whyStuck())
                 .isEqualTo("Confirm of branch 01 at 127.0.0.1 has been in progress for 1 s.");
         assertThat(of(State.CONFIRMING, "", 0, List.of(), owed("01")).whyStuck())
-                .isEqualTo("The server is recording an answer.");
+                .isEqualTo("The server is recording a participant's response.");
     }
 
     @Test
@@ -75,10 +76,11 @@ class DiagnosisTest {
         PendingCall due = new PendingCall(0, "confirm", 0, "", -1, 0, false, true);
         Diagnosis told = of(State.CONFIRMING, "", 0, List.of(due), owed("01"));
         assertThat(told.whyStuck())
-                .isEqualTo("Confirm of branch 01 at 127.0.0.1 is due and waits for a free slot: all"
-                        + " workers are busy, or none is connected.");
+                .isEqualTo(
+                        "Confirm of branch 01 at 127.0.0.1 is waiting for a free slot: all workers are busy, or none "
+                                + "is connected.");
         assertThat(told.ifNothingIsDone())
-                .startsWith("Confirm is called as soon as a worker has a free slot, then repeated with");
+                .startsWith("Confirm is called as soon as a worker has a free slot, then retried with");
     }
 
     @Test
@@ -87,9 +89,10 @@ class DiagnosisTest {
                 branch("01", Progress.IDLE, Progress.OWED), branch("02", Progress.IDLE, Progress.DONE));
         assertThat(told.whyStuck()).isEqualTo("An operator paused the transaction: stock is being counted.");
         assertThat(told.ifNothingIsDone())
-                .isEqualTo("No participant is called until an operator resumes the transaction; the decision stands.");
+                .isEqualTo(
+                        "No participant is called until an operator resumes the transaction; the decision is final.");
         assertThat(told.held()).containsExactly("01");
-        assertThat(told.branchText(0)).isEqualTo("Cancel is owed; calls are paused");
+        assertThat(told.branchText(0)).isEqualTo("Cancel is pending; calls are paused");
         assertThat(told.branchText(1)).isEqualTo("cancelled");
     }
 
@@ -100,15 +103,15 @@ class DiagnosisTest {
         Diagnosis running = of(State.RUNNING, "", 0, List.of(), branches);
         assertThat(running.stateText()).isEqualTo("running; 1 of 3 actions are done");
         assertThat(running.held()).containsExactly("a", "b");
-        assertThat(running.ifNothingIsDone()).contains("in 25 s its deadline makes it compensate");
-        assertThat(running.branchText(2)).isEqualTo("waits for its turn");
+        assertThat(running.ifNothingIsDone()).contains("in 25 s the deadline expires and the Saga compensates");
+        assertThat(running.branchText(2)).isEqualTo("waiting for earlier steps");
 
         Diagnosis back = of(State.COMPENSATING, "", 0, List.of(), branch("a", Progress.DONE, Progress.IDLE),
                 branch("b", Progress.ABANDONED, Progress.DONE), branch("c", Progress.IDLE, Progress.IDLE));
         assertThat(back.stateText()).isEqualTo(
                 "decided to compensate; 1 of 2 actions that may have run are compensated");
         assertThat(back.held()).containsExactly("a");
-        assertThat(back.branchText(0)).isEqualTo("its compensation waits for its turn");
+        assertThat(back.branchText(0)).isEqualTo("compensation is waiting for later steps to be compensated");
         assertThat(back.branchText(1)).isEqualTo("compensated");
         assertThat(back.branchText(2)).isEqualTo("never started");
         assertThat(back.deadlineInMillis()).isEqualTo(-1);
@@ -118,8 +121,8 @@ class DiagnosisTest {
     void finishedNothingMoreHappens() {
         for (State state : List.of(State.CONFIRMED, State.CANCELLED)) {
             Diagnosis told = of(state, "", 0, List.of(), done("01"));
-            assertThat(told.whyStuck()).isEqualTo("The transaction is finished and waits for nothing.");
-            assertThat(told.ifNothingIsDone()).isEqualTo("Nothing more happens.");
+            assertThat(told.whyStuck()).isEqualTo("The transaction is finished.");
+            assertThat(told.ifNothingIsDone()).isEqualTo("No further calls are made.");
             assertThat(told.held()).isEmpty();
         }
         assertThat(of(State.SETTLED_BY_HAND, "", 0, List.of(), owed("01"), done("02")).held()).containsExactly("01");

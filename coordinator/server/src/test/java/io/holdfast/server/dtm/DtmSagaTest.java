@@ -185,7 +185,7 @@ class DtmSagaTest {
         Answer got = server.dtm("submit", threeSteps("\"wait_result\":true"));
 
         assertThat(got.status()).isEqualTo(504);
-        assertThat(got.text()).contains("unknown_outcome", "ask again with the same gid");
+        assertThat(got.text()).contains("unknown_outcome", "retry with the same gid");
     }
 
     @Test

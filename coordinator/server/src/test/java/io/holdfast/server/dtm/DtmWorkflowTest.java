@@ -245,7 +245,7 @@ class DtmWorkflowTest {
         try (TestServer closed = TestServer.starting(new AccessToken("0123456789abcdef"));
                 TestServer starting = TestServer.starting(null)) {
             isReadable(closed.dtm("prepareWorkflow", prepare(INPUT)), 401, "token");
-            isReadable(starting.dtm("prepareWorkflow", prepare(INPUT)), 503, "still reading its log");
+            isReadable(starting.dtm("prepareWorkflow", prepare(INPUT)), 503, "still replaying its log");
         }
     }
 

@@ -65,7 +65,7 @@ class ApiPageIT {
     @Test
     void theFirstTransactionIsConfirmed() throws Exception {
         String said = run("first-transaction");
-        assertThat(said).contains("\"changed\":true").contains("\"stateText\":\"confirmed: everything took effect\"")
+        assertThat(said).contains("\"changed\":true").contains("\"stateText\":\"confirmed: all branches took effect\"")
                 .contains("\"businessKey\":\"order-").doesNotContain("\"code\"");
         assertThat(asked).startsWith("/stock/try try", "/money/try try").contains("/stock/confirm confirm",
                 "/money/confirm confirm");

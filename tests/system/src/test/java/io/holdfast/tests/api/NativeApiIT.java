@@ -143,7 +143,7 @@ class NativeApiIT {
                 () -> api.transaction("stuck").path("whyStuck").asText().contains("status 500"));
         JsonNode shown = api.transaction("stuck");
         assertThat(shown.path("held").get(0).asText()).isEqualTo("01");
-        assertThat(shown.path("ifNothingIsDone").asText()).contains("again in").contains("the decision stands");
+        assertThat(shown.path("ifNothingIsDone").asText()).contains("again in").contains("the decision is final");
         assertThat(shown.path("branches").get(0).path("attempts").asInt()).isPositive();
 
         int before = calls.get();

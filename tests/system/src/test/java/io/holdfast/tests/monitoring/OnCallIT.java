@@ -114,10 +114,10 @@ class OnCallIT {
                 "Decision            confirm",
                 "Why it is stuck     Confirm of branch money at 127.0.0.1:" + downPort,
                 "If nothing is done  Confirm is called",
-                "the decision stands", "Still held          money", "no other transaction is waiting for",
+                "the decision is final", "Still held          money", "no other transaction is waiting for",
                 "./holdfast tx retry order-4711");
         try (Participant mended = mend()) {
-            assertThat(run("retry")).contains("retry of order-4711", "confirmed: everything took effect");
+            assertThat(run("retry")).contains("retry of order-4711", "confirmed: all branches took effect");
             assertThat(run("hand-over")).contains("written to case-4711.txt");
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
             System.out.println("ON-CALL: four commands took ms=" + millis);
@@ -126,7 +126,7 @@ class OnCallIT {
         }
         assertThat(confirmed).containsExactly(GID);
         assertThat(Files.readString(place.resolve("case-4711.txt"))).startsWith("As of ").contains(
-                "confirmed: everything took effect", "Audit trail",
+                "confirmed: all branches took effect", "Audit trail",
                 ": retry in state CONFIRMING, reason: the shop is back");
         Eventually.holds("the alarm is silent again", LIMIT,
                 () -> metrics().contains("holdfast_transactions_attention 0.0"));

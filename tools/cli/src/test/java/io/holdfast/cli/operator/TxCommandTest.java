@@ -73,7 +73,7 @@ class TxCommandTest {
     void aWrongStateIsOneLine() {
         server.coordinator.knows(Transactions.tcc("g2", State.CONFIRMED));
         assertThat(tx.run("retry", "g2")).isEqualTo(1);
-        assertThat(tx.err()).isEqualToIgnoringNewLines("g2 is finished: confirmed: everything took effect");
+        assertThat(tx.err()).isEqualToIgnoringNewLines("g2 is finished: confirmed: all branches took effect");
         server.coordinator.answers(Transactions.refused(ErrorCode.WRONG_STATE, confirming("g1")));
         assertThat(tx.run("retry", "g1")).isEqualTo(1);
         assertThat(tx.err()).isEqualToIgnoringNewLines("said no (state CONFIRMING)");

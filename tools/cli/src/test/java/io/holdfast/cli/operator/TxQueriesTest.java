@@ -164,7 +164,7 @@ class TxQueriesTest {
         assertThat(tx.run("show", "g 1")).as(tx.err()).isZero();
         assertThat(tx.out()).contains("Transaction g 1 (tcc), business key order-7",
                 "decided to confirm; 1 of 2 branches are confirmed", "needed: confirm of branch money failed 10 times",
-                "Why it is stuck", "is not done after 12 attempts", "If nothing is done", "again in 12 s",
+                "Why it is stuck", "has not succeeded after 12 attempts", "If nothing is done", "again in 12 s",
                 "Still reserved      money", "no other transaction is waiting for pay:8081", "in 12 s",
                 "no connection: refused",
                 "confirm http://pay:8081/confirm", "ann: retry in state CONFIRMING, reason: shop is back",

@@ -75,7 +75,7 @@ final class ConnectStream implements StreamObserver<ClientFrame> {
         }
         for (StreamRequest request : frame.getRequestsList()) {
             if (!underWay.add(request.getRequestId())) {
-                fail("request_id " + request.getRequestId() + " is under way already");
+                fail("request_id " + request.getRequestId() + " is already used by a pending request");
                 return;
             }
             handler.handle(request, reply -> answered(reply.setRequestId(request.getRequestId()).build()));
@@ -137,7 +137,7 @@ final class ConnectStream implements StreamObserver<ClientFrame> {
             to.onCompleted();
         } else if (serverStops) {
             over = true;
-            to.onError(GrpcErrors.draining("the server is stopping; all accepted requests have been answered"));
+            to.onError(GrpcErrors.draining("the server is stopping; all accepted requests have completed"));
         }
     }
 

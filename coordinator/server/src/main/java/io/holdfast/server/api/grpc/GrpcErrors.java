@@ -33,7 +33,8 @@ final class GrpcErrors {
         Metadata metadata = new Metadata();
         metadata.put(CODE, "starting");
         return new StatusException(
-                Status.UNAVAILABLE.withDescription("the server is still reading its log: try again later"), metadata);
+                Status.UNAVAILABLE.withDescription("the server is starting and still replaying its log; retry later"),
+                metadata);
     }
 
     /** The server stops before a client's stream has ended. */
@@ -45,7 +46,7 @@ final class GrpcErrors {
     /** All clients together are sending too much data; the request was not carried out. */
     static Status noRoom(Metadata metadata) {
         metadata.put(CODE, ErrorCode.OVERLOADED.wireName());
-        return Status.RESOURCE_EXHAUSTED.withDescription("too many large requests are being worked on: send it later");
+        return Status.RESOURCE_EXHAUSTED.withDescription("too many large requests are in progress; retry later");
     }
 
     /** The request exceeds the size limit. */
@@ -60,7 +61,7 @@ final class GrpcErrors {
         ApiProblem problem = ApiProblem.from(thrown);
         if (problem == null) {
             LOG.atError().setCause(thrown).log("a gRPC call failed");
-            return new StatusException(Status.INTERNAL.withDescription("internal error, logged"),
+            return new StatusException(Status.INTERNAL.withDescription("internal error; see the server log"),
                     metadata("internal", null, null));
         }
         return new StatusException(
@@ -84,8 +85,8 @@ final class GrpcErrors {
     static Error message(Throwable thrown) {
         ApiProblem problem = ApiProblem.from(thrown);
         if (problem == null) {
-            LOG.atError().setCause(thrown).log("a request of a stream failed");
-            return Error.newBuilder().setCode("internal").setMessage("internal error, logged").build();
+            LOG.atError().setCause(thrown).log("a request on a Connect stream failed");
+            return Error.newBuilder().setCode("internal").setMessage("internal error; see the server log").build();
         }
         Error.Builder error = Error.newBuilder().setCode(problem.code().wireName()).setMessage(problem.said());
         String allowed = problem.allowed();

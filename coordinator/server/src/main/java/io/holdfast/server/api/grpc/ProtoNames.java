@@ -49,7 +49,7 @@ final class ProtoNames {
             case STATE_CONFIRMED -> io.holdfast.api.State.CONFIRMED;
             case STATE_CANCELLED -> io.holdfast.api.State.CANCELLED;
             case STATE_SETTLED_BY_HAND -> io.holdfast.api.State.SETTLED_BY_HAND;
-            case STATE_UNSPECIFIED, UNRECOGNIZED -> throw unknown("states", "states that are named");
+            case STATE_UNSPECIFIED, UNRECOGNIZED -> throw unknown("states", "any state except STATE_UNSPECIFIED");
         };
     }
 

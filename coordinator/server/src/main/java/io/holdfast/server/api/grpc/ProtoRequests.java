@@ -43,7 +43,8 @@ final class ProtoRequests {
     static <M extends Message> M known(M message) {
         if (!message.getUnknownFields().asMap().isEmpty()) {
             throw new ApiProblem(ErrorCode.INVALID, "unknown field " + message.getUnknownFields().asMap().keySet()
-                    + " in " + message.getDescriptorForType().getName() + ": a newer client than this server?", null,
+                    + " in " + message.getDescriptorForType().getName() + "; the client may be newer than this server",
+                    null,
                     null);
         }
         return message;

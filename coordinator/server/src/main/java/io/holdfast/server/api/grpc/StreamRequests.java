@@ -36,8 +36,7 @@ final class StreamRequests implements ConnectStream.Handler {
         try {
             reply = lifecycle.phase() == Lifecycle.Phase.DRAINING
                     ? CompletableFuture.failedFuture(new ApiProblem(ErrorCode.DRAINING,
-                            "the server is stopping and has done nothing of this request: send it again later, or to"
-                                    + " another",
+                            "the server is stopping and did not process the request; retry later or on another node",
                             null, null))
                     : reply(request);
         } catch (RuntimeException e) {

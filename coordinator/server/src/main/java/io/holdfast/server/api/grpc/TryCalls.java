@@ -54,7 +54,7 @@ final class TryCalls {
                     public void ended(Result result) {
                         reply.complete(unknown(result instanceof Result.Unknown why
                                 ? why.detail()
-                                : "the service that does the branch is leaving"));
+                                : "the service that implements the branch is shutting down"));
                     }
                 });
         return reply;
@@ -78,8 +78,9 @@ final class TryCalls {
             case ONGOING -> TryReply.newBuilder().setOngoing(
                     TryOngoing.newBuilder().setAskAgainMillis(answer.getOngoing().getAskAgainMillis())).build();
             case UNKNOWN -> unknown(answer.getUnknown().getDetail());
-            case HANDED_BACK -> unknown("the service that does the branch is leaving, and has not done it");
-            case RESULT_NOT_SET -> unknown("the service has sent an answer that this version does not know");
+            case HANDED_BACK ->
+                unknown("the service that implements the branch is shutting down and did not run the Try");
+            case RESULT_NOT_SET -> unknown("the service sent a response that this server version does not support");
         };
     }
 }

@@ -90,7 +90,8 @@ final class WatchCall {
         if (!over && !to.isCancelled()) {
             over = true;
             to.onError(
-                    GrpcErrors.draining("the server is stopping, and the transaction is not finished: watch it again"));
+                    GrpcErrors
+                            .draining("the server is stopping, and the transaction is not finished; call Watch again"));
         }
     }
 }

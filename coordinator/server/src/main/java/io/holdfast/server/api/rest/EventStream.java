@@ -93,8 +93,9 @@ final class EventStream {
      */
     void breakOff(String why) {
         if (to.tryWrite(
-                HttpData.ofUtf8(": the stream ends " + why + "; the transaction is not finished: ask again\nretry: "
-                        + RETRY_MILLIS + "\n\n"))) {
+                HttpData.ofUtf8(
+                        ": the stream ends " + why + "; the transaction is not finished, reconnect to continue\nretry: "
+                                + RETRY_MILLIS + "\n\n"))) {
             end();
         }
     }

@@ -99,7 +99,7 @@ final class JsonBody {
         }
         String text = node.textValue();
         if (!text.isEmpty() && hasHalfOfAPair(text)) {
-            throw ApiProblem.field(name, "a text with half of a surrogate pair", "well-formed Unicode");
+            throw ApiProblem.field(name, "a string with an unpaired surrogate", "well-formed Unicode");
         }
         return text;
     }
@@ -218,7 +218,7 @@ final class JsonBody {
         try {
             return STRICT.writeValueAsBytes(node);
         } catch (JsonProcessingException e) {
-            throw ApiProblem.field(name, "a value that cannot be passed on", "a JSON value");
+            throw ApiProblem.field(name, "a value that cannot be serialized", "a JSON value");
         }
     }
 

@@ -32,7 +32,7 @@ final class QueryFields {
     String text(String name) {
         String text = parameters.get(name);
         if (text != null && text.isEmpty()) {
-            throw ApiProblem.field(name, "empty", "a value, or no such parameter");
+            throw ApiProblem.field(name, "empty", "a non-empty value, or omit the parameter");
         }
         return text == null ? "" : text;
     }

@@ -57,7 +57,7 @@ final class RequestJson {
         Mode decided = given == null ? Mode.TCC : given;
         Order order = body.oneOf("order", Order.class, true);
         if (order != null && decided == Mode.TCC) {
-            throw ApiProblem.field("order", "given", "only of a Saga");
+            throw ApiProblem.field("order", "given", "only in a Saga");
         }
         Traceparent trace = Traceparent.of(headers.get(Traceparent.HEADER), headers.get(Traceparent.TRACE_ID_HEADER));
         return new Beginning(WIRE, optional(body, "gid"), optional(body, "businessKey"), decided,
@@ -75,7 +75,7 @@ final class RequestJson {
     private static String optional(JsonBody body, String name) {
         String text = body.text(name);
         if (text.isEmpty() && body.has(name)) {
-            throw ApiProblem.field(name, "the empty string", "at least one character, or no such field");
+            throw ApiProblem.field(name, "the empty string", "at least one character, or omit the field");
         }
         return text;
     }

@@ -58,9 +58,10 @@ class RestQueriesTest {
         assertThat(json.path("createdAt").asText()).isEqualTo(Transactions.CREATED);
         assertThat(json.has("decision")).isFalse();
         assertThat(json.path("deadlineInMillis").asLong()).isEqualTo(60_000);
-        assertThat(json.path("whyStuck").asText()).isEqualTo("The action of branch b at 127.0.0.1 is not done after 3"
-                + " attempts; the last error was: status 500: sorry.");
-        assertThat(json.path("ifNothingIsDone").asText()).contains("again in 4 s").contains("its deadline");
+        assertThat(json.path("whyStuck").asText()).isEqualTo(
+                "The action of branch b at 127.0.0.1 has not succeeded after 3 attempts; the last error was: "
+                        + "status 500: sorry.");
+        assertThat(json.path("ifNothingIsDone").asText()).contains("again in 4 s").contains("the deadline");
         assertThat(json.path("held")).extracting(JsonNode::asText).containsExactly("a", "b");
         assertThat(json.path("policy").path("retryLimit").asInt()).isEqualTo(5);
         assertThat(json.path("order").asText()).isEqualTo("graph");
