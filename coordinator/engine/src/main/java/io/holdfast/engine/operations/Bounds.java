@@ -1,5 +1,6 @@
 package io.holdfast.engine.operations;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Ids;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Attributes.Label;
@@ -41,6 +42,8 @@ public final class Bounds {
     private static final int MAX_KEY_CHARS = 128;
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9_.:-]{1,128}");
     private static final String ID_ALLOWED = "1 to 128 characters of A-Z a-z 0-9 _ . : -";
+    private static final String GID_ALLOWED = "1 to 128 characters, without control characters, leading or trailing"
+            + " spaces, or .. as a path segment";
     private static final Pattern LABEL_NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
     private static final Pattern HEADER_NAME = Pattern.compile("[A-Za-z0-9!#$%&'*+.^_`|~-]{1,128}");
     private static final Pattern HEADER_VALUE = Pattern.compile("[\\t\\x20-\\x7e]*");
@@ -51,8 +54,17 @@ public final class Bounds {
     private Bounds() {
     }
 
-    /** Checks the gid of a new transaction. */
+    /** Checks the gid of a new transaction by the rule that the Java client and the fences apply. */
     static String newGid(String gid) {
+        String problem = Ids.gidProblem(gid);
+        if (!problem.isEmpty()) {
+            throw new ApiProblem(ErrorCode.INVALID, "field gid " + problem, GID_ALLOWED, null);
+        }
+        return gid;
+    }
+
+    /** Checks that a gid needs no escaping in a URL path, as the OpenAPI document requires of new transactions. */
+    public static String pathSafeGid(String gid) {
         newId("gid", gid);
         if (!Ids.gidProblem(gid).isEmpty()) {
             throw ApiProblem.field("gid", ApiProblem.shown(gid), ID_ALLOWED + ", but not . or ..");

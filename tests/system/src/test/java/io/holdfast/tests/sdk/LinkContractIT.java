@@ -122,8 +122,8 @@ class LinkContractIT {
                 labels("longest label", OK, Map.of("n".repeat(64), "v".repeat(256))),
                 labels("label value too long", INVALID, Map.of("n", "v".repeat(257))),
                 labels("line break in a label", INVALID, Map.of("n", "a\nb")),
-                gid("g".repeat(128), OK), gid("g".repeat(129), INVALID), gid("order/1", INVALID),
-                gid("order 1", INVALID), gid("caf\u00e9", INVALID), gid("..", INVALID),
+                gid("g".repeat(128), OK), gid("g".repeat(129), INVALID), gid("order/1", OK),
+                gid(" order", INVALID), gid("caf\u00e9; 50%", OK), gid("..", INVALID),
                 new Case("empty gid", OK, (link, gid) -> tcc(link, "").gid().isEmpty()),
                 deadline(Duration.ZERO, INVALID), deadline(Duration.ofNanos(1), INVALID),
                 deadline(Duration.ofMillis(-1), INVALID), deadline(Duration.ofDays(366), OK),
@@ -203,7 +203,7 @@ class LinkContractIT {
     }
 
     private static Case gid(String chosen, String expected) {
-        return new Case("gid " + chosen, expected, (link, gid) -> tcc(link, chosen));
+        return new Case("gid " + chosen, expected, (link, gid) -> saga(link, chosen, branch("a", 0)));
     }
 
     private static Case deadline(Duration deadline, String expected) {

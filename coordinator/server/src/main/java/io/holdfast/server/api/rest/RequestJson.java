@@ -60,10 +60,15 @@ final class RequestJson {
             throw ApiProblem.field("order", "given", "only in a Saga");
         }
         Traceparent trace = Traceparent.of(headers.get(Traceparent.HEADER), headers.get(Traceparent.TRACE_ID_HEADER));
-        return new Beginning(WIRE, optional(body, "gid"), optional(body, "businessKey"), decided,
+        return new Beginning(WIRE, gid(body), optional(body, "businessKey"), decided,
                 body.number("deadlineMillis", 0, Bounds.MAX_DEADLINE_MILLIS), labels(body),
                 Tracestate.addedTo(headers(body), headers),
                 policy(body), order == Order.GRAPH, branches(body, decided), trace.header());
+    }
+
+    private static String gid(JsonBody body) {
+        String gid = optional(body, "gid");
+        return gid.isEmpty() ? gid : Bounds.pathSafeGid(gid);
     }
 
     /** The order of a Saga's actions. */

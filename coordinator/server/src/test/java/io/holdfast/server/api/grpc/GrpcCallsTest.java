@@ -185,7 +185,7 @@ class GrpcCallsTest {
 
         assertRefused(() -> stub.get(GetRequest.newBuilder().setGid("nobody").build()), Status.Code.NOT_FOUND,
                 "not_found");
-        assertRefused(() -> stub.begin(BeginRequest.newBuilder().setGid("a b").build()), Status.Code.INVALID_ARGUMENT,
+        assertRefused(() -> stub.begin(BeginRequest.newBuilder().setGid("../").build()), Status.Code.INVALID_ARGUMENT,
                 "invalid");
         assertRefused(() -> stub.begin(BeginRequest.newBuilder().setModeValue(9).build()),
                 Status.Code.INVALID_ARGUMENT, "invalid");
