@@ -224,7 +224,7 @@ class BeanCheckTest {
     @Test
     void aCheckThatCannotBeMadeSaysWhatIsMissing(Holdfast holdfast, TestCoordinator coordinator) {
         Stock stock = holdfast.branch(Stock.class);
-        assertThatThrownBy(() -> coordinator.check(stock::reserve, "tea")).hasMessageContaining("Offer it");
+        assertThatThrownBy(() -> coordinator.check(stock::reserve, "tea")).hasMessageContaining("Register one");
 
         Stock offered = holdfast.offer(Stock.class, new Marked(null), Fence.none());
         assertThatThrownBy(() -> coordinator.check(offered::sell, "tea")).hasMessageContaining("Try or Action");

@@ -14,7 +14,7 @@ public interface AddressCheck {
             requireWellFormed(branch.forwardUrl());
             requireWellFormed(branch.backwardUrl());
         }
-        return CompletableFuture.completedFuture(null);
+        return CompletableFuture.allOf();
     };
 
     /** Throws {@link ApiProblem} unless the address is empty, a branch address or a participant URL. */

@@ -1,5 +1,7 @@
 package io.holdfast.server.participant;
 
+import static io.holdfast.api.internal.HeaderValues.headerValue;
+
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
@@ -16,7 +18,6 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -170,34 +171,5 @@ final class CallRequest {
 
     private static String escaped(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
-    }
-
-    /** Encodes a header value: visible ASCII stays as it is, everything else and the percent sign becomes %XX of its UTF-8 bytes. */
-    static String headerValue(String text) {
-        if (isPlain(text)) {
-            return text;
-        }
-        StringBuilder value = new StringBuilder(text.length());
-        for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
-            if (isPlain((char) b)) {
-                value.append((char) b);
-            } else {
-                value.append('%').append(HexFormat.of().withUpperCase().toHexDigits(b));
-            }
-        }
-        return value.toString();
-    }
-
-    private static boolean isPlain(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (!isPlain(text.charAt(i))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean isPlain(char c) {
-        return c > ' ' && c < 0x7f && c != '%';
     }
 }

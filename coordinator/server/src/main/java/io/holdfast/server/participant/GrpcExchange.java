@@ -1,5 +1,7 @@
 package io.holdfast.server.participant;
 
+import static io.holdfast.api.internal.HeaderValues.headerValue;
+
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
@@ -77,7 +79,7 @@ final class GrpcExchange {
 
     /** The id unchanged; ids that were registered before this check are escaped if necessary. */
     private static String metadata(String id) {
-        return CARRIED.matcher(id).matches() ? id : CallRequest.headerValue(id);
+        return CARRIED.matcher(id).matches() ? id : headerValue(id);
     }
 
     /** @param withWords whether the conventions of dtm's clients apply */

@@ -83,14 +83,14 @@ class GrpcStreamTest {
                         .setGet(GetRequest.newBuilder().setGid("nobody")))
                 .addRequests(StreamRequest.newBuilder().setRequestId(9).setPing(Ping.getDefaultInstance()))
                 .addRequests(StreamRequest.newBuilder().setRequestId(10))
-                .addRequests(begin(0, "a b")).build());
+                .addRequests(begin(0, "..")).build());
 
         TestServer.eventually(() -> replies.size() == 5);
         assertThat(reply(7L).getStatus().getGid()).isEqualTo("g1");
         assertThat(reply(8L).getError().getCode()).isEqualTo("not_found");
         assertThat(reply(9L).hasPong()).isTrue();
         assertThat(reply(10L).getError().getMessage()).contains("begin, register");
-        assertThat(reply(0L).getError().getAllowed()).contains("A-Z a-z 0-9");
+        assertThat(reply(0L).getError().getAllowed()).contains("1 to 128");
         assertThat(server.coordinator.only(Command.Begin.class).attributes().traceparent()).isEqualTo(TRACE);
     }
 
@@ -155,7 +155,7 @@ class GrpcStreamTest {
     void anIdThatIsUnderWayEndsTheStream() {
         server.coordinator.answersLater(new CompletableFuture<>());
         stream.onNext(ClientFrame.newBuilder().addRequests(begin(1, "g1")).addRequests(begin(1, "g2")).build());
-        assertEndsWith(Status.Code.INVALID_ARGUMENT, "request_id 1 is under way");
+        assertEndsWith(Status.Code.INVALID_ARGUMENT, "request_id 1 is already used");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.holdfast.client.internal.link;
 
+import static io.holdfast.api.internal.HeaderValues.headerValue;
+
 import io.holdfast.api.Operation;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +45,7 @@ public final class HttpCalls {
         HttpRequest sent;
         try {
             sent = HttpRequest.newBuilder(URI.create(url(request))).timeout(request.timeout())
-                    .header("content-type", "application/json").header("holdfast-gid", request.gid())
+                    .header("content-type", "application/json").header("holdfast-gid", headerValue(request.gid()))
                     .header("holdfast-branch", request.branchId())
                     .header("holdfast-op", request.operation().wireName())
                     .POST(HttpRequest.BodyPublishers.ofByteArray(request.payload())).build();

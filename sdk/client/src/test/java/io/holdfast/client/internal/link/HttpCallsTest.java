@@ -2,9 +2,11 @@ package io.holdfast.client.internal.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.holdfast.api.Operation;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +27,25 @@ class HttpCallsTest {
                     "http://127.0.0.1:" + server.getLocalPort() + "/try", new byte[0], Duration.ofSeconds(1)));
             assertThat(answer).isInstanceOf(Answer.Failed.class);
             connection.orTimeout(20, TimeUnit.SECONDS).join().close();
+        }
+    }
+
+    @Test
+    void gidHeaderIsEncodedLikeTheCoordinators() throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        CompletableFuture<String> header = new CompletableFuture<>();
+        server.createContext("/", exchange -> {
+            header.complete(exchange.getRequestHeaders().getFirst("holdfast-gid"));
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        server.start();
+        try {
+            HttpCalls.call(new BranchRequest("caf\u00e9 5%", "stock.1", Operation.TRY,
+                    "http://127.0.0.1:" + server.getAddress().getPort() + "/try", new byte[0], Duration.ofSeconds(20)));
+            assertThat(header).isCompletedWithValue("caf%C3%A9%205%25");
+        } finally {
+            server.stop(0);
         }
     }
 
