@@ -55,7 +55,9 @@ final class EarlierRules {
         }
         if (command instanceof Command.OfKind ofKind && (version >= MESSAGES_SINCE_VERSION || namesKind(ofKind))) {
             return coordinator.peek(ofKind.gid())
-                    .thenCompose(known -> known == null ? submitUnknown(ofKind) : submit(ofKind, known));
+                    .thenCompose(known -> known == null || KindCheck.refusal(ofKind, known) != null
+                            ? submitWhenCurrent(ofKind)
+                            : submit(ofKind, known));
         }
         return log.apply(command);
     }
@@ -71,8 +73,11 @@ final class EarlierRules {
                 || command instanceof Command.Decide decide && decide.kind() != null;
     }
 
-    /** An empty heartbeat waits for a begin that is still queued, and proves that this node has the current state. */
-    private CompletableFuture<Reply> submitUnknown(Command.OfKind command) {
+    /**
+     * A refusal is not logged, so it must not rest on stale state. An empty heartbeat waits for the commands that are still queued, and proves
+     * that this node is the leader.
+     */
+    private CompletableFuture<Reply> submitWhenCurrent(Command.OfKind command) {
         return log.apply(new Command.Heartbeat(List.of())).thenCompose(barrier -> barrier instanceof Reply.Refused
                 ? CompletableFuture.completedFuture(barrier)
                 : coordinator.peek(command.gid())

@@ -141,6 +141,16 @@ class PreparedTransactionsTest {
     }
 
     @Test
+    void refusalOfAForeignCommandReportsTheCurrentState() {
+        prepare("m", OWNER, 0);
+        var unused = rig.engine.submit(new Command.Operate("m", OperatorAction.SETTLE, "ops", "why"));
+        CompletableFuture<Reply> foreign = rig.engine.submit(Rig.decision("m", Decision.CANCEL));
+        rig.coreAgent().poll();
+        assertThat(rig.ask(foreign)).isInstanceOfSatisfying(Reply.Refused.class,
+                refused -> assertThat(refused.transaction()).isEqualTo(find("m")));
+    }
+
+    @Test
     void commandsThatFollowABeginWithoutWaitingKeepTheirOrder() {
         var unused = rig.engine.submit(Rig.beginning("t", Mode.TCC));
         unused = rig.engine.submit(new Command.Register("t", List.of(Rig.branch("01"))));
@@ -175,6 +185,22 @@ class PreparedTransactionsTest {
         rig.calls.getFirst().whenDone().accept(Rig.OK);
         assertThat(rig.run(60_000).made()).hasSize(2);
         assertThat(find("w").isPrepared()).as("a response does not end it").isTrue();
+    }
+
+    @Test
+    void callbackThatWaitsForASlotIsPostponedAndEndsWithItsWorkflow() {
+        rig.script = call -> null;
+        for (int i = 0; i < 600; i++) {
+            prepare("m" + i, OWNER, 0);
+        }
+        start("w", OWNER);
+        rig.run(10_000);
+        record("01", true, "a");
+        rig.script = call -> Rig.OK;
+        List.copyOf(rig.calls).forEach(made -> made.whenDone().accept(Rig.OK));
+        rig.run(1_000);
+        rig.submit(Command.Resolve.cancel("w", WORKFLOW, ""));
+        assertThat(rig.run(60_000).calls.stream().filter(made -> made.call().gid().equals("w")).count()).isZero();
     }
 
     @Test
