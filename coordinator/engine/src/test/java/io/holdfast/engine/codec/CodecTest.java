@@ -9,14 +9,17 @@ import com.google.protobuf.UnknownFieldSet;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
 import io.holdfast.core.Core;
 import io.holdfast.core.Entry;
 import io.holdfast.core.Payload;
 import io.holdfast.core.SagaOrder;
+import io.holdfast.core.WorkflowStep;
 import io.holdfast.wire.log.v1.Answered;
 import io.holdfast.wire.log.v1.LogCommand;
 import io.holdfast.wire.log.v1.LogEntry;
@@ -119,6 +122,10 @@ class CodecTest {
                 new Command.Answered("g", 0, Operation.ACTION, false, false, HALF),
                 new Command.AttemptFailed("g", 0, HALF), new Command.ErrorNoted("g", 0, Operation.CONFIRM, HALF),
                 new Command.AttentionNeeded("g", HALF),
+                new Command.Prepare("g", new Callback(HALF, 1), List.of()),
+                new Command.Resolve("g", TransactionKind.WORKFLOW, Decision.CONFIRM, "", Command.CallChanges.NONE, 0,
+                        HALF),
+                new Command.RecordStep("g", new WorkflowStep(HALF, WorkflowStep.Phase.ACTION, true), Payload.EMPTY),
                 new Command.Operate("g", Command.OperatorAction.RETRY, HALF, ""),
                 new Command.Operate("g", Command.OperatorAction.RETRY, "", HALF));
         for (Command command : malformed) {

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Limits;
 import io.holdfast.core.Payload;
 import io.holdfast.core.SagaOrder;
+import io.holdfast.core.WorkflowStep;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -107,7 +111,30 @@ class GoldenBytesTest {
         meant.put("put-value", new Command.PutValue("topics", "paid-é", "[1]", 300));
         meant.put("bind", new Command.Bind("g", "01", "branch:a@f/r"));
         meant.put("remove-value", new Command.PutValue("topics", "sent", "", 1));
+        addKinds(meant, (Command.Begin) Objects.requireNonNull(meant.get("begin-smallest")));
         return meant;
+    }
+
+    private static void addKinds(Map<String, Command> meant, Command.Begin begin) {
+        Callback callback = new Callback("http://o", 300);
+        meant.put("begin-xa", begin.as(KindTerms.XA));
+        meant.put("begin-message", begin.as(new KindTerms.Message(callback, 2_000, 7, 9_000)));
+        meant.put("begin-workflow", begin.as(new KindTerms.Workflow(callback, "42")));
+        meant.put("register-xa", new Command.Register("g", List.of(), false, List.of(), TransactionKind.XA));
+        meant.put("decide-saga", new Command.Decide("g", Decision.CANCEL, "", List.of(), Command.CallChanges.NONE,
+                List.of(), TransactionKind.SAGA));
+        meant.put("prepare", new Command.Prepare("g", callback, List.of("1.2")));
+        meant.put("resolve-full", new Command.Resolve("g", TransactionKind.MESSAGE, Decision.CONFIRM, "why",
+                new Command.CallChanges(1, 2, List.of(new Attributes.Header("n", "v"))), 2_000, "42"));
+        meant.put("resolve-cancel", Command.Resolve.cancel("g", TransactionKind.TCC, ""));
+        meant.put("record-action",
+                new Command.RecordStep("g", new WorkflowStep("01", WorkflowStep.Phase.ACTION, false), payload("r")));
+        meant.put("record-business",
+                new Command.RecordStep("g", new WorkflowStep("01", WorkflowStep.Phase.BUSINESS, true), payload("r")));
+        meant.put("record-commit",
+                new Command.RecordStep("g", new WorkflowStep("01", WorkflowStep.Phase.COMMIT, true), payload("r")));
+        meant.put("record-rollback",
+                new Command.RecordStep("g", new WorkflowStep("01", WorkflowStep.Phase.ROLLBACK, true), payload("r")));
     }
 
     private static Payload payload(String text) {

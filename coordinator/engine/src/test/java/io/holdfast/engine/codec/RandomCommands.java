@@ -3,6 +3,7 @@ package io.holdfast.engine.codec;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
@@ -14,11 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Commands of every kind with fields of every size, for ids from a small world, so that they also meet. */
 final class RandomCommands {
 
-    static final int KINDS = 11;
+    static final int KINDS = 14;
 
     private static final int[] CODE_POINTS = {0, 'a', '"', 0x7F, 0x80, 0x7FF, 0x800, 0xD7FF, 0xE000, 0xFFFF, 0x10000,
             0x1F600, 0x10FFFF};
@@ -38,10 +40,10 @@ final class RandomCommands {
         return switch (kind) {
             case 0 -> begin();
             case 1 -> new Command.Register(gid(), branches(), random.nextBoolean(),
-                    some(() -> new Command.Tried(branchId(), random.nextBoolean() ? payload() : null)));
+                    some(() -> new Command.Tried(branchId(), random.nextBoolean() ? payload() : null)), expectedKind());
             case 2 -> new Command.Decide(gid(), pick(Decision.values()), text(),
                     some(() -> new Command.TryResult(branchId(), payload())), Command.CallChanges.NONE,
-                    some(this::text));
+                    some(this::text), expectedKind());
             case 3 -> new Command.Answered(gid(), random.nextInt(4), pick(Operation.values()), random.nextBoolean(),
                     random.nextBoolean(), text());
             case 4 -> new Command.AttemptFailed(gid(), random.nextInt(4), text());
@@ -53,6 +55,12 @@ final class RandomCommands {
                             1 + random.nextInt(1_000), random.nextInt(10)));
             case 9 -> new Command.Heartbeat(some(this::gid));
             case 10 -> new Command.PutValue("topics", gid(), text(), random.nextInt(3) * random.nextLong());
+            case 11 -> new Command.Prepare(gid(), kinds().callback(), some(this::text));
+            case 12 -> new Command.Resolve(gid(), pick(TransactionKind.values()), pick(Decision.values()), text(),
+                    new Command.CallChanges(random.nextInt(3), random.nextInt(3),
+                            some(() -> new Attributes.Header(text(), text()))),
+                    kinds().millis(), text());
+            case 13 -> new Command.RecordStep(gid(), kinds().step(), payload());
             default -> throw new IllegalArgumentException("kind=" + kind);
         };
     }
@@ -73,9 +81,18 @@ final class RandomCommands {
         Attributes attributes = new Attributes(text(), text(), text(), text(),
                 some(() -> new Attributes.Header(text(), text())), random.nextBoolean(),
                 some(() -> new Attributes.Label(text(), text())));
-        return new Command.Begin(gid(), pick(Mode.values()), random.nextLong() >>> 1 >>> random.nextInt(63), policy,
+        Mode mode = pick(Mode.values());
+        return new Command.Begin(gid(), mode, random.nextLong() >>> 1 >>> random.nextInt(63), policy,
                 order,
-                attributes, branches);
+                attributes, branches).as(kinds().terms(mode));
+    }
+
+    private RandomKinds kinds() {
+        return new RandomKinds(random, this::text);
+    }
+
+    private @Nullable TransactionKind expectedKind() {
+        return random.nextBoolean() ? null : pick(TransactionKind.values());
     }
 
     private List<BranchSpec> branches() {

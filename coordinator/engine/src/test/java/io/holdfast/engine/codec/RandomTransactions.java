@@ -59,9 +59,10 @@ final class RandomTransactions {
                 ? Attributes.NONE
                 : new Attributes(text(), text(), text(), text(), some(() -> new Attributes.Header(text(), text())),
                         random.nextBoolean(), some(() -> new Attributes.Label(text(), text())));
-        TransactionSpec terms = new TransactionSpec(text(), pick(Mode.values()), number(), number(), number(), number(),
+        Mode mode = pick(Mode.values());
+        TransactionSpec terms = new TransactionSpec(text(), mode, number(), number(), number(), number(),
                 policy, order,
-                attributes);
+                attributes, kinds().terms(mode));
         return new Transaction(terms, pick(State.values()), some(this::branch), text(), number(), number(), number(),
                 number(), random.nextInt(5), text(), text(), some(() -> new Transaction.Audit(number(),
                         pick(OperatorAction.values()), text(), text(), pick(State.values()))),
@@ -71,7 +72,12 @@ final class RandomTransactions {
     private Branch branch() {
         return new Branch(text(), text(), text(), random.nextInt(2) * random.nextInt(1 << 20),
                 random.nextInt(2) * random.nextInt(), random.nextInt(300) - 1, pick(Branch.Progress.values()),
-                pick(Branch.Progress.values()), random.nextBoolean(), text(), number(), number());
+                pick(Branch.Progress.values()), random.nextBoolean(), text(), number(), number(),
+                random.nextBoolean() ? null : kinds().step());
+    }
+
+    private RandomKinds kinds() {
+        return new RandomKinds(random, this::text);
     }
 
     /** Of every length a varint can have, negative ones included. */
