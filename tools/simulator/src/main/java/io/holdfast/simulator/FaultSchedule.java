@@ -1,7 +1,6 @@
 package io.holdfast.simulator;
 
 import io.holdfast.core.Command;
-import io.holdfast.core.Core;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
 import java.util.List;
@@ -56,7 +55,7 @@ final class FaultSchedule {
                     MAX_WALL_JUMP_MILLIS));
         }
         if (faults.strikes(Fault.ACTIVATION)) {
-            requests.submit(faults.random(Fault.ACTIVATION), new Command.Activate(Core.VERSION),
+            requests.submit(faults.random(Fault.ACTIVATION), new Command.Activate(world.supportedRules()),
                     activated -> storeValue());
         }
         if (faults.strikes(Fault.OPERATOR)) {
@@ -163,6 +162,9 @@ final class FaultSchedule {
             }
         }
         workers.heal();
+        if (world.hasAllKinds) {
+            machines.synchronizeWallClocks();
+        }
         // Resumes transactions that an operator has paused: they would never end.
         deals.forEach(deal -> resume(deal.gid));
     }

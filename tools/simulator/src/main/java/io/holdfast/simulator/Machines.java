@@ -85,6 +85,15 @@ final class Machines {
         return firstLifeOperations;
     }
 
+    /** Sets all wall clocks to the highest time that any has shown. Otherwise a delay could last as long as a jump. */
+    void synchronizeWallClocks() {
+        long latest = Arrays.stream(machines).mapToLong(machine -> machine.clock.latestWallMillis()).max()
+                .orElseThrow();
+        for (Machine machine : machines) {
+            machine.clock.jumpWall(latest - machine.clock.wallMillis());
+        }
+    }
+
     void bootAll() {
         for (Machine machine : machines) {
             planDiskTrouble(machine);

@@ -133,6 +133,10 @@ final class Node implements Truth.NodeState {
         return clock.nanos();
     }
 
+    long latestWallMillis() {
+        return clock.latestWallMillis();
+    }
+
     boolean storageFailed() {
         return storageFailed;
     }

@@ -13,6 +13,7 @@ final class NodeClock implements Clock {
     private final long offsetNanos;
     private int driftPpm;
     private long wallShiftMillis;
+    private long latestBeforeJumpMillis;
 
     NodeClock(Schedule schedule, long offsetNanos) {
         this.schedule = schedule;
@@ -25,7 +26,13 @@ final class NodeClock implements Clock {
     }
 
     void jumpWall(long millis) {
+        latestBeforeJumpMillis = latestWallMillis();
         wallShiftMillis += millis;
+    }
+
+    /** The highest wall time that this clock has shown. */
+    long latestWallMillis() {
+        return Math.max(latestBeforeJumpMillis, wallMillis());
     }
 
     /** How much virtual time passes while this clock advances by {@code nanos}; at least that much. */

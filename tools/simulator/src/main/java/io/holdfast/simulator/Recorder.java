@@ -1,5 +1,7 @@
 package io.holdfast.simulator;
 
+import io.holdfast.api.Decision;
+import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
@@ -39,6 +41,12 @@ final class Recorder {
                         joined.contains(decide.gid())));
                 yield reply -> complete(exchange, CoreReplies.toDecide(decide.gid(), reply));
             }
+            case Command.Resolve resolve -> {
+                Exchange<Response.ToDecide> exchange = invoke(resolve.gid(), new Request.Decide(resolve.decision()));
+                yield reply -> complete(exchange, CoreReplies.toDecide(resolve.gid(), reply));
+            }
+            case Command.Prepare prepare -> observed(prepare.gid());
+            case Command.RecordStep record -> observed(record.gid());
             case Command.Operate order when order.action() == Command.OperatorAction.SETTLE -> {
                 Exchange<Response.ToSettle> exchange = invoke(order.gid(), new Request.Settle());
                 yield reply -> complete(exchange, CoreReplies.toSettle(order.gid(), reply));
@@ -63,8 +71,6 @@ final class Recorder {
             };
             case Command.AttentionNeeded needed -> reply -> {
             };
-            case Command.OfOwner owner -> reply -> {
-            };
             case Command.Heartbeat beat -> reply -> {
             };
             case Command.Boot boot -> reply -> {
@@ -74,6 +80,24 @@ final class Recorder {
             case Command.PutValue put -> reply -> {
             };
         };
+    }
+
+    /** A command that leaves the transaction undecided counts as a query for the state in its reply. */
+    private Consumer<Reply> observed(String gid) {
+        Consumer<@Nullable Transaction> query = asked(gid);
+        return reply -> {
+            if (reply instanceof Reply.Done done) {
+                query.accept(done.transaction());
+            } else if (reply instanceof Reply.Refused refused
+                    && (refused.transaction() != null || refused.code() == ErrorCode.NOT_FOUND)) {
+                query.accept(refused.transaction());
+            }
+        };
+    }
+
+    /** The response to a callback is a decision without a reply: it may take effect at any later time, or never. */
+    void callbackAnswered(String gid, Decision decision) {
+        invoke(gid, new Request.Decide(decision));
     }
 
     /** A query for a transaction has arrived at a node. The result receives what was found. */

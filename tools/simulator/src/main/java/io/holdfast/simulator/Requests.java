@@ -1,8 +1,13 @@
 package io.holdfast.simulator;
 
+import io.holdfast.api.Decision;
+import io.holdfast.core.Branch;
 import io.holdfast.core.Command;
+import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
+import io.holdfast.engine.Coordinator.TransactionView;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -50,10 +55,23 @@ final class Requests {
             answered(node.engine.find(gid), view -> {
                 Transaction found = view == null ? null : view.transaction();
                 recorded.accept(found);
+                if (view != null && view.transaction().isPrepared() && view.unreadable().isEmpty()) {
+                    checkPayloads(view);
+                }
                 world.truth.isNoOlder(found, asked, gid, "node " + node.number);
                 answer.accept(() -> then.accept(new Found(found)));
             });
         });
+    }
+
+    /** A resumed workflow replays these payloads as the results of its steps. */
+    private static void checkPayloads(TransactionView view) {
+        List<Branch> branches = view.transaction().branches();
+        for (int i = 0; i < branches.size(); i++) {
+            Violation.unless(branches.get(i).hasPayload(Payload.of(view.bodies().get(i))),
+                    "G4 the payload of %s/%s is lost",
+                    view.transaction().gid(), branches.get(i).branchId());
+        }
     }
 
     /** Reports what callbacks throw: a future would swallow it, and a failed check with it. */
@@ -84,6 +102,11 @@ final class Requests {
                 world.network.carry(number, Network.APPLICATIONS, home);
             }));
         });
+    }
+
+    /** An owner has put its decision into the response to a callback. */
+    void callbackAnswered(String gid, Decision decision) {
+        recorder.callbackAnswered(gid, decision);
     }
 
     /** Checks that some order of all requests explains all answers. */

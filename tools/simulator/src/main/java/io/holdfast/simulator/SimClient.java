@@ -5,7 +5,6 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Command;
-import io.holdfast.core.Core;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimClient {
 
-    private static final int REQUEST_TIMEOUT_MILLIS = 2_000;
     private static final int TRY_TIMEOUT_MILLIS = 1_000;
     private static final int TRY_ATTEMPTS = 3;
     private static final int MIN_ASK_MILLIS = 300;
@@ -35,9 +33,10 @@ final class SimClient {
     private final RandomGenerator random;
     private final Runnable onEnd;
     private final SimBinder binder;
+    private final RetryingCaller caller;
+    private final ForeignClient foreigner;
     private final boolean wantsConfirm;
     private final List<String> tried = new ArrayList<>();
-    private int attempt;
     private int asking;
     private @Nullable Transaction begun;
     private boolean ended;
@@ -50,6 +49,8 @@ final class SimClient {
         this.random = random;
         this.onEnd = onEnd;
         this.binder = new SimBinder(world, requests, world.streams.of("binder " + deal.number));
+        this.caller = new RetryingCaller(world, requests, deal, random);
+        this.foreigner = new ForeignClient(world, requests, deal);
         this.wantsConfirm = random.nextInt(4) != 0;
     }
 
@@ -64,26 +65,44 @@ final class SimClient {
                     binder.race(deal, index);
                 }
                 follow();
+            } else if (deal.beginsPrepared()) {
+                startOwner(((Reply.Done) reply).transaction());
             } else {
-                // A message has all branches, a workflow those that it has recorded.
-                register(deal.isResumed() && reply instanceof Reply.Done done
-                        ? done.transaction().branches().size()
-                        : 0);
+                if (deal.kind == SimTransaction.Kind.XA) {
+                    foreigner.interfere();
+                }
+                register(0);
+            }
+        });
+    }
+
+    private void startOwner(Transaction prepared) {
+        Objects.requireNonNull(world.truth.owner(deal.gid)).start(prepared);
+        foreigner.interfere();
+        follow();
+    }
+
+    private void prepare() {
+        send(deal.prepare(), reply -> {
+            if (reply instanceof Reply.Done done) {
+                startOwner(done.transaction());
+            } else {
+                decide(false);
             }
         });
     }
 
     private void register(int index) {
         if (world.faults.strikes(Fault.CLIENT_DIES)) {
-            if (deal.isResumed()) {
-                world.schedule.after(random.nextInt(MIN_ASK_MILLIS, MAX_ASK_MILLIS), this::start);
-            } else {
-                follow();
-            }
+            follow();
             return;
         }
         if (index == deal.branchCount) {
-            decide(wantsConfirm);
+            if (deal.hasOwner()) {
+                prepare();
+            } else {
+                decide(wantsConfirm);
+            }
             return;
         }
         send(deal.register(index), reply -> {
@@ -92,8 +111,6 @@ final class SimClient {
             binder.race(deal, index);
             if (!(reply instanceof Reply.Done)) {
                 decide(false);
-            } else if (deal.kind == SimTransaction.Kind.WORKFLOW) {
-                register(index + 1);
             } else {
                 tryBranch(index, TRY_ATTEMPTS);
             }
@@ -125,10 +142,10 @@ final class SimClient {
     private void decide(boolean confirm) {
         Decision decision = confirm ? Decision.CONFIRM : Decision.CANCEL;
         if (confirm) {
-            Violation.unless(deal.isJoined || deal.isResumed() || tried.size() == deal.branchCount,
+            Violation.unless(deal.isJoined || tried.size() == deal.branchCount,
                     "the client would confirm what it did not try");
         }
-        send(new Command.Decide(deal.gid, decision, confirm ? "" : "client says no", List.of()), reply -> {
+        send(deal.decide(decision), reply -> {
             switch (reply) {
                 // A confirm becomes a cancel while the Try of another service is missing.
                 case Reply.Done done -> world.truth.toldOutcome(deal.gid,
@@ -155,7 +172,7 @@ final class SimClient {
         }
         int mine = ++asking;
         world.schedule.after(random.nextInt(MIN_ASK_MILLIS, MAX_ASK_MILLIS), () -> {
-            world.schedule.after(REQUEST_TIMEOUT_MILLIS, () -> {
+            world.schedule.after(RetryingCaller.TIMEOUT_MILLIS, () -> {
                 if (mine == asking) {
                     follow();
                 }
@@ -185,26 +202,7 @@ final class SimClient {
     }
 
     private void send(Command command, Consumer<Reply> then) {
-        int mine = ++attempt;
-        world.schedule.after(REQUEST_TIMEOUT_MILLIS, () -> {
-            if (mine == attempt) {
-                send(command, then);
-            }
-        });
-        requests.submit(random, command, reply -> {
-            if (mine != attempt) {
-                return;
-            }
-            if (reply instanceof Reply.Refused refused && refused.code() == ErrorCode.OVERLOADED) {
-                return;
-            }
-            if (reply instanceof Reply.Refused refused && refused.code() == ErrorCode.INVALID && deal.isResumed()) {
-                // The last node of the group has been upgraded.
-                requests.submit(random, new Command.Activate(Core.VERSION), activated -> {
-                });
-                return;
-            }
-            attempt++;
+        caller.send(command, reply -> {
             if (reply instanceof Reply.Done done) {
                 remember(done.transaction());
             }
@@ -215,13 +213,13 @@ final class SimClient {
     private void remember(Transaction transaction) {
         Transaction first = begun == null ? transaction : begun;
         begun = first;
-        Violation.unless(first.terms().equals(transaction.terms()), "G8 the terms of %s have changed", deal.gid);
-        world.truth.acknowledged(transaction);
+        FixedTerms.check(first, transaction);
     }
 
     /** Checks that the transaction ended with the terms with which it began, as far as this application knows them. */
     void judge(Transaction end) {
-        Violation.unless(begun == null || begun.terms().equals(end.terms()), "G8 the terms of %s have changed",
-                deal.gid);
+        if (begun != null) {
+            FixedTerms.check(begun, end);
+        }
     }
 }

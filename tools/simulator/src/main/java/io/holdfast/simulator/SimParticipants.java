@@ -3,10 +3,12 @@ package io.holdfast.simulator;
 import io.holdfast.api.Operation;
 import io.holdfast.api.State;
 import io.holdfast.core.Branch;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -130,6 +132,12 @@ final class SimParticipants {
         if (transaction == null) {
             throw new Violation("G1 call for " + call.gid() + ", which is not durable");
         }
+        if (call.branchId().equals(SimOwner.CALLBACK_ID)) {
+            Callback callback = transaction.callback();
+            Violation.unless(callback != null && callback.url().equals(call.url()),
+                    "G1 the callback of %s goes to %s, which is not its durable address", call.gid(), call.url());
+            return;
+        }
         State state = transaction.state();
         boolean decided = switch (call.operation()) {
             case TRY -> false;
@@ -191,7 +199,9 @@ final class SimParticipants {
             answer.accept(fault);
             return;
         }
-        Participants.Result result = branch(gid, branchId).deliver(operation);
+        Participants.Result result = branchId.equals(SimOwner.CALLBACK_ID)
+                ? Objects.requireNonNull(truth.owner(gid)).callback()
+                : branch(gid, branchId).deliver(operation);
         say(gid, branchId, operation, result);
         if (faults.strikes(Fault.LOST_REPLY)) {
             answer.accept(

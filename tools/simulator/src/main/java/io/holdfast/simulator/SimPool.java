@@ -1,8 +1,12 @@
 package io.holdfast.simulator;
 
+import io.holdfast.api.Operation;
+import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -13,9 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimPool implements Participants {
 
+    /** The dispatcher learns of a decision slightly later than the core. */
+    private static final int MAX_LATE_CALLBACKS = 3;
+
     private final World world;
     private final Node node;
     private final List<SimSession> sessions = new ArrayList<>();
+    private final Map<String, Integer> lateCallbacks = new HashMap<>();
     private Runnable thereIsRoom = () -> {
     };
 
@@ -27,6 +35,11 @@ final class SimPool implements Participants {
     @Override
     public void call(Call call, Consumer<Result> whenDone) {
         Violation.unless(node.isAlive() && !node.isPaused(), "node %s calls although it does not run", node.number);
+        if (call.operation() == Operation.CONFIRM) {
+            world.truth.checkDue(call.gid(), node.latestWallMillis());
+        } else if (call.branchId().equals(SimOwner.CALLBACK_ID)) {
+            checkUndecided(call.gid());
+        }
         SimSession session = freest();
         if (session != null) {
             world.participants.mayLeave(call);
@@ -36,6 +49,14 @@ final class SimPool implements Participants {
                     result -> node.receive(() -> whenDone.accept(result)));
         } else {
             whenDone.accept(new Result.HandedBack());
+        }
+    }
+
+    private void checkUndecided(String gid) {
+        Transaction known = node.engine.core().find(gid);
+        if (known == null || !known.isPrepared()) {
+            Violation.unless(lateCallbacks.merge(gid, 1, Integer::sum) <= MAX_LATE_CALLBACKS,
+                    "G3 node %s keeps calling the owner of %s after the decision", node.number, gid);
         }
     }
 

@@ -1,17 +1,22 @@
 package io.holdfast.simulator;
 
+import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.SagaOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** The plan of one transaction, for any application that runs it. */
 final class SimTransaction {
@@ -25,6 +30,9 @@ final class SimTransaction {
     enum Kind {
         TCC,
         SAGA,
+        XA,
+        /** A TCC that commits with the database of its caller. */
+        PREPARED_TCC,
         /** Actions that are sent one after the other, once the application has said so. */
         MESSAGE,
         /** Steps that the application does itself and records. */
@@ -39,13 +47,16 @@ final class SimTransaction {
     private final CallPolicy policy;
     private final SagaOrder order;
     private final long deadlineMillis;
+    private final Callback callback;
+    /** The delivery delay of a message, in whole seconds because earlier rules store seconds. */
+    final long delayMillis;
     private final boolean hot;
     /** Whether other services than the one that decides call the Trys. */
     final boolean isJoined;
 
     /**
      * @param hot          whether all branches are at the same host
-     * @param withMessages whether some are messages and workflows
+     * @param withMessages whether some are messages, workflows, XA transactions and prepared TCCs
      */
     SimTransaction(int number, RandomGenerator random, boolean hot, boolean withMessages) {
         this.number = number;
@@ -53,18 +64,20 @@ final class SimTransaction {
         this.kind = withMessages ? switch (number % MESSAGE_ONE_IN) {
             case 0 -> Kind.MESSAGE;
             case 1 -> Kind.WORKFLOW;
+            case 2 -> drawn == Kind.TCC ? Kind.PREPARED_TCC : drawn;
+            case 3 -> drawn == Kind.TCC ? Kind.XA : drawn;
             default -> drawn;
         } : drawn;
         this.mode = kind == Kind.SAGA ? Mode.SAGA : Mode.TCC;
         this.gid = kind.name().toLowerCase(Locale.ROOT) + "-" + number;
         this.branchCount = 1 + random.nextInt(MAX_BRANCHES);
         this.hot = hot;
-        this.isJoined = kind == Kind.TCC && number % JOINED_ONE_IN == 0;
+        this.isJoined = (kind == Kind.TCC || kind == Kind.PREPARED_TCC) && number % JOINED_ONE_IN == 0;
         boolean saga = kind == Kind.SAGA;
         this.policy = new CallPolicy(1_000, 200, 5_000, 500, saga && random.nextInt(4) == 0 ? 3 : 0);
         boolean concurrent = random.nextBoolean();
         this.order = switch (kind) {
-            case TCC -> SagaOrder.SEQUENTIAL;
+            case TCC, XA, PREPARED_TCC -> SagaOrder.SEQUENTIAL;
             case SAGA -> concurrent && branchCount > 2
                     ? new SagaOrder(true, List.of(List.of(), List.of(), List.of(0, 1)))
                     : new SagaOrder(concurrent, List.of());
@@ -72,25 +85,67 @@ final class SimTransaction {
             case WORKFLOW -> SagaOrder.chain(0);
         };
         this.deadlineMillis = switch (kind) {
-            case TCC -> 500 + random.nextInt(8_000);
+            case TCC, XA, PREPARED_TCC -> 500 + random.nextInt(8_000);
             case SAGA -> random.nextInt(5) == 0 ? 500 + random.nextInt(5_000) : 0;
             case MESSAGE, WORKFLOW -> 0;
         };
+        this.callback = new Callback("http://" + (hot ? "participant-0" : "owner") + ":80/callback",
+                200 + random.nextInt(5_000));
+        this.delayMillis = kind == Kind.MESSAGE && random.nextInt(3) == 0 ? 1_000L * random.nextInt(1, 8) : 0;
     }
 
     Command.Begin begin() {
+        // Earlier rules derive the kind from the protocol name, and the delay from the custom data.
+        String wire = switch (kind) {
+            case TCC, SAGA, PREPARED_TCC -> "sim";
+            case XA -> Attributes.XA;
+            case MESSAGE -> Attributes.MESSAGE;
+            case WORKFLOW -> Attributes.WORKFLOW;
+        };
+        String customData = delayMillis == 0 ? "" : "{\"delay\":" + delayMillis / 1_000 + "}";
         return new Command.Begin(gid, mode, deadlineMillis, policy, order,
-                new Attributes("sim", "", "key-" + gid, "", List.of(), false),
-                kind == Kind.SAGA || kind == Kind.MESSAGE ? specs(0, branchCount) : List.of());
+                new Attributes(wire, "", "key-" + gid, customData, List.of(), false),
+                kind == Kind.SAGA || kind == Kind.MESSAGE ? specs(0, branchCount) : List.of()).as(kindTerms());
+    }
+
+    private KindTerms kindTerms() {
+        return switch (kind) {
+            case TCC, SAGA, PREPARED_TCC -> KindTerms.of(mode);
+            case XA -> KindTerms.XA;
+            case MESSAGE -> new KindTerms.Message(callback, delayMillis, number, 0);
+            case WORKFLOW -> new KindTerms.Workflow(callback, "");
+        };
     }
 
     Command.Register register(int index) {
-        return new Command.Register(gid, specs(index, index + 1), isJoined, List.of());
+        return new Command.Register(gid, specs(index, index + 1), isJoined, List.of(), expectedKind());
     }
 
-    /** Whether the coordinator calls the application until it has decided, instead of setting it a deadline. */
-    boolean isResumed() {
+    Command.Decide decide(Decision decision) {
+        return new Command.Decide(gid, decision, decision == Decision.CONFIRM ? "" : "client says no", List.of(),
+                Command.CallChanges.NONE, List.of(), expectedKind());
+    }
+
+    private @Nullable TransactionKind expectedKind() {
+        return kind == Kind.XA ? TransactionKind.XA : null;
+    }
+
+    Command.Prepare prepare() {
+        return new Command.Prepare(gid, callback, List.of());
+    }
+
+    Command.Resolve resolve(Decision decision, String result) {
+        return new Command.Resolve(gid, kindTerms().kind(), decision, "", Command.CallChanges.NONE, delayMillis,
+                result);
+    }
+
+    boolean beginsPrepared() {
         return kind == Kind.MESSAGE || kind == Kind.WORKFLOW;
+    }
+
+    /** Whether a {@link SimOwner} decides it once it is prepared. */
+    boolean hasOwner() {
+        return beginsPrepared() || kind == Kind.PREPARED_TCC;
     }
 
     /** What another service sends when its Try has succeeded. */
@@ -100,7 +155,7 @@ final class SimTransaction {
 
     /** Whether connected services run its branches, whose addresses can be bound. */
     boolean hasBranchAddresses() {
-        return !isResumed() && number % BRANCH_ADDRESSES_ONE_IN == 2;
+        return !beginsPrepared() && number % BRANCH_ADDRESSES_ONE_IN == 2;
     }
 
     /** The registered address of a branch that a connected service runs. */
@@ -117,8 +172,8 @@ final class SimTransaction {
                 continue;
             }
             String url = "http://participant-" + (hot ? 0 : i) + ":80/" + gid;
-            specs.add(new BranchSpec(branchId(i), kind == Kind.WORKFLOW ? "" : url + "/forward",
-                    kind == Kind.WORKFLOW || kind == Kind.MESSAGE ? "" : url + "/backward",
+            specs.add(new BranchSpec(branchId(i), url + "/forward",
+                    kind == Kind.MESSAGE ? "" : url + "/backward",
                     Payload.of(new byte[1 + i * 7])));
         }
         return specs;

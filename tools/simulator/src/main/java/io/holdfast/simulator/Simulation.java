@@ -76,7 +76,6 @@ public final class Simulation {
     private void begin() {
         RandomGenerator shape = world.streams.of("deals");
         boolean hot = shape.nextInt(4) == 0;
-        boolean withMessages = world.streams.of("messages").nextBoolean();
         int burstAt = shape.nextInt(options.spreadMillis());
         for (int i = 0; i < options.firstTransaction() + options.transactions(); i++) {
             int at = shape.nextInt(options.spreadMillis());
@@ -85,8 +84,13 @@ public final class Simulation {
             int later = shape.nextInt(MAX_RIVAL_LATER_MILLIS);
             // The others are drawn too, so that omitting some does not change the rest.
             if (i >= options.firstTransaction()) {
-                SimTransaction deal = new SimTransaction(i, world.streams.of("deal " + i), hot, withMessages);
+                SimTransaction deal = new SimTransaction(i, world.streams.of("deal " + i), hot, world.hasAllKinds);
                 deals.add(deal);
+                if (deal.hasOwner()) {
+                    world.truth.ownedBy(deal.gid, deal.kind == SimTransaction.Kind.WORKFLOW
+                            ? new SimWorkflow(world, requests, deal)
+                            : new SimSender(world, requests, deal));
+                }
                 start(deal, "client " + i, begins);
                 if (hasRival) {
                     start(deal, "rival " + i, begins + later);

@@ -25,6 +25,7 @@ final class Truth {
     private final EntryReader reader = new EntryReader();
     private final Map<String, Transaction> lastSeen = new HashMap<>();
     private final Map<String, Decision> told = new TreeMap<>();
+    private final Map<String, SimOwner> owners = new HashMap<>();
     private String lastHash = "";
 
     /** The last durable entry. */
@@ -40,6 +41,26 @@ final class Truth {
     @Nullable
     Transaction find(String gid) {
         return lastSeen.get(gid);
+    }
+
+    /** Every durable state of this transaction must agree with its owner. */
+    void ownedBy(String gid, SimOwner owner) {
+        owners.put(gid, owner);
+    }
+
+    @Nullable
+    SimOwner owner(String gid) {
+        return owners.get(gid);
+    }
+
+    /** Checks that a node sends a delayed message only after its own wall clock has reached the due time. */
+    void checkDue(String gid, long wallMillis) {
+        SimOwner owner = owner(gid);
+        Transaction known = find(gid);
+        if (owner != null && known != null && owner.delayMillis() > 0) {
+            long early = known.terms().createdWallMillis() + owner.delayMillis() - wallMillis;
+            Violation.unless(early <= 0, "G8 %s is sent %s ms before it is due", gid, early);
+        }
     }
 
     Entry decode(long sequence, ByteBuffer payload) {
@@ -62,8 +83,10 @@ final class Truth {
         if (before == null) {
             return;
         }
-        if (!before.terms().equals(changed.terms())) {
-            throw new Violation("G8 the terms of " + changed.gid() + " have changed");
+        FixedTerms.check(before, changed);
+        SimOwner owner = owner(changed.gid());
+        if (owner != null) {
+            owner.check(changed);
         }
         for (int i = 0; i < before.branches().size(); i++) {
             Branch was = before.branches().get(i);

@@ -1,11 +1,15 @@
 package io.holdfast.simulator;
 
+import io.holdfast.core.Core;
 import io.holdfast.engine.EngineOptions;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** What all parts of a run share: time, randomness, the network, and the durable truth. */
 final class World {
+
+    /** The rules of the release from which a cluster is upgraded. They do not enforce kinds. */
+    private static final int EARLIER_RULES = 3;
 
     final Streams streams;
     /** Chooses the next step, as the scheduler of a machine would. */
@@ -20,6 +24,9 @@ final class World {
     final EngineOptions engineOptions;
     final Network network;
     final SimParticipants participants;
+    /** Whether the run has other kinds besides plain TCCs and Sagas. */
+    final boolean hasAllKinds;
+    private final int upgradeAtMillis;
     private @Nullable Throwable broken;
 
     World(long seed, SimOptions options) {
@@ -33,6 +40,16 @@ final class World {
         this.crew = Crew.draw(streams.of("crew"), options.workers());
         this.network = new Network(schedule, faults, trace, streams.of("network"), nodes, crew.workers());
         this.participants = new SimParticipants(schedule, faults, network, trace, truth, streams.of("participants"));
+        RandomGenerator kinds = streams.of("messages");
+        this.hasAllKinds = kinds.nextBoolean();
+        this.upgradeAtMillis = hasAllKinds && nodes > 1 && kinds.nextInt(4) != 0
+                ? kinds.nextInt(options.spreadMillis() * 5 / 4)
+                : 0;
+    }
+
+    /** The newest rules that may be activated now. Some clusters complete a rolling upgrade during the run. */
+    int supportedRules() {
+        return schedule.nowMillis() < upgradeAtMillis ? EARLIER_RULES : Core.VERSION;
     }
 
     /** Reports an error where the caller would swallow an exception: it ends the run at the next turn. */

@@ -1,0 +1,34 @@
+package io.holdfast.simulator;
+
+import io.holdfast.api.State;
+import io.holdfast.core.Attributes;
+import io.holdfast.core.Callback;
+import io.holdfast.core.Transaction;
+import io.holdfast.core.TransactionSpec;
+import java.util.List;
+
+/** Checks that the terms of a transaction do not change (guarantee G8). */
+final class FixedTerms {
+
+    private FixedTerms() {
+    }
+
+    /** Only two changes are allowed: a prepare replaces the deadline with a callback, and the owner's decision adds its values. */
+    static void check(Transaction before, Transaction after) {
+        Callback callback = before.callback();
+        boolean ownerHasActed = before.state() == State.TRYING && after.callback() != null
+                && (callback == null || callback.equals(after.callback()) && after.state() != State.TRYING);
+        Violation.unless(
+                ownerHasActed
+                        ? fixedPart(before.terms()).equals(fixedPart(after.terms()))
+                        : before.terms().equals(after.terms()),
+                "G8 the terms of %s have changed", after.gid());
+    }
+
+    private static List<Object> fixedPart(TransactionSpec terms) {
+        Attributes attributes = terms.attributes();
+        return List.of(terms.mode(), terms.kindTerms().kind(), terms.createdSequence(), terms.createdWallMillis(),
+                terms.deadlineMillis(), terms.policy(), terms.order(), terms.callHeaders(), attributes.wire(),
+                attributes.businessKey(), attributes.customData(), attributes.labels());
+    }
+}
