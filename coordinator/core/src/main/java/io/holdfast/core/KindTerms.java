@@ -30,7 +30,7 @@ public sealed interface KindTerms {
         };
     }
 
-    /** The mode alone determines the behaviour. This includes the messages and workflows of the Java SDK, which are Sagas. */
+    /** The mode alone determines the behaviour. This includes the messages of the Java SDK, which are Sagas. */
     record Plain(TransactionKind kind) implements KindTerms {}
 
     /** Only the owner knows the decision, so neither a deadline nor another client can make it. */

@@ -21,6 +21,9 @@ public record BranchAddress(String name, String fence, String origin, String rou
     /** The fence of a participant that has none. It keeps phase 2 from an instance with a fence, which would find nothing to undo. */
     public static final String NO_FENCE = "none";
 
+    /** The name of the branch that checks whether a sender has committed. It is the first step of every Java message. */
+    public static final String COMMIT_CHECK = "holdfast-commit";
+
     private static final String SCHEME = "branch:";
     private static final int MAX_PART_LENGTH = 64;
 

@@ -1,11 +1,14 @@
 package io.holdfast.engine.operations;
 
 import io.holdfast.api.Mode;
+import io.holdfast.api.TransactionKind;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Attributes.Label;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.SagaOrder;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,7 +47,15 @@ public record Beginning(String wire, String gid, String businessKey, Mode mode, 
                     "at least one branch, because branches cannot be added to a Saga later");
         }
         return new Command.Begin(id, mode, deadline(), policy.policy(mode), order(), attributes,
-                NewBranch.specs(branches));
+                NewBranch.specs(branches)).as(kindTerms());
+    }
+
+    /** The Java SDK cannot declare a kind, because earlier servers reject unknown fields. Its messages start with the commit check. */
+    private KindTerms kindTerms() {
+        BranchAddress first = mode == Mode.SAGA ? BranchAddress.tryParse(branches.getFirst().forwardUrl()) : null;
+        return first != null && first.name().equals(BranchAddress.COMMIT_CHECK)
+                ? new KindTerms.Plain(TransactionKind.MESSAGE)
+                : KindTerms.of(mode);
     }
 
     private long deadline() {

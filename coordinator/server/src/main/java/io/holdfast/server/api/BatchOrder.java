@@ -79,6 +79,9 @@ public record BatchOrder(OperatorCommand order, Filter filter, boolean dryRun, @
         }
 
         private static boolean owesTo(Transaction transaction, String target) {
+            if (transaction.isPrepared()) {
+                return OwedCall.callback(transaction).filter(url -> Address.authority(url).equals(target)).isPresent();
+            }
             return transaction.branches().stream().anyMatch(branch -> OwedCall.of(transaction, branch)
                     .filter(url -> Address.authority(url).equals(target)).isPresent());
         }

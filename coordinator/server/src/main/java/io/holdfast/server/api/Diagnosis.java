@@ -24,11 +24,13 @@ public final class Diagnosis {
     private final Transaction transaction;
     private final List<PendingCall> calls;
     private final long nowMillis;
+    private final KindDiagnosis kind;
 
     public Diagnosis(TransactionView view) {
         this.transaction = view.transaction();
         this.calls = view.calls();
         this.nowMillis = view.nowMillis();
+        this.kind = new KindDiagnosis(transaction, calls);
     }
 
     /** A diagnosis without payloads and times, for lists. */
@@ -60,7 +62,7 @@ public final class Diagnosis {
     /** Host and port of the participant that has to be called, preferring a branch with an error; empty if there is none. */
     public String owedTarget() {
         if (transaction.isPrepared()) {
-            return Address.authority(Objects.requireNonNull(transaction.callback()).url());
+            return OwedCall.callback(transaction).map(Address::authority).orElse("");
         }
         PendingCall worst = worst();
         if (worst != null && !worst.lastError().isEmpty()) {
@@ -80,6 +82,10 @@ public final class Diagnosis {
 
     /** Describes the state. */
     public String stateText() {
+        return kind.stateText(branchesDone(transaction)).orElseGet(this::stateTextOfMode);
+    }
+
+    private String stateTextOfMode() {
         int all = transaction.branches().size();
         return switch (transaction.state()) {
             case TRYING -> "undecided: Try phase with " + counted(all, "branch", "branches");
@@ -124,6 +130,9 @@ public final class Diagnosis {
         if (transaction.isPaused()) {
             return "An operator paused the transaction: " + oneLine(transaction.paused()) + ".";
         }
+        if (transaction.isPrepared()) {
+            return kind.awaitedDecision() + callbackProgress() + ".";
+        }
         if (transaction.state() == State.TRYING) {
             return transaction.heartbeatAtMillis() == 0
                     ? "The caller has not decided yet."
@@ -131,13 +140,31 @@ public final class Diagnosis {
                             + Durations.describe(nowMillis - transaction.heartbeatAtMillis()) + " ago.";
         }
         PendingCall worst = worst();
-        return worst == null ? "The server is recording a participant's response." : waitsFor(worst) + others() + ".";
+        return worst == null
+                ? "The server is recording a participant's response."
+                : kind.delay().orElseGet(() -> waitsFor(worst) + others() + ".");
+    }
+
+    private String callbackProgress() {
+        if (OwedCall.callback(transaction).isEmpty()) {
+            return ", and gave no callback address";
+        }
+        PendingCall call = callback();
+        return call == null ? "" : progress("; the callback at " + owedTarget(), call);
+    }
+
+    /** The pending call to the owner of a prepared transaction; null if there is none. */
+    public @Nullable PendingCall callback() {
+        return transaction.isPrepared() ? calls.stream().filter(PendingCall::isCallback).findAny().orElse(null) : null;
     }
 
     /** The call with the most attempts. */
     private @Nullable PendingCall worst() {
         PendingCall worst = null;
         for (PendingCall call : calls) {
+            if (call.isCallback() && !transaction.isPrepared()) {
+                continue;
+            }
             if (worst == null || call.attempts() > worst.attempts()
                     || call.attempts() == worst.attempts() && worst.lastError().isEmpty()
                             && !call.lastError().isEmpty()) {
@@ -150,8 +177,11 @@ public final class Diagnosis {
     private String waitsFor(PendingCall call) {
         Branch branch = transaction.branches().get(call.branchIndex());
         Operation operation = Objects.requireNonNull(transaction.state().operation());
-        String what = name(operation) + " of branch " + branch.branchId() + " at "
-                + Address.authority(branch.url(operation));
+        return progress(kind.name(operation) + " of branch " + branch.branchId() + " at "
+                + Address.authority(branch.url(operation)), call);
+    }
+
+    private static String progress(String what, PendingCall call) {
         if (call.waitsForRoom()) {
             return what + " is waiting for a free slot: all workers are busy, or none is connected";
         }
@@ -179,6 +209,9 @@ public final class Diagnosis {
         if (transaction.state().isFinished()) {
             return "No further calls are made.";
         }
+        if (transaction.isPrepared()) {
+            return kind.preparedOutlook(callback());
+        }
         if (transaction.state() == State.TRYING) {
             return undecided();
         }
@@ -189,7 +222,7 @@ public final class Diagnosis {
                             : "; the decision is final")
                     + ".";
         }
-        return name(Objects.requireNonNull(transaction.state().operation())) + " is called " + nextAttempt()
+        return kind.name(Objects.requireNonNull(transaction.state().operation())) + " is called " + nextAttempt()
                 + ", then retried with a backoff of at most "
                 + Durations.describe(transaction.terms().policy().retryCapMillis())
                 + " until it completes" + (transaction.state() == State.RUNNING
@@ -201,7 +234,8 @@ public final class Diagnosis {
     private String undecided() {
         String then = transaction.isPaused()
                 ? ", the coordinator decides to cancel, but calls no participant until an operator resumes the transaction."
-                : ", the coordinator cancels the transaction and calls Cancel for every branch.";
+                : ", the coordinator cancels the transaction and calls " + kind.name(Operation.CANCEL)
+                        + " for every branch.";
         return hasDeadline()
                 ? "If the caller does not decide within " + Durations.describe(deadlineInMillis()) + then
                 : "The transaction waits for the caller indefinitely.";
@@ -213,7 +247,9 @@ public final class Diagnosis {
         if (calls.stream().anyMatch(PendingCall::waitsForRoom)) {
             return "as soon as a worker has a free slot";
         }
-        return underWay || next == 0 ? "now" : "again in " + Durations.describe(next);
+        return underWay || next == 0
+                ? "now"
+                : (kind.delay().isPresent() ? "in " : "again in ") + Durations.describe(next);
     }
 
     private String runningEnds() {
@@ -257,6 +293,9 @@ public final class Diagnosis {
 
     /** Whether a branch may hold something. In a Saga this is the effect of an action that may still need compensation. */
     public boolean isHeld(Branch branch) {
+        if (kind.holdsNothing(branch)) {
+            return false;
+        }
         boolean mayExist = transaction.mode() == Mode.TCC || branch.forward() != Progress.IDLE;
         return switch (transaction.state()) {
             case TRYING -> true;
@@ -282,6 +321,10 @@ public final class Diagnosis {
     /** Describes the state of one branch. */
     public String branchText(int branchIndex) {
         Branch branch = transaction.branches().get(branchIndex);
+        return kind.branchText(branch).orElseGet(() -> branchTextOfMode(branch, branchIndex));
+    }
+
+    private String branchTextOfMode(Branch branch, int branchIndex) {
         boolean tcc = transaction.mode() == Mode.TCC;
         return switch (branch.backward()) {
             case OWED -> owed(tcc ? Operation.CANCEL : Operation.COMPENSATE, branchIndex);
@@ -306,33 +349,23 @@ public final class Diagnosis {
     private String idle() {
         return switch (transaction.state()) {
             case TRYING -> "registered; the caller invokes Try";
-            case RUNNING -> "waiting for earlier steps";
+            case RUNNING, CONFIRMING -> "waiting for earlier steps";
             case SETTLED_BY_HAND -> "unchanged since the transaction was settled by hand";
-            case CONFIRMING, CANCELLING, COMPENSATING, CONFIRMED, CANCELLED -> "never started";
+            case CANCELLING, COMPENSATING, CONFIRMED, CANCELLED -> "never started";
         };
     }
 
     private String owed(Operation operation, int branchIndex) {
         PendingCall call = call(branchIndex);
-        String owed = name(operation) + " is pending";
+        String owed = kind.name(operation) + " is pending";
         if (transaction.state() == State.SETTLED_BY_HAND) {
-            return name(operation) + " was pending when the transaction was settled by hand";
+            return kind.name(operation) + " was pending when the transaction was settled by hand";
         }
         if (call == null || call.attempts() == 0) {
             return owed + (transaction.isPaused() ? "; calls are paused" : "; not called yet");
         }
         return owed + "; " + counted(call.attempts(), "attempt", "attempts")
                 + (call.inFlight() ? ", one in progress" : "");
-    }
-
-    private static String name(Operation operation) {
-        return switch (operation) {
-            case TRY -> "Try";
-            case CONFIRM -> "Confirm";
-            case CANCEL -> "Cancel";
-            case ACTION -> "The action";
-            case COMPENSATE -> "The compensation";
-        };
     }
 
     /** Removes line breaks and full stops, which would split the sentence. */

@@ -3,6 +3,7 @@ package io.holdfast.server.api;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Transaction;
 import java.util.Optional;
 
@@ -10,6 +11,12 @@ import java.util.Optional;
 final class OwedCall {
 
     private OwedCall() {
+    }
+
+    /** The URL at which the owner of a prepared transaction is called back; empty if there is none. */
+    static Optional<String> callback(Transaction transaction) {
+        return Optional.ofNullable(transaction.callback()).map(Callback::url)
+                .filter(url -> transaction.isPrepared() && !url.isEmpty());
     }
 
     /** The URL at which a branch has to be called now; empty if it has not. */

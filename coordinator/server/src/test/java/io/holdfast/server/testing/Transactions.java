@@ -7,6 +7,7 @@ import io.holdfast.core.Attributes;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.LegacyKinds;
 import io.holdfast.core.Reply;
 import io.holdfast.core.SagaOrder;
@@ -36,6 +37,12 @@ public final class Transactions {
 
     public static Transaction saga(String gid, State state) {
         return in(state, Mode.SAGA, gid);
+    }
+
+    /** Transaction g1 in TCC mode, without a deadline. */
+    public static Transaction ofKind(KindTerms kind, State state, Branch... branches) {
+        return with(new TransactionSpec("g1", Mode.TCC, 7, CREATED_MILLIS, 0, 0, CallPolicy.NATIVE,
+                SagaOrder.SEQUENTIAL, Attributes.NONE, kind), state, "", branches);
     }
 
     public static TransactionSpec terms(String gid, Mode mode, Attributes attributes) {

@@ -1,6 +1,7 @@
 package io.holdfast.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.api.State;
 import io.holdfast.cli.client.TerminalText;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +35,7 @@ final class CaseText {
     List<String> lines() {
         heading();
         why();
+        callback();
         branches();
         audit();
         next();
@@ -42,7 +44,7 @@ final class CaseText {
 
     private void heading() {
         String key = text("businessKey");
-        lines.add("Transaction " + text("gid") + " (" + text("mode") + ")"
+        lines.add("Transaction " + text("gid") + " (" + kindAndMode() + ")"
                 + (key.isEmpty() ? "" : ", business key " + key));
         line("State", text("stateText"));
         line("Decision", transaction.has("decision")
@@ -51,11 +53,33 @@ final class CaseText {
         line("Started",
                 text("createdAt") + ", " + Words.ago(transaction, "createdAt", now) + " ago, via " + text("wire"));
         line("Deadline", deadline());
+        line("Due", text("dueAt"));
+        line("Result", Words.clipped(text("result"), MAX_ERROR_CHARS));
         line("Finished", transaction.has("finishedAt") ? text("finishedAt") + moment("finishedAt") : "");
         line("Attention", transaction.path("needsAttention").asBoolean() ? "needed: " + text("attentionReason") : "");
         line("Paused", text("pausedReason"));
         line("Trace", text("traceparent"));
         line("Labels", transaction.has("labels") ? Words.clean(transaction.path("labels").toString()) : "");
+    }
+
+    /** Earlier servers report no kind. */
+    private String kindAndMode() {
+        String kind = text("kind");
+        return kind.isEmpty() || kind.equals(text("mode")) ? text("mode") : kind + ", mode " + text("mode");
+    }
+
+    private boolean isPrepared() {
+        return transaction.has("callback") && text("state").equals(State.TRYING.name());
+    }
+
+    private void callback() {
+        JsonNode callback = transaction.path("callback");
+        line("Callback", Words.text(callback, "url"));
+        if (isPrepared() && callback.has("url")) {
+            line("  Attempts", callback.path("attempts").asText());
+            line("  Last error", Words.text(callback, "lastError"));
+            line("  Next call", nextCall(callback));
+        }
     }
 
     private String reason() {
@@ -69,7 +93,7 @@ final class CaseText {
 
     private String deadline() {
         long millis = transaction.path("deadlineMillis").asLong();
-        if (millis == 0) {
+        if (millis == 0 || isPrepared()) {
             return "none";
         }
         String whole = Words.span(Duration.ofMillis(millis)) + " for the decision";
@@ -134,7 +158,7 @@ final class CaseText {
             return Words.text(branch, "lastError");
         }
         String done = Words.ago(owed(branch), "doneAt", now);
-        if (done.isEmpty()) {
+        if (done.isEmpty() || branch.has("step")) {
             return Words.NOTHING;
         }
         return (branch.path("alreadyDone").asBoolean() ? "already applied, reported " : "done ") + done + " ago";
@@ -163,7 +187,10 @@ final class CaseText {
         if (transaction.path("paused").asBoolean()) {
             command("resume", "", "resume calls to participants");
         } else if (alike >= 0) {
-            command("retry", "", "retry now, once the participant is fixed");
+            command("retry", "",
+                    isPrepared()
+                            ? "retry the callback, once its service is fixed"
+                            : "retry now, once the participant is fixed");
         }
         if (alike > 1) {
             next("retry --target " + TerminalText.quoted(Words.clean(Cases.target(transaction))) + " --dry-run"

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.Json;
 import io.holdfast.cli.client.ServerClient;
@@ -42,6 +43,9 @@ final class TxListCommand implements Callable<Integer> {
 
     @Mixin
     private FilterOptions filter = new FilterOptions();
+
+    @Option(names = "--kind", paramLabel = "KIND", description = "Filters by kind: tcc, saga, xa, message or workflow.")
+    private @Nullable TransactionKind kind;
 
     @Option(names = "--business-key", paramLabel = "KEY", description = "Finds the transaction with this business key, such as an order number, even if it is finished.")
     private @Nullable String businessKey;
@@ -86,6 +90,9 @@ final class TxListCommand implements Callable<Integer> {
 
     private String query() {
         StringBuilder query = new StringBuilder(filter.query());
+        if (kind != null) {
+            query.append("&kind=").append(kind.wireName());
+        }
         if (businessKey != null) {
             query.append("&businessKey=").append(ServerClient.encoded(businessKey));
         }
@@ -124,10 +131,10 @@ final class TxListCommand implements Callable<Integer> {
             out.println(none());
             return;
         }
-        Table table = new Table("", "GID", "MODE", "AGE", "STATE", "DECISION", "WAITS FOR");
+        Table table = new Table("", "GID", "MODE", "KIND", "AGE", "STATE", "DECISION", "WAITS FOR");
         for (JsonNode one : summaries.found()) {
             table.row(one.path("needsAttention").asBoolean() ? "!" : "", Words.text(one, "gid"),
-                    Words.text(one, "mode"),
+                    Words.text(one, "mode"), Words.orNothing(Words.text(one, "kind")),
                     Words.orNothing(Words.ago(one, "createdAt", now)), Words.text(one, "stateText"),
                     one.has("decision") ? Words.text(one, "decision") : "undecided",
                     Words.clipped(waitsFor(one), MAX_WAITS_CHARS));

@@ -62,6 +62,11 @@ final class TxSettleCommand extends OrderCommand {
                 + (transaction.has("decision")
                         ? "Its decision, " + Words.text(transaction, "decision") + ", does not change. "
                         : "It remains permanently undecided. ")
+                + switch (Words.text(transaction, "kind")) {
+                    case "message" -> "The remaining actions of the message are never delivered. ";
+                    case "workflow" -> "The workflow is never resumed. ";
+                    default -> "";
+                }
                 + (held.isEmpty()
                         ? "No reservations remain."
                         : "You must confirm or release these reservations at the participants: "

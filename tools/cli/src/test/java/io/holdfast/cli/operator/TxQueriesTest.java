@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.cli.client.Json;
 import io.holdfast.config.AccessToken;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command.OperatorAction;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.Overloaded;
@@ -66,6 +69,27 @@ class TxQueriesTest {
         assertThat(asked.states()).containsExactly(State.TRYING, State.CONFIRMING, State.CANCELLING, State.RUNNING,
                 State.COMPENSATING);
         assertThat(asked.limit()).isEqualTo(51);
+    }
+
+    @Test
+    void showsAndFiltersAPreparedMessage() {
+        Transaction message = Transactions.ofKind(
+                new KindTerms.Message(new Callback("http://127.0.0.1:1/committed", 1_000), 0, 0, 0), State.TRYING,
+                Transactions.branch("01", Progress.IDLE, Progress.IDLE));
+        server.coordinator.lists(new Page(List.of(message), ""));
+        server.coordinator.knows(new TransactionView(message,
+                List.of(new PendingCall(-1, "action", 3, "status 500", 1, 4_000, false)), List.of(), 0));
+
+        assertThat(tx.run("list", "--kind", "message")).as(tx.err()).isZero();
+        assertThat(server.coordinator.listQueries().getLast().kind()).isEqualTo(TransactionKind.MESSAGE);
+        assertThat(tx.out()).containsPattern("MODE +KIND").containsPattern("tcc +message");
+
+        assertThat(tx.run("show", "g1")).as(tx.err()).isZero();
+        assertThat(tx.out()).contains("(message, mode tcc)", "http://127.0.0.1:1/committed", "retry the callback")
+                .containsPattern("Attempts +3").containsPattern("Still reserved +nothing").doesNotContain("cancel");
+
+        assertThat(tx.run("settle", "g1", "--reason", "lost", "--dry-run")).as(tx.err()).isZero();
+        assertThat(tx.out()).contains("never delivered");
     }
 
     @Test

@@ -1,9 +1,11 @@
 package io.holdfast.server.api.grpc;
 
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Command;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.rpc.v1.Decision;
+import io.holdfast.rpc.v1.Kind;
 import io.holdfast.rpc.v1.Mode;
 import io.holdfast.rpc.v1.Operation;
 import io.holdfast.rpc.v1.OperatorAction;
@@ -29,6 +31,28 @@ final class ProtoNames {
             case MODE_TCC -> io.holdfast.api.Mode.TCC;
             case MODE_SAGA -> io.holdfast.api.Mode.SAGA;
             case UNRECOGNIZED -> throw unknown("mode", "MODE_TCC, MODE_SAGA");
+        };
+    }
+
+    static @Nullable TransactionKind anyKind(Kind from) {
+        return switch (from) {
+            case KIND_UNSPECIFIED -> null;
+            case KIND_TCC -> TransactionKind.TCC;
+            case KIND_SAGA -> TransactionKind.SAGA;
+            case KIND_XA -> TransactionKind.XA;
+            case KIND_MESSAGE -> TransactionKind.MESSAGE;
+            case KIND_WORKFLOW -> TransactionKind.WORKFLOW;
+            case UNRECOGNIZED -> throw unknown("kind", "KIND_TCC, KIND_SAGA, KIND_XA, KIND_MESSAGE, KIND_WORKFLOW");
+        };
+    }
+
+    static Kind kind(TransactionKind from) {
+        return switch (from) {
+            case TCC -> Kind.KIND_TCC;
+            case SAGA -> Kind.KIND_SAGA;
+            case XA -> Kind.KIND_XA;
+            case MESSAGE -> Kind.KIND_MESSAGE;
+            case WORKFLOW -> Kind.KIND_WORKFLOW;
         };
     }
 

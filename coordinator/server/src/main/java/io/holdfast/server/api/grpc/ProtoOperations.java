@@ -92,17 +92,12 @@ final class ProtoOperations {
                 bytes += CodedOutputStream.computeMessageSize(ListReply.TRANSACTIONS_FIELD_NUMBER, summary);
                 if (bytes > MAX_PAGE_BYTES && reply.getTransactionsCount() > 0) {
                     // Only the engine knows the cursor after the last transaction that fits.
-                    return list(coordinator, limited(query, reply.getTransactionsCount()), executor);
+                    return list(coordinator, query.at(query.cursor(), reply.getTransactionsCount()), executor);
                 }
                 reply.addTransactions(summary);
             }
             return CompletableFuture.completedFuture(reply.build());
         }, executor);
-    }
-
-    private static ListQuery limited(ListQuery query, int limit) {
-        return new ListQuery(query.states(), query.mode(), query.businessKey(), query.createdFromWallMillis(),
-                query.createdToWallMillis(), query.needsAttention(), query.paused(), query.cursor(), limit);
     }
 
     static TransactionStatus status(Reply.Done done) {

@@ -122,7 +122,8 @@ final class ProtoRequests {
                 Bounds.number("fromUnixMillis", from.getFromUnixMillis(), 0, Long.MAX_VALUE),
                 Bounds.number("toUnixMillis", from.getToUnixMillis(), 0, Long.MAX_VALUE),
                 from.hasNeedsAttention() ? from.getNeedsAttention() : null, from.hasPaused() ? from.getPaused() : null,
-                from.getCursor(), from.getLimit() == 0 ? Bounds.DEFAULT_PAGE : from.getLimit());
+                from.getCursor(), from.getLimit() == 0 ? Bounds.DEFAULT_PAGE : from.getLimit(), false,
+                ProtoNames.anyKind(from.getKind()));
     }
 
     static BatchOrder batch(OperateAllRequest from) {

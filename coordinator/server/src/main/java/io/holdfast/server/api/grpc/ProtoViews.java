@@ -5,16 +5,21 @@ import io.holdfast.api.Operation;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Branch;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.Callback;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.TransactionSpec;
+import io.holdfast.core.WorkflowStep;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.operations.Decisions;
 import io.holdfast.rpc.v1.AuditLine;
 import io.holdfast.rpc.v1.BranchView;
 import io.holdfast.rpc.v1.CallView;
+import io.holdfast.rpc.v1.CallbackView;
 import io.holdfast.rpc.v1.OperateAllReply;
 import io.holdfast.rpc.v1.OperatorRefusal;
+import io.holdfast.rpc.v1.StepView;
 import io.holdfast.rpc.v1.Transaction;
 import io.holdfast.rpc.v1.TransactionStatus;
 import io.holdfast.rpc.v1.TransactionSummary;
@@ -33,6 +38,7 @@ final class ProtoViews {
     static TransactionStatus status(io.holdfast.core.Transaction from, boolean changed) {
         return TransactionStatus.newBuilder().setGid(from.gid())
                 .setBusinessKey(from.terms().attributes().businessKey()).setMode(ProtoNames.mode(from.mode()))
+                .setKind(ProtoNames.kind(from.kind()))
                 .setState(ProtoNames.state(from.state())).setDecision(ProtoNames.decision(Decisions.of(from)))
                 .setReason(from.reason()).setFinished(from.state().isFinished()).setChanged(changed).build();
     }
@@ -46,6 +52,7 @@ final class ProtoViews {
         TransactionSpec terms = from.terms();
         TransactionSummary.Builder to = TransactionSummary.newBuilder().setGid(from.gid())
                 .setBusinessKey(terms.attributes().businessKey()).setMode(ProtoNames.mode(from.mode()))
+                .setKind(ProtoNames.kind(from.kind()))
                 .setState(ProtoNames.state(from.state())).setDecision(ProtoNames.decision(Decisions.of(from)))
                 .setReason(from.reason()).setFinished(from.state().isFinished()).setWire(terms.attributes().wire())
                 .setCreatedUnixMillis(terms.createdWallMillis()).setUpdatedUnixMillis(from.updatedWallMillis())
@@ -62,7 +69,7 @@ final class ProtoViews {
     static Transaction view(TransactionView view) {
         io.holdfast.core.Transaction from = view.transaction();
         Diagnosis diagnosis = new Diagnosis(view);
-        Transaction.Builder to = Transaction.newBuilder().setSummary(summary(from))
+        Transaction.Builder to = Transaction.newBuilder().setSummary(summary(from, view.calls()))
                 .setStateText(diagnosis.stateText()).setTraceparent(from.terms().attributes().traceparent())
                 .setDeadlineMillis(from.terms().deadlineMillis()).setWhyStuck(diagnosis.whyStuck())
                 .setIfNothingIsDone(diagnosis.ifNothingIsDone()).addAllHeld(diagnosis.held())
@@ -73,7 +80,8 @@ final class ProtoViews {
         if (diagnosis.heartbeatAgoMillis() >= 0) {
             to.setHeartbeatAgoMillis(diagnosis.heartbeatAgoMillis());
         }
-        for (Attributes.Header header : from.terms().attributes().headers()) {
+        putKindTerms(to, from, diagnosis);
+        for (Attributes.Header header : from.terms().callHeaders()) {
             to.putHeaders(header.name(), Secrets.shown(header));
         }
         for (int i = 0; i < from.branches().size(); i++) {
@@ -83,6 +91,25 @@ final class ProtoViews {
                 .setAction(ProtoNames.action(line.action())).setActor(line.actor()).setReason(line.reason())
                 .setStateBefore(ProtoNames.state(line.stateBefore()))));
         return to.build();
+    }
+
+    private static void putKindTerms(Transaction.Builder to, io.holdfast.core.Transaction from, Diagnosis diagnosis) {
+        Callback callback = from.callback();
+        if (callback != null) {
+            CallbackView.Builder shown = CallbackView.newBuilder().setUrl(callback.url());
+            PendingCall call = diagnosis.callback();
+            if (call != null) {
+                long now = System.currentTimeMillis();
+                shown.setAttempts(call.attempts()).setInFlight(call.inFlight()).setLastError(call.lastError())
+                        .setLastAttemptUnixMillis(lastAttemptAt(call, now))
+                        .setNextAttemptUnixMillis(nextAttemptAt(call, now));
+            }
+            to.setCallback(shown);
+        }
+        to.setDueUnixMillis(from.terms().dueWallMillis());
+        if (from.terms().kindTerms() instanceof KindTerms.Workflow workflow) {
+            to.setResult(workflow.result());
+        }
     }
 
     private static io.holdfast.rpc.v1.CallPolicy policy(CallPolicy from) {
@@ -108,6 +135,11 @@ final class ProtoViews {
             order.predecessors().get(index)
                     .forEach(earlier -> to.addAfter(transaction.branches().get(earlier).branchId()));
         }
+        WorkflowStep step = from.step();
+        if (step != null) {
+            to.setStep(StepView.newBuilder().setId(step.id()).setPhase(step.phase().wireName())
+                    .setSucceeded(step.succeeded()));
+        }
         putAttempts(to, from, diagnosis.call(index));
         return to;
     }
@@ -123,9 +155,17 @@ final class ProtoViews {
         if (call != null) {
             long now = System.currentTimeMillis();
             to.setAttempts(call.attempts()).setInFlight(call.inFlight())
-                    .setLastAttemptUnixMillis(call.lastAttemptAgoMillis() < 0 ? 0 : now - call.lastAttemptAgoMillis())
-                    .setNextAttemptUnixMillis(call.inFlight() ? 0 : now + call.nextAttemptInMillis());
+                    .setLastAttemptUnixMillis(lastAttemptAt(call, now))
+                    .setNextAttemptUnixMillis(nextAttemptAt(call, now));
         }
+    }
+
+    private static long lastAttemptAt(PendingCall call, long now) {
+        return call.lastAttemptAgoMillis() < 0 ? 0 : now - call.lastAttemptAgoMillis();
+    }
+
+    private static long nextAttemptAt(PendingCall call, long now) {
+        return call.inFlight() ? 0 : now + call.nextAttemptInMillis();
     }
 
     static OperateAllReply batch(BatchOrder.Result from) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Reply;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.ListQuery;
@@ -28,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestHandlers {
 
-    private static final Set<String> LIST = Set.of("state", "mode", "businessKey", "from", "to", "needsAttention",
-            "paused", "limit", "cursor");
+    private static final Set<String> LIST = Set.of("state", "mode", "kind", "businessKey", "from", "to",
+            "needsAttention", "paused", "limit", "cursor");
 
     private final NativeApi api;
 
@@ -136,12 +137,14 @@ final class RestHandlers {
         List<State> states = query.texts("state").stream()
                 .map(state -> Names.parse("state", state, State.class, false)).toList();
         String mode = query.text("mode");
+        String kind = query.text("kind");
         String cursor = query.text("cursor");
         return list(request.coordinator(),
                 new ListQuery(states, mode.isEmpty() ? null : Names.parse("mode", mode, Mode.class, true),
                         query.text("businessKey"), Times.parse("from", query.text("from")),
                         Times.parse("to", query.text("to")), query.flag("needsAttention"), query.flag("paused"),
-                        cursor, query.number("limit", Bounds.DEFAULT_PAGE, 1, Bounds.MAX_AT_ONCE)),
+                        cursor, query.number("limit", Bounds.DEFAULT_PAGE, 1, Bounds.MAX_AT_ONCE), false,
+                        kind.isEmpty() ? null : Names.parse("kind", kind, TransactionKind.class, true)),
                 request.readers());
     }
 

@@ -9,9 +9,12 @@ import io.holdfast.core.Attributes;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.Callback;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
+import io.holdfast.core.WorkflowStep;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.operations.Decisions;
@@ -36,7 +39,8 @@ final class TransactionJson {
     static ObjectNode status(Transaction transaction) {
         ObjectNode json = Answers.object().put("gid", transaction.gid());
         putText(json, "businessKey", transaction.terms().attributes().businessKey());
-        json.put("mode", Names.of(transaction.mode())).put("state", transaction.state().name());
+        json.put("mode", Names.of(transaction.mode())).put("kind", transaction.kind().wireName())
+                .put("state", transaction.state().name());
         Decision decision = Decisions.of(transaction);
         if (decision != null) {
             json.put("decision", Names.of(decision));
@@ -97,6 +101,7 @@ final class TransactionJson {
         ArrayNode held = json.putArray("held");
         diagnosis.held().forEach(held::add);
         putTerms(json, transaction);
+        putKindTerms(json, transaction, diagnosis);
         ArrayNode branches = json.putArray("branches");
         for (int i = 0; i < transaction.branches().size(); i++) {
             branches.add(branch(transaction, i, diagnosis));
@@ -115,11 +120,24 @@ final class TransactionJson {
             json.put("order", terms.order().concurrent() ? "graph" : "sequential");
         }
         putLabels(json, transaction);
-        if (!terms.attributes().headers().isEmpty()) {
+        if (!terms.callHeaders().isEmpty()) {
             ObjectNode headers = json.putObject("headers");
-            for (Attributes.Header header : terms.attributes().headers()) {
+            for (Attributes.Header header : terms.callHeaders()) {
                 headers.put(header.name(), Secrets.shown(header));
             }
+        }
+    }
+
+    private static void putKindTerms(ObjectNode json, Transaction transaction, Diagnosis diagnosis) {
+        Callback callback = transaction.callback();
+        if (callback != null) {
+            ObjectNode shown = json.putObject("callback");
+            putText(shown, "url", callback.url());
+            putAttempts(shown, "", diagnosis.callback());
+        }
+        putTime(json, "dueAt", transaction.terms().dueWallMillis());
+        if (transaction.terms().kindTerms() instanceof KindTerms.Workflow workflow) {
+            putText(json, "result", workflow.result());
         }
     }
 
@@ -136,7 +154,12 @@ final class TransactionJson {
         if (branch.alreadyDone()) {
             json.put("alreadyDone", true);
         }
-        putAttempts(json, branch, diagnosis.call(index));
+        WorkflowStep step = branch.step();
+        if (step != null) {
+            json.putObject("step").put("id", step.id()).put("phase", step.phase().wireName()).put("succeeded",
+                    step.succeeded());
+        }
+        putAttempts(json, branch.lastError(), diagnosis.call(index));
         return json;
     }
 
@@ -160,8 +183,8 @@ final class TransactionJson {
     }
 
     /** Diagnostics of the calls, which are lost with the process. After a restart the logged errors replace them. */
-    private static void putAttempts(ObjectNode json, Branch branch, @Nullable PendingCall call) {
-        putText(json, "lastError", call == null || call.lastError().isEmpty() ? branch.lastError() : call.lastError());
+    private static void putAttempts(ObjectNode json, String loggedError, @Nullable PendingCall call) {
+        putText(json, "lastError", call == null || call.lastError().isEmpty() ? loggedError : call.lastError());
         json.put("attempts", call == null ? 0 : call.attempts()).put("inFlight", call != null && call.inFlight());
         if (call != null) {
             long now = System.currentTimeMillis();

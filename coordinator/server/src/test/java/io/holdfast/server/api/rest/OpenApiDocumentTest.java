@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.server.api.rest.JsonBody.Names;
@@ -65,6 +66,7 @@ class OpenApiDocumentTest {
                 .at("/components/schemas");
         assertNames(schemas, "State", State.values(), State::name);
         assertNames(schemas, "Mode", Mode.values(), Names::of);
+        assertNames(schemas, "Kind", TransactionKind.values(), TransactionKind::wireName);
         assertNames(schemas, "Decision", Decision.values(), Names::of);
         assertNames(schemas, "OperatorAction", OperatorAction.values(), Names::of);
         assertNames(schemas, "Progress", Progress.values(), Names::of);

@@ -1,6 +1,7 @@
 package io.holdfast.client.internal.message;
 
 import io.holdfast.api.Operation;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.client.Message;
 import io.holdfast.client.Messages;
 import io.holdfast.client.internal.ClientRuntime;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class CommitCheck implements Participant, Messages {
 
     public static final String STEP = MessageMarkers.BRANCH_ID;
-    private static final String BRANCH = "holdfast-commit";
+    private static final String BRANCH = BranchAddress.COMMIT_CHECK;
     private static final Duration SOON = Duration.ofMillis(5);
     private static final Duration BUSY = Duration.ofMillis(20);
     private static final Duration LOCKED = Duration.ofSeconds(1);
