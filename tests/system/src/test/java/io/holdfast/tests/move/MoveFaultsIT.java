@@ -217,7 +217,8 @@ class MoveFaultsIT {
             shop.awaitStatus("no controller");
             awaitOrders(shop, 50);
             shop.startGuard();
-            Eventually.holds("a new guard", MovingShop.LIMIT, () -> !shop.move("status").out().contains("no controller"));
+            Eventually.holds("a new guard", MovingShop.LIMIT,
+                    () -> !shop.move("status").out().contains("no controller"));
             shop.judge();
         }
     }
