@@ -7,7 +7,6 @@ import io.holdfast.server.http.Answers;
 import io.holdfast.server.http.Endpoints;
 import io.holdfast.server.participant.CleanText;
 import java.util.concurrent.CompletableFuture;
-import java.util.logging.Handler;
 import org.jspecify.annotations.Nullable;
 
 /** The interface of dtm in JSON-RPC 2.0, with dtm's codes. As in dtm, the id of a request is a string. */

@@ -3,6 +3,9 @@ package io.holdfast.server.participant;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.BranchSpec;
+import io.holdfast.engine.operations.AddressCheck;
+import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.engine.operations.ParsedUrl;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Collection;
@@ -53,7 +56,7 @@ public final class AddressGuard implements AutoCloseable {
                         if (url.grpc()) {
                             GrpcExchange.requireCarried(gid, branch.branchId());
                         }
-                        if (url.protocol() == ParticipantUrl.Protocol.JSON_RPC) {
+                        if (url.protocol() == ParsedUrl.Protocol.JSON_RPC) {
                             JsonRpcExchange.requireCarried(branch);
                         }
                         if (!isDecidedAtOnce(url) && names.add(url.host())) {
@@ -73,9 +76,10 @@ public final class AddressGuard implements AutoCloseable {
     }
 
     private static void requireWellFormed(String branchAddress) throws AddressRejected {
-        if (BranchAddress.tryParse(branchAddress) == null) {
-            throw new AddressRejected(ErrorCode.INVALID, "address \"" + CleanText.of(branchAddress, 200)
-                    + "\" is not allowed; allowed: " + BranchAddress.SYNTAX);
+        try {
+            AddressCheck.requireWellFormed(branchAddress);
+        } catch (ApiProblem e) {
+            throw new AddressRejected(e.code(), e.said());
         }
     }
 

@@ -14,10 +14,6 @@ public final class AddressRejected extends Exception {
         this.code = code;
     }
 
-    static AddressRejected malformed(String url, String problem) {
-        return new AddressRejected(ErrorCode.INVALID, "url \"" + CleanText.of(url, 200) + "\": " + problem);
-    }
-
     static AddressRejected notAllowed(String host, String why) {
         return new AddressRejected(ErrorCode.ADDRESS_NOT_ALLOWED,
                 "participants at " + host + " may not be called: " + why + "; start the server with --allow " + host

@@ -14,7 +14,7 @@ import com.linecorp.armeria.common.logging.RequestLogProperty;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
-import io.holdfast.server.participant.ParticipantUrl.Protocol;
+import io.holdfast.engine.operations.ParsedUrl.Protocol;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
