@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Performs a rolling upgrade of a three-node cluster under load. Fails if an acknowledged write is lost or changed.
+# Upgrades a single server and a three-node cluster with open transactions, and runs the earlier Java client against the new server.
+# Fails if an acknowledged write is lost or changed.
 #
 #   scripts/upgrade.sh [COMMIT]     the version to upgrade from (default: 3af37e0)
 #
@@ -19,6 +20,10 @@ earlier=$("$root/scripts/build-commit.sh" "${1:-3af37e0}" holdfast-cli) || exit
 lib=$earlier/tools/cli/target/quick/holdfast/lib
 # Older commits have their modules at the root.
 [ -d "$lib" ] || lib=$earlier/cli/target/quick/holdfast/lib
+tests=UpgradeIT
+# The first baseline has no Java client.
+! compgen -G "$lib/holdfast-client-*.jar" >/dev/null || tests+=,MessagesIT,WorkflowsIT,XaServicesIT
 # shellcheck disable=SC2086 # several arguments in one variable
-(cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -pl :holdfast-tests -am verify -Dtest=UpgradeIT \
+(cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -pl :holdfast-tests -am verify -Pnightly "-Dtest=$tests" \
+    -Dholdfast.kills=2 -Dholdfast.messages=300 -Dholdfast.workflows=50 -Dholdfast.transfers=50 \
     -Dsurefire.failIfNoSpecifiedTests=false "-Dholdfast.earlier=$lib/*") || exit 1

@@ -80,6 +80,8 @@ class PreparedTransactionsTest {
     void withoutACallbackAddressAMessageIsSentAndAWorkflowWaits() {
         prepare("m", new Callback("", 1_000), 0);
         start("w", new Callback("", 1_000));
+        rig.submit(new Command.Operate("m", OperatorAction.RETRY, "ops", ""));
+        assertThat(rig.run(999).made()).as("its sender may still abort it").isEmpty();
         assertThat(rig.run(60_000).made()).containsExactly("01 confirm", "02 confirm");
         assertThat(find("w").isPrepared()).isTrue();
     }

@@ -213,7 +213,7 @@ public final class Dispatcher {
         for (String gid : gids) {
             for (Task task : byGid.getOrDefault(gid, List.of())) {
                 task.target.probeNow(clock.nanos());
-                if (task.phase == Task.Phase.WAITING || task.phase == Task.Phase.SCHEDULED && task.isCallback()) {
+                if (task.phase == Task.Phase.WAITING || task.canBeAdvanced()) {
                     stopWaiting(task);
                     enqueue(task);
                 } else {

@@ -79,6 +79,11 @@ final class Task {
         return branchIndex == Obligation.OWNER;
     }
 
+    /** Whether it is a scheduled callback that an operator may start early. Without an address, that would send an uncommitted message. */
+    boolean canBeAdvanced() {
+        return phase == Phase.SCHEDULED && isCallback() && !url().isEmpty();
+    }
+
     Callback callback() {
         return Objects.requireNonNull(transaction.callback());
     }

@@ -20,7 +20,7 @@ public final class OrderLog {
         LOG.atInfo().addKeyValue("action", order.action().name().toLowerCase(Locale.ROOT))
                 .addKeyValue("actor", order.actor()).addKeyValue("reason", order.reason())
                 .addKeyValue("gid", order.gid()).addKeyValue("changed", done.changed())
-                .log("an operator gave an order");
+                .log("an operator issued a command");
         return done;
     }
 
@@ -29,6 +29,6 @@ public final class OrderLog {
         LOG.atInfo().addKeyValue("action", order.action().name().toLowerCase(Locale.ROOT))
                 .addKeyValue("actor", order.actor()).addKeyValue("reason", order.reason())
                 .addKeyValue("transactions", applied).addKeyValue("refusedOrders", refused)
-                .log("an operator gave an order for many transactions");
+                .log("an operator issued a command for many transactions");
     }
 }
