@@ -37,7 +37,10 @@ class StatesPageTest {
             | `tcc`, `xa` | TCC | The caller, an operator or the deadline |
             | `saga` | SAGA | The results of its actions, a cancel request or the deadline |
             | `message`, `workflow` of dtm's clients | TCC | Only the owner, which is the client that prepared it |
-            | `message`, `workflow` of the Java SDK | SAGA | As for a Saga |
+            | `message` of the Java SDK | SAGA | As for a Saga |
+
+            In the Java SDK, XA and workflows are properties of a participant, so their transactions have the kind `tcc` or `saga`. A Java message
+            has the kind `saga` if it began before all nodes were upgraded to a release with kinds.
 
             An undecided transaction that only its owner can decide is *prepared*. Its state is `TRYING`, and it has no deadline. The native
             API rejects decisions and registrations for it with `mode_conflict`. If the owner does not report a decision in time, the

@@ -43,7 +43,7 @@ final class World {
         RandomGenerator kinds = streams.of("messages");
         this.hasAllKinds = kinds.nextBoolean();
         this.upgradeAtMillis = hasAllKinds && nodes > 1 && kinds.nextInt(4) != 0
-                ? kinds.nextInt(options.spreadMillis() * 5 / 4)
+                ? kinds.nextInt(Math.max(1, options.spreadMillis() * 5 / 4))
                 : 0;
     }
 

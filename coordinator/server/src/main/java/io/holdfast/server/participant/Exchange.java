@@ -80,7 +80,7 @@ final class Exchange {
     /** The result at the time limit. */
     Result.Unknown late() {
         return stage.isEmpty()
-                ? new Result.Unknown(Trouble.TIMED_OUT, "no answer within " + call.timeoutMillis() + " ms")
+                ? new Result.Unknown(Trouble.TIMED_OUT, "no response within " + call.timeoutMillis() + " ms")
                 : new Result.Unknown(Trouble.NOT_CONNECTED,
                         "no connection to " + url.host() + " within " + call.timeoutMillis() + " ms: " + stage
                                 + " took too long");

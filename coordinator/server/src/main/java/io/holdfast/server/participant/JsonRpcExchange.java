@@ -98,7 +98,7 @@ final class JsonRpcExchange {
                     : new Result.Unknown(Trouble.UNEXPECTED_ANSWER, detail);
         }
         if (answer.status() == HttpStatus.OK.code() && (said == null || !error.isNull() && !error.isMissingNode())) {
-            return new Result.Unknown(Trouble.UNEXPECTED_ANSWER, CleanText.of("status 200, but no answer in JSON-RPC: "
+            return new Result.Unknown(Trouble.UNEXPECTED_ANSWER, CleanText.of("status 200, but no JSON-RPC response: "
                     + text, Interpretation.MAX_DETAIL_CHARS));
         }
         return Interpretation.of(answer.status(), text == null ? "" : text, answer.isAlreadyDone(), withWords);
