@@ -2,6 +2,7 @@ package io.holdfast.engine.operations;
 
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Mode;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
@@ -67,6 +68,13 @@ public final class NativeOperations {
                                 + " already exists, and branch " + other.branchId()
                                 + " is missing from it or has a different address or payload", null,
                                 done.transaction());
+                    }
+                    int stored = done.transaction().branches().size();
+                    if (begin.mode() == Mode.SAGA && stored != begin.branches().size()) {
+                        throw new ApiProblem(ErrorCode.BRANCH_CONFLICT,
+                                "transaction " + done.transaction().gid() + " already exists with " + stored
+                                        + " branches, but this request has " + begin.branches().size(),
+                                null, done.transaction());
                     }
                     return done;
                 });

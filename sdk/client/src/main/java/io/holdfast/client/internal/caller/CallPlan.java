@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /** What both kinds of transactions have besides their calls. */
 abstract class CallPlan<P> extends CallList<P> implements Plan<P> {
 
+    private static final Duration SHORTEST = Duration.ofMillis(1);
+
     @Nullable
     Duration deadline;
     @Nullable
@@ -33,7 +35,8 @@ abstract class CallPlan<P> extends CallList<P> implements Plan<P> {
         if (time.isZero() || time.isNegative()) {
             throw new IllegalArgumentException(name + "=" + time + "; allowed: a positive duration");
         }
-        return time;
+        // The protocol uses milliseconds, and 0 means no limit.
+        return time.compareTo(SHORTEST) < 0 ? SHORTEST : time;
     }
 
     /** How long to wait for each answer of the coordinator. */

@@ -45,6 +45,8 @@ public final class OpenTransaction {
 
     /** Tells the attempts under one gid from each other. */
     private static final String ATTEMPT = "attempt";
+    /** Precedes the number of planned calls. A repeated begin is not enough to compare them, because it accepts a subset. */
+    private static final String CALL_COUNT = "-calls-";
     /** Requests of the process that holds have smaller numbers. */
     private static final int FIRST_CALL_OF_HELD = 100_000;
     /** A branch without calls. {@link Tcc#hold} registers it when every Try has succeeded. */
@@ -219,20 +221,27 @@ public final class OpenTransaction {
         return all.isEmpty() || registerMore(all);
     }
 
-    private boolean begin(List<NewBranch> branches) {
+    private boolean begin(List<NewBranch> planned) {
+        List<NewBranch> branches = planned;
         Map<String, String> labels = terms.labels();
         String attempt = "";
         if (terms.isNamed() && labels.size() < LibraryLabels.MAX_LABELS && !labels.containsKey(ATTEMPT)) {
-            attempt = UUID.randomUUID().toString();
+            attempt = UUID.randomUUID() + CALL_COUNT + branches.size();
             labels = new HashMap<>(labels);
             labels.put(ATTEMPT, attempt);
+        } else if (terms.isNamed() && !planned.isEmpty()) {
+            // No label is available, so a branch without calls records the number.
+            branches = Stream
+                    .concat(planned.stream(),
+                            Stream.of(new NewBranch(ATTEMPT + CALL_COUNT + planned.size(), "", new byte[0], List.of())))
+                    .toList();
         }
         try {
             boolean isNew = client.link().begin(new NewTransaction(gid, false, terms.deadline(), labels, branches,
                     terms.limit())).changed();
             // The answer to an earlier send of this request may have been lost. Without a name no other attempt has this gid.
             boolean isFirst = isNew || !terms.isNamed()
-                    || !attempt.isEmpty() && attempt.equals(client.link().label(gid, ATTEMPT));
+                    || !attempt.isEmpty() && attempt.equals(firstAttempt(planned.size()));
             // Not before the query: the transaction of another attempt must not be cancelled when that fails.
             hasBegun = true;
             return isFirst;
@@ -242,6 +251,16 @@ public final class OpenTransaction {
             // If it has begun after all, its deadline cancels it.
             throw e.asUnavailable();
         }
+    }
+
+    /** @throws RefusedException if that attempt has planned more calls */
+    private @Nullable String firstAttempt(int calls) {
+        String first = client.link().label(gid, ATTEMPT);
+        if (calls > 0 && first != null && first.contains(CALL_COUNT) && !first.endsWith(CALL_COUNT + calls)) {
+            throw new RefusedException(ErrorCode.BRANCH_CONFLICT,
+                    "transaction " + gid + " already exists with a different number of calls", null);
+        }
+        return first;
     }
 
     /** A refusal that passes is no mistake of the caller. */

@@ -184,6 +184,13 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
 
     /** @param decides whether this plan takes the decision */
     private OpenTransaction open(@Nullable Scope scope, boolean decides) {
+        if (held != null && gid != null && !gid.equals(held)) {
+            throw new IllegalStateException("this plan resumes transaction " + held + ", so gid(...) is not allowed");
+        }
+        if (held != null && deadline != null && !decides) {
+            throw new IllegalStateException("the deadline of transaction " + held
+                    + " cannot be changed. Set deadline(...) before the first hold()");
+        }
         OpenTransaction.Terms terms = new OpenTransaction.Terms(gid != null || scope instanceof BranchScope,
                 deadline == null ? client.settings().deadline() : deadline, labels, answerLimit());
         return held != null

@@ -248,14 +248,25 @@ public final class Offer implements Participant {
     }
 
     private Passage pass(BranchRequest request) throws Exception {
+        BranchScope scope = new BranchScope(request, this);
+        Thread receiver = Thread.currentThread();
+        return access.inScope(scope, () -> deliveries.deliver(request,
+                () -> receiver.equals(Thread.currentThread()) ? pass(request, scope) : passDuplicate(request)));
+    }
+
+    /** A test can duplicate a delivery on another thread. Like a real duplicate, it has a scope of its own. */
+    private Passage passDuplicate(BranchRequest request) throws Exception {
+        BranchScope scope = new BranchScope(request, this);
+        return access.inScope(scope, () -> pass(request, scope));
+    }
+
+    private Passage pass(BranchRequest request, BranchScope scope) throws Exception {
         Delivery delivery = new Delivery(
                 new BranchCall(request.gid(), request.branchId(), request.operation()), request.timeout(),
                 undoing(request));
-        BranchScope scope = new BranchScope(request, this);
         FencedInvocation.Attempt attempt = (Callable<@Nullable Object> method) -> access.onRoute(request, scope,
                 () -> passFence(delivery, scope, () -> definite(scope, () -> runMethod(request, scope, method))));
-        return access.inScope(scope, () -> deliveries.deliver(request,
-                () -> new FencedInvocation(branch(), request.operation(), attempt).run(gate -> invoke(request, gate))));
+        return new FencedInvocation(branch(), request.operation(), attempt).run(gate -> invoke(request, gate));
     }
 
     private Passage passFence(Delivery delivery, BranchScope scope, Callable<@Nullable Object> method)
