@@ -63,7 +63,7 @@ final class DtmAnswers {
         return failure("gid " + stored.gid() + " is taken: a " + DtmTransactionJson.transType(stored)
                 + (DtmStored.isOfType("workflow", stored)
                         ? " with another name or input"
-                        : " with other steps or payloads")
+                        : " with other steps, payloads or options")
                 + " runs under it. FAILURE");
     }
 

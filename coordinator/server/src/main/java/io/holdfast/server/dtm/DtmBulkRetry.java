@@ -8,13 +8,15 @@ import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Reply;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.ListQuery;
+import io.holdfast.engine.Coordinator.Page;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.server.http.Answers;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.stream.IntStream;
 
 /** One {@code resetCronTime}: retries the transactions whose backoff is longer than a threshold. It does not shorten a delay or a timeout. */
 final class DtmBulkRetry {
@@ -29,7 +31,12 @@ final class DtmBulkRetry {
     private final Executor executor;
     private final long thresholdMillis;
     private final int limit;
-    private int retried;
+    /** The transactions that have waited longest, so that repeated requests reach all of them. */
+    private final PriorityQueue<Candidate> candidates = new PriorityQueue<>(
+            Comparator.comparingLong(Candidate::waitedMillis));
+    private boolean hasRemaining;
+
+    private record Candidate(String gid, long waitedMillis) {}
 
     DtmBulkRetry(Coordinator coordinator, QueryParams parameters, Executor executor) throws DtmProblem {
         this.coordinator = coordinator;
@@ -40,44 +47,46 @@ final class DtmBulkRetry {
     }
 
     CompletableFuture<AggregatedHttpResponse> run() {
-        return scan("").thenApply(hasRemaining -> DtmHttp
-                .ok(Answers.object().put("has_remaining", hasRemaining).put("succeed_count", retried)));
+        return scan("").thenCompose(scanned -> retry()).thenApply(
+                count -> DtmHttp.ok(Answers.object().put("has_remaining", hasRemaining).put("succeed_count", count)));
     }
 
-    /** Completes with whether matching transactions remain. */
-    private CompletableFuture<Boolean> scan(String cursor) {
-        return coordinator.list(new ListQuery(UNFINISHED, null, "", 0, 0, cursor, PAGE_SIZE)).thenComposeAsync(
-                page -> retry(
-                        IntStream.range(0, page.transactions().size())
-                                .filter(i -> page.calls().get(i).stream().anyMatch(this::isBackingOff))
-                                .mapToObj(i -> page.transactions().get(i).gid()).toList(),
-                        page.nextCursor()),
-                executor);
+    private CompletableFuture<Page> scan(String cursor) {
+        return coordinator.list(new ListQuery(UNFINISHED, null, "", 0, 0, cursor, PAGE_SIZE)).thenComposeAsync(page -> {
+            for (int i = 0; i < page.transactions().size(); i++) {
+                consider(page.transactions().get(i).gid(), page.calls().get(i));
+            }
+            return page.nextCursor().isEmpty() ? CompletableFuture.completedFuture(page) : scan(page.nextCursor());
+        }, executor);
+    }
+
+    private void consider(String gid, List<PendingCall> calls) {
+        calls.stream().filter(this::isBackingOff).mapToLong(PendingCall::lastAttemptAgoMillis).max()
+                .ifPresent(waited -> candidates.add(new Candidate(gid, waited)));
+        if (candidates.size() > limit) {
+            candidates.remove();
+            hasRemaining = true;
+        }
     }
 
     private boolean isBackingOff(PendingCall call) {
         return !call.lastError().isEmpty() && call.nextAttemptInMillis() > thresholdMillis;
     }
 
-    private CompletableFuture<Boolean> retry(List<String> gids, String nextCursor) {
-        if (gids.isEmpty()) {
-            return nextCursor.isEmpty() ? CompletableFuture.completedFuture(false) : scan(nextCursor);
-        }
-        if (retried == limit) {
-            return CompletableFuture.completedFuture(true);
-        }
-        List<CompletableFuture<Reply>> replies = gids.stream().limit(limit - retried)
-                .map(gid -> coordinator
-                        .submit(new Command.Operate(gid, OperatorAction.RETRY, DtmOperations.ACTOR, "resetCronTime")))
+    private CompletableFuture<Integer> retry() {
+        List<CompletableFuture<Reply>> replies = candidates.stream()
+                .map(candidate -> coordinator.submit(new Command.Operate(candidate.gid(), OperatorAction.RETRY,
+                        DtmOperations.ACTOR, "resetCronTime")))
                 .toList();
         return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new)).thenComposeAsync(all -> {
+            int retried = 0;
             for (CompletableFuture<Reply> reply : replies) {
                 if (reply.join() instanceof Reply.Refused refused && refused.transaction() == null) {
                     return CompletableFuture.failedFuture(new DtmProblem(refused.code(), refused.message(), null));
                 }
                 retried += reply.join() instanceof Reply.Done ? 1 : 0;
             }
-            return retry(gids.subList(replies.size(), gids.size()), nextCursor);
+            return CompletableFuture.completedFuture(retried);
         }, executor);
     }
 }

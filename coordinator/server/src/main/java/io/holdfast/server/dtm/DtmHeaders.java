@@ -3,6 +3,7 @@ package io.holdfast.server.dtm;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Attributes.Header;
+import io.holdfast.core.Transaction;
 import io.holdfast.server.participant.Traceparent;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,16 @@ record DtmHeaders(List<Header> headers, @Nullable String traceparent) {
     private static final Set<String> FORBIDDEN = Set.of("host", "content-length", "transfer-encoding", "connection",
             "keep-alive", "proxy-connection", "proxy-authenticate", "proxy-authorization", "te", "trailer", "upgrade",
             "expect", "http2-settings");
+
+    /** These change from one attempt of a request to the next. */
+    private static final Pattern TRACING = Pattern
+            .compile("(?i).*trace.*|.*span-?id|.*request-?id|.*correlation-?id|baggage|b3|x-b3-.*|sw8.*");
+
+    /** Whether the calls of a transaction carry these headers. A header can select the tenant, so it is part of the content. */
+    static boolean areSentBy(Transaction stored, List<Header> requested) {
+        List<Header> sent = stored.terms().callHeaders();
+        return requested.stream().allMatch(header -> sent.contains(header) || TRACING.matcher(header.name()).matches());
+    }
 
     static DtmHeaders of(DtmBody body) throws DtmProblem {
         List<Map.Entry<String, JsonNode>> entries = body.entries("branch_headers");

@@ -158,12 +158,11 @@ final class DtmMessage {
     /** Also succeeds if the callback has already sent the message. */
     CompletableFuture<DtmResult> submit(DtmRequest request) throws DtmProblem {
         Command.Begin begin = begin(request);
-        Command.Resolve send = Command.Resolve.confirm(begin.gid(), TransactionKind.MESSAGE,
-                DtmOptions.atSubmit(request.body()), terms(begin).delayMillis());
+        Command.CallChanges calls = DtmOptions.atSubmit(request.body());
         long timeoutMillis = DtmOptions.patienceMillis(request.body());
         return store(request, begin)
-                .thenCompose(stored -> stored instanceof Reply.Done
-                        ? request.coordinator().submit(send)
+                .thenCompose(stored -> stored instanceof Reply.Done done
+                        ? send(request, done.transaction(), calls, terms(begin).delayMillis())
                         : CompletableFuture.completedFuture(stored))
                 .thenCompose(reply -> switch (reply.ofTransaction()) {
                     case Reply.Done done ->
@@ -173,6 +172,20 @@ final class DtmMessage {
                     case Reply.Refused refused ->
                         CompletableFuture.completedFuture(refused(refused, DtmAnswers::cannotSubmit));
                 });
+    }
+
+    /** A message that was already sent with other headers or another delay is not the one that this request describes. */
+    private static CompletableFuture<Reply> send(DtmRequest request, Transaction message, Command.CallChanges calls,
+            long delayMillis) {
+        long preparedDelay = message.terms().kindTerms() instanceof KindTerms.Message prepared
+                ? prepared.delayMillis()
+                : 0;
+        Command send = Command.Resolve.confirm(message.gid(), TransactionKind.MESSAGE, calls,
+                delayMillis > 0 ? delayMillis : preparedDelay);
+        return request.coordinator().submit(send).thenApply(reply -> reply instanceof Reply.Done done && !done.changed()
+                && !MessageContent.isSentWith(done.transaction(), calls.headers(), delayMillis)
+                        ? otherContent(done.transaction())
+                        : reply);
     }
 
     private static long delaySeconds(String customData) throws DtmProblem {

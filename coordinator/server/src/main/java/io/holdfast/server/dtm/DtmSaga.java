@@ -44,7 +44,8 @@ final class DtmSaga {
                 if (!done.changed() && state != State.RUNNING) {
                     yield CompletableFuture.completedFuture(DtmAnswers.cannotSubmit(done.transaction(), SAGA));
                 }
-                if (!done.changed() && !isSame(done.transaction().branches(), begin.branches())) {
+                if (!done.changed() && !(isSame(done.transaction().branches(), begin.branches())
+                        && DtmHeaders.areSentBy(done.transaction(), begin.attributes().headers()))) {
                     yield CompletableFuture.completedFuture(DtmAnswers.taken(done.transaction()));
                 }
                 yield begin.attributes().waitResult()

@@ -3,6 +3,7 @@ package io.holdfast.server.dtm;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
+import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Branch;
@@ -112,8 +113,17 @@ final class DtmWorkflow {
         return request.coordinator().submit(new Command.RecordStep(gid, step, result))
                 .thenApply(reply -> switch (reply.ofTransaction()) {
                     case Reply.Done done -> DtmAnswers.success();
-                    case Reply.Refused refused -> DtmAnswers.notRegistered(gid, WORKFLOW, step.name(), refused);
+                    case Reply.Refused refused -> mustNotRollBack(request, refused)
+                            ? DtmAnswers.error("workflow " + gid + " has already ended, so this run must stop")
+                            : DtmAnswers.notRegistered(gid, WORKFLOW, step.name(), refused);
                 });
+    }
+
+    /** Over gRPC, the Go client takes a rejected record for a failed step. It would roll back a workflow that another run has completed. */
+    private static boolean mustNotRollBack(DtmRequest request, Reply.Refused refused) {
+        Transaction stored = refused.transaction();
+        return request.protocol().equals(DtmRequest.GRPC) && stored != null
+                && (stored.state() == State.CONFIRMED || stored.state() == State.SETTLED_BY_HAND);
     }
 
     /** Ends the workflow. */

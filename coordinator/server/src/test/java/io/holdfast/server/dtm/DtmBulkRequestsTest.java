@@ -46,7 +46,7 @@ class DtmBulkRequestsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'',false,g0 g3", "limit=1,true,g0", "limit=2,false,g0 g3", "timeout=10,false,g0 g1 g3"})
+    @CsvSource({"'',false,g0 g3", "limit=1,true,g3", "limit=2,false,g0 g3", "timeout=10,false,g0 g1 g3"})
     void resetCronTimeRetriesLongBackoffs(String parameters, boolean hasRemaining, String gids) {
         server.coordinator.lists(
                 new Page(IntStream.range(0, 4).mapToObj(i -> Transactions.saga("g" + i, State.RUNNING)).toList(), "",
@@ -56,7 +56,7 @@ class DtmBulkRequestsTest {
         JsonNode got = server.get("/api/dtmsvr/resetCronTime?" + parameters).json();
 
         assertThat(server.coordinator.commands()).extracting(command -> ((Command.Operate) command).gid())
-                .containsExactly(gids.split(" "));
+                .containsExactlyInAnyOrder(gids.split(" "));
         assertThat(got.path("succeed_count").asInt()).isEqualTo(gids.split(" ").length);
         assertThat(got.path("has_remaining").asBoolean()).isEqualTo(hasRemaining);
     }
@@ -68,6 +68,7 @@ class DtmBulkRequestsTest {
 
     private static List<PendingCall> call(String lastError, int dueInSeconds) {
         return List.of(
-                new PendingCall(0, "action", lastError.isEmpty() ? 0 : 1, lastError, 0, dueInSeconds * 1_000L, false));
+                new PendingCall(0, "action", lastError.isEmpty() ? 0 : 1, lastError, dueInSeconds,
+                        dueInSeconds * 1_000L, false));
     }
 }

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The gRPC service of dtm. */
@@ -111,7 +112,8 @@ class DtmGrpcTest {
         assertThat(List.of(prepared, registered, submitted, aborted)).containsOnly(Empty.getDefaultInstance());
         assertThat(server.coordinator.commands()).hasSize(4).element(1).isEqualTo(new Command.Register("g1",
                 List.of(new BranchSpec("01", "grpc://127.0.0.1:1/a.B/C", "grpc://127.0.0.1:1/a.B/D",
-                        Payload.of(BYTES)))));
+                        Payload.of(BYTES))),
+                false, List.of(), TransactionKind.TCC));
         assertThat(server.coordinator.commands().get(2)).isInstanceOfSatisfying(Command.Decide.class,
                 decide -> assertThat(decide.decision()).isEqualTo(Decision.CONFIRM));
         assertThat(server.coordinator.commands().getLast()).isInstanceOfSatisfying(Command.Decide.class, decide -> {
@@ -211,5 +213,16 @@ class DtmGrpcTest {
         assertThat(failure(() -> dtm.subscribe(DtmTopicRequest.getDefaultInstance())).getStatus().getDescription())
                 .isEqualTo("empty topic");
         assertThat(dtm.newGid(Empty.getDefaultInstance()).getGid()).isEqualTo("gid-1");
+    }
+
+    /** The Go client rolls back on ABORTED. */
+    @ParameterizedTest
+    @CsvSource({"CONFIRMED,INTERNAL", "SETTLED_BY_HAND,INTERNAL", "CANCELLED,ABORTED"})
+    void lateRunRollsBackOnlyAFailedWorkflow(State state, Status.Code code) {
+        server.coordinator.answers(refused(ErrorCode.WRONG_STATE, DtmWorkflowTest.workflow(state)));
+
+        assertThat(failure(() -> dtm.registerBranch(DtmBranchRequest.newBuilder().setGid("w1").setTransType("workflow")
+                .setBranchID("02").putData("op", "action").putData("status", "succeed").build())).getStatus().getCode())
+                .isEqualTo(code);
     }
 }

@@ -138,6 +138,32 @@ class DtmMessageTest {
         assertThat(got.text().contains("FAILURE")).isEqualTo(status == 409);
     }
 
+    @Test
+    void submitWithoutADelayKeepsThePreparedOne() {
+        server.dtm("prepare", body("\"custom_data\":\"{\\\"delay\\\":5}\""));
+        server.dtm("submit", BODY);
+
+        assertThat(stored().terms().dueWallMillis()).isEqualTo(Transactions.CREATED_MILLIS + 5_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"msg", "saga"})
+    void gidOfAnotherTenantIsRefused(String type) {
+        String first = body("\"branch_headers\":{\"tenant\":\"north\",\"X-Request-ID\":\"first\"}").replace("msg",
+                type);
+        server.dtm("submit", first);
+
+        assertThat(server.dtm("submit", first.replace("north", "south")).status()).isEqualTo(409);
+        assertThat(server.dtm("submit", first.replace("first", "second")).status()).isEqualTo(200);
+    }
+
+    @Test
+    void delayThatComesTooLateIsRefused() {
+        server.dtm("submit", BODY);
+
+        assertThat(server.dtm("submit", body("\"custom_data\":\"{\\\"delay\\\":5}\"")).status()).isEqualTo(409);
+    }
+
     private Transaction stored() {
         return Objects.requireNonNull(core.find("m1"));
     }

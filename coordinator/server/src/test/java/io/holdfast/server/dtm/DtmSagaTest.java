@@ -41,8 +41,8 @@ class DtmSagaTest {
              {"action":"http://127.0.0.1:1/out","compensate":"http://127.0.0.1:1/outBack"},
              {"action":"http://127.0.0.1:1/in","compensate":""}],"payloads":["{\\"a\\":1}",""]}""";
 
-    private static final String TAKEN = "{\"dtm_result\":\"FAILURE\",\"message\":\"gid s1 is taken: a saga with other steps or"
-            + " payloads runs under it. FAILURE\"}";
+    private static final String TAKEN = "{\"dtm_result\":\"FAILURE\",\"message\":\"gid s1 is taken: a saga with other steps,"
+            + " payloads or options runs under it. FAILURE\"}";
 
     private final TestServer server = TestServer.ready();
 
