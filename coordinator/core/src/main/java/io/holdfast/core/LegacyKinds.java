@@ -102,6 +102,11 @@ public final class LegacyKinds {
                 new Command.CallChanges(calls.requestTimeoutMillis(), calls.retryMillis(), headers));
     }
 
+    /** Whether a prepared transaction began under earlier rules. */
+    static boolean isAnnotated(Attributes attributes) {
+        return attributes.isOfDtm() && !attributes.label(CALLBACK_AFTER).isEmpty();
+    }
+
     /** Whether a header holds a value of the decision instead of one of the client. */
     static boolean isAnnotation(Header header) {
         return header.name().equals(DUE) || header.name().equals(RESULT);

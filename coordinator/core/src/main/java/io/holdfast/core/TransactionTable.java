@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -186,6 +187,10 @@ final class TransactionTable {
             return Long.MAX_VALUE;
         }
         long stillAt = transaction.progressAtMillis() + Core.ATTENTION_AFTER_MILLIS;
+        if (transaction.isPrepared() && !LegacyKinds.isAnnotated(transaction.terms().attributes())) {
+            // The owner is not late before its callback is due.
+            return stillAt + Objects.requireNonNull(transaction.callback()).afterMillis();
+        }
         return transaction.state() == State.TRYING
                 ? Math.max(stillAt, transaction.heartbeatAtMillis() + Core.HEARTBEAT_COUNTS_MILLIS)
                 : stillAt;

@@ -63,6 +63,15 @@ class KindsTest {
         assertThat(s.core.nextWakeAtMillis()).isGreaterThan(s.core.nowMillis());
     }
 
+    @Test
+    void ownerIsNotLateBeforeItsCallbackIsDue() {
+        begin(new KindTerms.Message(new Callback(OWNER.url(), 3_000_000), 0, 0, 0), 0);
+        s.pass(3_000_000);
+        assertThat(s.transaction().needsAttention()).isFalse();
+        s.pass(Core.ATTENTION_AFTER_MILLIS);
+        assertThat(s.transaction().needsAttention()).isTrue();
+    }
+
     @ParameterizedTest
     @CsvSource({"0,TOO_LARGE", "4000,OVERLOADED"})
     void workflowAtALimitCanStillFailAndRollBack(int resultBytes, ErrorCode limit) {

@@ -60,7 +60,7 @@ class StatesPageTest {
 
             - `needsAttention` is set after two minutes of logical time without progress, or after a call has failed ten times. Retries
               continue, and any progress clears the flag. It is not set for an undecided TCC whose caller has sent a heartbeat in the last
-              30 seconds, or for a message that is waiting for its delay.
+              30 seconds, for a message that is waiting for its delay, or before a callback is due.
             - `paused` means that an operator has suspended the calls. Responses to calls in flight still count, and the deadline can still
               expire. Pending calls wait for `resume`. A paused transaction is not reported as needing attention.
 

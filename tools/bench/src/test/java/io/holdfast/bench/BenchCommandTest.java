@@ -44,7 +44,7 @@ class BenchCommandTest {
     void aShortRunPrintsTheDiskAndATableWritesItAndLeavesNothing() throws Exception {
         Path json = directory.resolve("bench.json");
         Path disk = Files.createDirectory(directory.resolve("disk"));
-        assertThat(execute("--only=heap", "--transactions=1000", "--dir=" + disk, "--json=" + json)).as("%s", errors)
+        assertThat(execute("--only=heap", "--transactions=10000", "--dir=" + disk, "--json=" + json)).as("%s", errors)
                 .isZero();
         assertThat(out.toString()).contains("disk: " + Files.getFileStore(disk).type()).containsPattern(
                 "heap +[0-9.,]+ B +[0-9.,]+ B +[0-9.]+ +heap under 1,024 B +(NOT )?reached");

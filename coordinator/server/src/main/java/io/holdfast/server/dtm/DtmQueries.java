@@ -54,7 +54,12 @@ final class DtmQueries {
                     executor);
         }
         return new DtmListing(coordinator, listQuery(parameters), executor).page().thenApplyAsync(DtmQueries::page,
-                executor);
+                executor)
+                .exceptionallyCompose(failure -> CompletableFuture
+                        .failedFuture(failure.getCause() instanceof Coordinator.InvalidCursor invalid
+                                ? DtmProblem.field("position", invalid.cursor(),
+                                        "the next_position of the previous page")
+                                : failure));
     }
 
     private static ListQuery listQuery(QueryParams parameters) throws DtmProblem {

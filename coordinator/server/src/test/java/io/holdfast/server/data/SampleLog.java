@@ -3,13 +3,16 @@ package io.holdfast.server.data;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
 import io.holdfast.core.Limits;
 import io.holdfast.core.Payload;
 import io.holdfast.core.SagaOrder;
+import io.holdfast.core.WorkflowStep;
 import io.holdfast.engine.StorageException;
 import io.holdfast.engine.codec.CommandEncoder;
 import io.holdfast.engine.codec.EntryWriter;
@@ -53,7 +56,10 @@ final class SampleLog {
         append(log, 10, new Command.Operate("two", Command.OperatorAction.SETTLE, "ann", "as agreed"));
         append(log, 11, new Command.Answered("two", 0, Operation.ACTION, false, false, "sold out"));
         append(log, ENTRIES, new Command.Heartbeat(List.of("three")), new Command.Activate(1),
-                new Command.PutValue("topics", "paid", "[1]", 0), new Command.Bind("three", "01", "branch:stock@a"));
+                new Command.PutValue("topics", "paid", "[1]", 0), new Command.Bind("three", "01", "branch:stock@a"),
+                new Command.Prepare("three", new Callback("http://a/check", 1), List.of()),
+                Command.Resolve.cancel("three", TransactionKind.TCC, "rolled back"),
+                new Command.RecordStep("four", new WorkflowStep("01", WorkflowStep.Phase.ACTION, true), Payload.EMPTY));
         return log;
     }
 

@@ -11,6 +11,7 @@ import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
@@ -64,7 +65,8 @@ class DtmJsonRpcTest {
                 begin -> assertThat(begin.attributes().wire()).isEqualTo("dtm-json-rpc"));
         assertThat(server.coordinator.commands().get(1)).isEqualTo(new Command.Register("g1",
                 List.of(new BranchSpec("01", "http://127.0.0.1:1/c", "http://127.0.0.1:1/x",
-                        Payload.of("d".getBytes(StandardCharsets.UTF_8))))));
+                        Payload.of("d".getBytes(StandardCharsets.UTF_8)))),
+                false, List.of(), TransactionKind.TCC));
         assertThat(server.coordinator.commands().getLast()).isInstanceOfSatisfying(Command.Decide.class,
                 decide -> assertThat(decide.decision()).isEqualTo(Decision.CONFIRM));
     }

@@ -397,7 +397,8 @@ class JudgeIT {
         Files.writeString(journalFile(), "{\"event\":\"PLACED\",\"requestId\":\"r4\",\"told\":\"UNKNOWN\","
                 + "\"reason\":\"\",\"atMillis\":1}\n", StandardOpenOption.APPEND);
 
-        assertThatThrownBy(this::judge).isInstanceOf(IOException.class).hasMessageContaining("r4 ordered");
+        assertThatThrownBy(this::judge).isInstanceOf(IOException.class)
+                .hasMessageContaining("no order details for request r4");
     }
 
     @Test
