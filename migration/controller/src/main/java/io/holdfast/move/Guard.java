@@ -1,6 +1,7 @@
 package io.holdfast.move;
 
 import io.holdfast.api.Mode;
+import io.holdfast.move.check.BypassScan;
 import io.holdfast.move.check.Checker;
 import io.holdfast.move.check.Checker.Watched;
 import io.holdfast.move.check.Origins;
@@ -9,8 +10,11 @@ import io.holdfast.move.data.Records;
 import io.holdfast.move.gate.Verdict.Level;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.Step;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -34,7 +38,9 @@ final class Guard implements AutoCloseable {
 
     private final Context context;
     private final Checker checker;
-    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(3, Thread.ofPlatform().daemon()
+    /** Null if no flows identify the transactions of the service. */
+    private final @Nullable BypassScan bypassScan;
+    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(4, Thread.ofPlatform().daemon()
             .name("holdfast-guard-", 0).factory());
     private final Map<String, String> problems = new ConcurrentHashMap<>();
     private long badSinceNanos;
@@ -47,13 +53,22 @@ final class Guard implements AutoCloseable {
         this.context = context;
         Settings settings = context.settings();
         checker = new Checker(context.evidence(), context.records(), List.of(
-                new Watched(settings.old().name(), settings.old().mode(), context.old(),
-                        new Origins(context.oldTransactions(), settings, settings.old().name(),
-                                settings.old().flows(), context.records()::flow)),
+                oldEngine(context),
                 new Watched(settings.fresh().name(), Mode.TCC, context.fresh(),
                         new Origins(context.freshTransactions(), settings, settings.fresh().name(),
                                 settings.fresh().flows(), (flow, ago) -> {
                                 }))));
+        bypassScan = settings.old().flows().isEmpty()
+                ? null
+                : new BypassScan(context.oldTransactions(), oldEngine(context), context.evidence(), context.records(),
+                        Duration.ofNanos(Math.max(GAP_NANOS, settings.gates().window().toNanos())));
+    }
+
+    private static Watched oldEngine(Context context) {
+        Settings settings = context.settings();
+        return new Watched(settings.old().name(), settings.old().mode(), context.old(),
+                new Origins(context.oldTransactions(), settings, settings.old().name(), settings.old().flows(),
+                        context.records()::flow));
     }
 
     void start() {
@@ -63,6 +78,11 @@ final class Guard implements AutoCloseable {
                 JUDGE_MILLIS, TimeUnit.MILLISECONDS);
         unused = threads.scheduleWithFixedDelay(() -> safely("journal cleanup failed", this::forget), JUDGE_MILLIS,
                 JUDGE_MILLIS, TimeUnit.MILLISECONDS);
+        if (bypassScan != null) {
+            Runnable scan = bypassScan::scan;
+            unused = threads.scheduleWithFixedDelay(() -> safely("bypass scan failed", scan), 0, JUDGE_MILLIS,
+                    TimeUnit.MILLISECONDS);
+        }
     }
 
     /** What was judged last; null before the first time, and if that is long ago. */
@@ -102,7 +122,13 @@ final class Guard implements AutoCloseable {
             context.records().date(now.row().revision());
         }
         latest = new Judged(now, System.nanoTime());
-        context.records().guard(String.join("; ", now.troubles()));
+        List<String> troubles = new ArrayList<>(now.troubles());
+        if (bypassScan != null) {
+            Optional<String> obstacle = bypassScan.obstacle();
+            obstacle.ifPresent(troubles::add);
+            say("bypass scan overdue", obstacle.orElse(""));
+        }
+        context.records().guard(String.join("; ", troubles));
         boolean isTimeToGoBack = isTimeToGoBack(now);
         Step step = now.step();
         if (step == null) {

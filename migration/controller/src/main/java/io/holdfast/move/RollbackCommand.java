@@ -19,7 +19,7 @@ final class RollbackCommand implements Callable<Integer> {
     @Mixin
     private final MoveOptions options = new MoveOptions();
 
-    @Parameters(paramLabel = "STEP", arity = "0..1", description = "Earlier step to return to (default: full rollback).")
+    @Parameters(paramLabel = "STEP", arity = "0..1", description = "Earlier step to return to (default: full rollback). With a step, canaries stay on Holdfast.")
     private @Nullable String step;
 
     @Option(names = "--reason", paramLabel = "TEXT", defaultValue = "back", description = "Reason to record in the rule history.")
@@ -33,8 +33,12 @@ final class RollbackCommand implements Callable<Integer> {
             String where = step == null
                     ? "All new requests are routed to " + context.settings().old().name()
                     : "Rolled back to " + step;
+            String canaries = to == null
+                    ? ""
+                    : "Merchant and domain rules still apply, so canaries stay on "
+                            + context.settings().fresh().name() + "; omit the step to roll them back too. ";
             options.print(List.of(where + " (revision " + revision
-                    + "). Running transactions finish on their engine. Automatic advancing is "
+                    + "). Running transactions finish on their engine. " + canaries + "Automatic advancing is "
                     + "paused until you run: holdfast migrate advance"),
                     new RolledBack(true, revision));
             return ExitCode.OK;

@@ -206,6 +206,7 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
         return goodMillis() >= hold
                 ? List.of()
                 : List.of(
-                        "the gates have passed for " + Text.time(goodMillis()) + " of the required " + Text.time(hold));
+                        "the gates have passed for " + Text.time(goodMillis()) + " of the required " + Text.time(hold)
+                                + (guard.said().isEmpty() ? "" : "; the controller reports: " + guard.said()));
     }
 }

@@ -74,7 +74,7 @@ class MoveCommandsIT {
             assertThat(move("settings", changed, "advance", "1%").code()).isZero();
             assertThat(move("settings", changed, "advance").out()).contains("is at 5%");
             assertThat(move("settings", changed, "back", "20%").code()).isEqualTo(1);
-            assertThat(move("settings", changed, "back", "1%").out()).contains("Rolled back to 1%");
+            assertThat(move("settings", changed, "back", "1%").out()).contains("Rolled back to 1%", "canaries");
         }
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
@@ -11,9 +12,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Maps records to and from JSON. Reading ignores unknown fields, preserves the precision of numbers, and turns a missing or null string
@@ -38,6 +41,22 @@ public final class JsonCodec {
             throw new IOException("expected a JSON object");
         }
         return MAPPER.treeToValue(tree, type);
+    }
+
+    /** Reads a record with lowercase field names as dtm does: top-level keys match in any case, and the last non-null value wins. */
+    public static <T extends Record> T readIgnoringCase(String text, Class<T> type) throws IOException {
+        ObjectNode fields = MAPPER.createObjectNode();
+        try (JsonParser parser = MAPPER.createParser(text)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw new IOException("expected a JSON object");
+            }
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                if (parser.nextToken() != JsonToken.VALUE_NULL) {
+                    fields.set(name.toLowerCase(Locale.ROOT), MAPPER.readTree(parser));
+                }
+            }
+        }
+        return MAPPER.treeToValue(fields, type);
     }
 
     /** Serializes a record, or a map whose keys are data. */

@@ -69,8 +69,12 @@ final class DtmForwarder {
 
     Reply forward(String method, URI uri, String body) throws IOException {
         String verb = uri.getPath().substring(uri.getPath().lastIndexOf('/') + 1);
-        Envelope given = JsonCodec.read(body.isBlank() ? "{}" : body, Envelope.class);
-        String gid = given.gid().isEmpty() ? query(uri, "gid") : given.gid();
+        String json = body.isBlank() ? "{}" : body;
+        // Only registerBranch has case-sensitive keys in dtm.
+        Envelope given = verb.equals("registerBranch")
+                ? JsonCodec.read(json, Envelope.class)
+                : JsonCodec.readIgnoringCase(json, Envelope.class);
+        String gid = journalGid(given.gid().isEmpty() ? query(uri, "gid") : given.gid());
         if (gid.isEmpty()) {
             return withoutTransaction(method, verb, uri, body);
         }
@@ -101,6 +105,12 @@ final class DtmForwarder {
         }
         note(verb, given, fixed, reply);
         return reply;
+    }
+
+    /** The gid as the engines store it. A row that an earlier version recorded unstripped keeps its route. */
+    private String journalGid(String gid) {
+        String stripped = gid.replace(";", "").replace("\r", "").replace("\n", "");
+        return stripped.equals(gid) || router.find(gid) != null ? gid : stripped;
     }
 
     /** Whether a request begins a transaction that either engine can run. Others stay with the old one. */

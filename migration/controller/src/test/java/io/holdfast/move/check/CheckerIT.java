@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Mode;
+import io.holdfast.move.EngineMock;
 import io.holdfast.move.TestJournal.Kind;
 import io.holdfast.move.check.Checker.Watched;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.data.Records;
+import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.router.engine.Engine;
 import io.holdfast.router.engine.Finding;
+import io.holdfast.router.engine.Http;
 import io.holdfast.router.engine.Page;
 import io.holdfast.router.engine.Status;
 import io.holdfast.router.journal.Database;
@@ -19,6 +22,7 @@ import io.holdfast.router.journal.Journal;
 import io.holdfast.router.journal.JournalId;
 import io.holdfast.router.journal.Note;
 import io.holdfast.router.journal.Notes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -302,5 +306,23 @@ class CheckerIT {
         assertThat(records.forget(java.time.Duration.ofMinutes(1))).isZero();
         assertThat(evidence.rows("select sum(requests) from holdfast_sums where told = 'yes'", row -> row.getLong(1)))
                 .containsExactly(2L);
+    }
+
+    @Test
+    void bypassScanBlocksWhileItFailsAndThenRecordsWhatItMissed() throws Exception {
+        try (EngineMock dtm = new EngineMock()) {
+            dtm.answers.put("all?limit=1000&position=", Map.of("transactions",
+                    List.of(Map.of("gid", "z-bypass"), Map.of("gid", "z-unrelated"))));
+            BypassScan scan = new BypassScan(new DtmClient(new Http(dtm.url(), ""), List.of()),
+                    new Watched("old", Mode.SAGA, old, "z-bypass"::equals), evidence, records, Duration.ZERO);
+            dtm.status = 500;
+            scan.scan();
+            assertThat(scan.obstacle().orElseThrow()).contains("callers", "status 500");
+
+            dtm.status = 200;
+            scan.scan();
+            assertThat(evidence.findAll(List.of(JournalId.ofGid("z-bypass"), JournalId.ofGid("z-unrelated"))))
+                    .extracting(OpenRow::gid).containsExactly("z-bypass");
+        }
     }
 }

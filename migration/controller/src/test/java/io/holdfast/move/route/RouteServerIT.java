@@ -86,6 +86,17 @@ class RouteServerIT {
         assertThat(old.requests).containsExactly("POST prepare null");
     }
 
+    @Test
+    void keysAndGidsAreReadAsDtmReadsThem() throws Exception {
+        post("/api/dtmsvr/prepare", """
+                {"gid": "other", "steps": [{}], "Gid": "%s;\\r\\n-odd", "GID": null, "Trans_Type": "tcc"}"""
+                .formatted(service));
+        begin("submit", service + "-odd", "tcc");
+
+        assertThat(fresh.requests).contains("POST prepare Bearer secret", "POST submit Bearer secret");
+        assertThat(old.requests).isEmpty();
+    }
+
     /** The first one may have arrived, and then both engines would run it. */
     @Test
     void aRepeatedSagaDoesNotChangeOver() throws Exception {

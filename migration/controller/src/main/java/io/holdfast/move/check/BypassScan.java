@@ -1,0 +1,84 @@
+package io.holdfast.move.check;
+
+import io.holdfast.move.data.Evidence;
+import io.holdfast.move.data.Records;
+import io.holdfast.move.dtm.DtmClient;
+import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.journal.JournalId;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Records the transactions that bypassed the router, wherever the old engine lists them. It may have to read the whole store, so it runs
+ * separately from the {@link Checker}, which reads only the first pages. One thread scans; any thread may call {@link #obstacle}.
+ */
+public final class BypassScan {
+
+    private static final int BATCH_SIZE = 500;
+
+    private final DtmClient engine;
+    private final Checker.Watched watched;
+    private final Evidence evidence;
+    private final Records records;
+    private final Duration window;
+    private Set<String> unrelated = Set.of();
+    private long coveredNanos;
+    private volatile long completedNanos = System.nanoTime();
+    private volatile String failure = "";
+
+    /** @param window how far the first scan looks back, and how long a scan remains valid */
+    public BypassScan(DtmClient engine, Checker.Watched watched, Evidence evidence, Records records, Duration window) {
+        this.engine = engine;
+        this.watched = watched;
+        this.evidence = evidence;
+        this.records = records;
+        this.window = window;
+        this.coveredNanos = System.nanoTime() - window.toNanos();
+    }
+
+    /** Checks the transactions that began since the start of the last complete scan. */
+    public void scan() {
+        long started = System.nanoTime();
+        try {
+            adopt(RecentTransactions.within(engine, TimeUnit.NANOSECONDS.toMillis(started - coveredNanos)));
+            coveredNanos = started;
+            completedNanos = System.nanoTime();
+            failure = "";
+        } catch (EngineException e) {
+            failure = ": " + e.getMessage();
+        }
+    }
+
+    private void adopt(List<String> gids) throws EngineException {
+        Set<String> stillUnrelated = new HashSet<>();
+        for (int i = 0; i < gids.size(); i += BATCH_SIZE) {
+            List<String> batch = gids.subList(i, Math.min(gids.size(), i + BATCH_SIZE));
+            Set<String> recorded = new HashSet<>();
+            evidence.findAll(batch.stream().map(JournalId::ofGid).toList()).forEach(row -> recorded.add(row.id()));
+            for (String gid : batch) {
+                String id = JournalId.ofGid(gid);
+                if (recorded.contains(id)) {
+                    continue;
+                }
+                if (!unrelated.contains(gid) && watched.missing().needsRow(gid)) {
+                    records.adopt(id, gid, watched.upstream());
+                } else {
+                    stillUnrelated.add(gid);
+                }
+            }
+        }
+        unrelated = stillUnrelated;
+    }
+
+    /** Returns why bypassing requests cannot be ruled out; empty while scans complete in time. */
+    public Optional<String> obstacle() {
+        return System.nanoTime() - completedNanos <= window.toNanos()
+                ? Optional.empty()
+                : Optional.of("callers: no scan of " + watched.upstream() + " completed in the last "
+                        + window.toSeconds() + " s" + failure);
+    }
+}

@@ -1,0 +1,34 @@
+package io.holdfast.move.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.move.EngineMock;
+import io.holdfast.move.dtm.DtmClient;
+import io.holdfast.router.engine.Http;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RecentTransactionsTest {
+
+    @ParameterizedTest
+    @CsvSource({"a,500,b,900,true", "b,900,a,500,true", "b,500,a,500,true", "b,500,a,900,false"})
+    void readsEveryPageUnlessTheNewestComeFirst(String first, int firstAge, String second, int secondAge,
+            boolean readsOn) throws Exception {
+        try (EngineMock dtm = new EngineMock()) {
+            dtm.answers.put("all?limit=1000&position=", Map.of("next_position", "1", "transactions",
+                    List.of(begun(first, firstAge), begun(second, secondAge))));
+            dtm.answers.put("all?limit=1000&position=1", Map.of("next_position", "2"));
+            dtm.answers.put("all?limit=1000&position=2", Map.of("transactions", List.of(begun("z", 0))));
+
+            assertThat(RecentTransactions.within(new DtmClient(new Http(dtm.url(), ""), List.of()), 60_000))
+                    .isEqualTo(readsOn ? List.of("z") : List.of());
+        }
+    }
+
+    private static Map<String, String> begun(String gid, int ageSeconds) {
+        return Map.of("gid", gid, "create_time", Instant.now().minusSeconds(ageSeconds).toString());
+    }
+}
