@@ -2,6 +2,7 @@ package io.holdfast.server.api;
 
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.ListQuery;
@@ -45,7 +46,8 @@ public record BatchOrder(OperatorCommand order, Filter filter, boolean dryRun, @
      * @param target        host and port of a participant to which a call is owed
      */
     public record Filter(List<State> states, @Nullable Mode mode, long createdFromWallMillis, long createdToWallMillis,
-            @Nullable Boolean needsAttention, @Nullable Boolean paused, String errorContains, String target) {
+            @Nullable Boolean needsAttention, @Nullable Boolean paused, String errorContains, String target,
+            @Nullable TransactionKind kind) {
 
         private static final List<State> UNFINISHED = Arrays.stream(State.values()).filter(s -> !s.isFinished())
                 .toList();
@@ -53,7 +55,8 @@ public record BatchOrder(OperatorCommand order, Filter filter, boolean dryRun, @
         public Filter {
             Bounds.text("filter.errorContains", errorContains, 0, 256);
             Bounds.text("filter.target", target, 0, 256);
-            if (states.isEmpty() && mode == null && createdFromWallMillis == 0 && createdToWallMillis == 0
+            if (states.isEmpty() && mode == null && kind == null && createdFromWallMillis == 0
+                    && createdToWallMillis == 0
                     && needsAttention == null && paused == null && errorContains.isEmpty() && target.isEmpty()) {
                 throw ApiProblem.field("filter", "empty", "at least one condition");
             }
@@ -67,7 +70,7 @@ public record BatchOrder(OperatorCommand order, Filter filter, boolean dryRun, @
 
         ListQuery query(String cursor, int limit) {
             return new ListQuery(states, mode, "", createdFromWallMillis, createdToWallMillis, needsAttention, paused,
-                    cursor, limit);
+                    cursor, limit, false, kind);
         }
 
         /** Checks the conditions that the list of the engine does not support. */

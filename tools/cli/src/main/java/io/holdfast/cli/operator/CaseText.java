@@ -2,6 +2,7 @@ package io.holdfast.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.cli.client.TerminalText;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,6 +73,13 @@ final class CaseText {
         return transaction.has("callback") && text("state").equals(State.TRYING.name());
     }
 
+    /** Whether a submitted message is only waiting for its due time. */
+    private boolean isDelayed() {
+        return transaction.has("dueAt") && Instant.parse(text("dueAt")).isAfter(now)
+                && text("state").equals(State.CONFIRMING.name()) && text("lastError").isEmpty()
+                && !transaction.path("paused").asBoolean() && !transaction.path("needsAttention").asBoolean();
+    }
+
     private void callback() {
         JsonNode callback = transaction.path("callback");
         line("Callback", Words.text(callback, "url"));
@@ -105,12 +113,17 @@ final class CaseText {
 
     private void why() {
         lines.add("");
-        line("Why it is stuck", text("whyStuck"));
+        line(isDelayed() ? "Why it is waiting" : "Why it is stuck", text("whyStuck"));
         line("If nothing is done", text("ifNothingIsDone"));
         List<String> held = new ArrayList<>();
         transaction.path("held").forEach(branch -> held.add(Words.clean(branch.asText())));
-        line("Still reserved", held.isEmpty() ? "nothing" : String.join(", ", held));
-        if (alike >= 0) {
+        if (text("kind").equals(TransactionKind.WORKFLOW.wireName()) && !held.isEmpty()) {
+            // Only the client knows whether a step has a second phase.
+            line("Executed steps", String.join(", ", held) + " (no commit or rollback recorded)");
+        } else {
+            line("Still reserved", held.isEmpty() ? "nothing" : String.join(", ", held));
+        }
+        if (alike >= 0 && !isDelayed()) {
             line("Affected", alike <= 1
                     ? "no other transaction is waiting for " + Cases.target(transaction)
                     : (alike < MANY ? alike : MANY + " or more") + " transactions are waiting for "
@@ -179,7 +192,7 @@ final class CaseText {
 
     private void next() {
         lines.add("");
-        if (transaction.path("finished").asBoolean()) {
+        if (transaction.path("finished").asBoolean() || isDelayed()) {
             lines.add("No action is required.");
             return;
         }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.cli.client.Json;
 import io.holdfast.cli.client.ServerClient;
 import java.time.Instant;
@@ -18,8 +19,11 @@ final class FilterOptions {
     @Option(names = "--state", paramLabel = "STATE", split = ",", description = "Filters by state: ${COMPLETION-CANDIDATES}.")
     private List<State> states = List.of();
 
-    @Option(names = "--mode", paramLabel = "MODE", description = "Filters by mode: tcc or saga.")
+    @Option(names = "--mode", paramLabel = "MODE", description = "Filters by mode: tcc or saga. A mode covers several kinds; see --kind.")
     private @Nullable Mode mode;
+
+    @Option(names = "--kind", paramLabel = "KIND", description = "Filters by kind: tcc, saga, xa, message or workflow.")
+    private @Nullable TransactionKind kind;
 
     @Option(names = "--from", paramLabel = "TIME", converter = MomentConverter.class, description = "Earliest start time, as a timestamp (2026-11-22T10:00:00Z) or an age (90s, 15m, 2h, 3d).")
     private @Nullable Instant from;
@@ -38,7 +42,8 @@ final class FilterOptions {
     }
 
     boolean isEmpty() {
-        return states.isEmpty() && mode == null && from == null && to == null && !needsAttention && !paused;
+        return states.isEmpty() && mode == null && kind == null && from == null && to == null && !needsAttention
+                && !paused;
     }
 
     /** The filter as a query of a list; each part begins with an ampersand. The caller adds the states. */
@@ -46,6 +51,9 @@ final class FilterOptions {
         StringBuilder query = new StringBuilder();
         if (mode != null) {
             query.append("&mode=").append(mode.name().toLowerCase(Locale.ROOT));
+        }
+        if (kind != null) {
+            query.append("&kind=").append(kind.wireName());
         }
         if (from != null) {
             query.append("&from=").append(ServerClient.encoded(from.toString()));
@@ -66,6 +74,9 @@ final class FilterOptions {
         }
         if (mode != null) {
             json.put("mode", mode.name().toLowerCase(Locale.ROOT));
+        }
+        if (kind != null) {
+            json.put("kind", kind.wireName());
         }
         if (from != null) {
             json.put("from", from.toString());

@@ -42,10 +42,11 @@ record Matches(int count, List<JsonNode> shown) {
         if (count == 0) {
             return lines;
         }
-        Table table = new Table("GID", "STATE", "DECISION", "STILL RESERVED");
+        Table table = new Table("GID", "STATE", "DECISION", "STILL RESERVED", "KIND");
         for (JsonNode one : shown) {
             table.row(Words.text(one, "gid"), Words.orNothing(Words.text(one, "stateText")),
-                    Words.orNothing(decision(one)), Words.orNothing(String.join(", ", held(one))));
+                    Words.orNothing(decision(one)), Words.orNothing(String.join(", ", held(one))),
+                    Words.orNothing(Words.text(one, "kind")));
         }
         table.lines().forEach(line -> lines.add(INDENT + line));
         if (count > shown.size()) {
@@ -72,7 +73,7 @@ record Matches(int count, List<JsonNode> shown) {
         ArrayNode json = Json.MAPPER.createArrayNode();
         for (JsonNode one : shown) {
             ObjectNode line = json.addObject().put("gid", one.path("gid").asText());
-            for (String field : List.of("state", "decision", "held")) {
+            for (String field : List.of("state", "decision", "held", "kind")) {
                 if (one.has(field)) {
                     line.set(field, one.path(field));
                 }

@@ -49,8 +49,8 @@ abstract class OrderCommand implements Callable<Integer> {
     @Option(names = "--target", paramLabel = "HOST:PORT", description = "Selects transactions with a pending call to this participant.")
     private @Nullable String target;
 
-    @Option(names = "--error-contains", paramLabel = "TEXT", description = "Selects transactions whose logged error class contains this text, for example 'no connection'."
-            + " Response bodies are not searched.")
+    @Option(names = "--error-contains", paramLabel = "TEXT", description = "Selects transactions whose last error contains this text, for example 'no connection'."
+            + " The error can include the start of the response body.")
     private @Nullable String errorContains;
 
     @Option(names = "--reason", paramLabel = "TEXT", description = "Reason to record in the audit trail.")
@@ -99,7 +99,7 @@ abstract class OrderCommand implements Callable<Integer> {
     }
 
     /** Carries out the order for many; {@code told} receives lines about single transactions. */
-    Batch.Done carryOut(ServerClient client, Batch batch, Batch.Found found, Consumer<String> told)
+    Batch.Done carryOut(ServerClient client, Batch batch, Batch.Found found, Matches matches, Consumer<String> told)
             throws ClientException, InterruptedException {
         return batch.carryOut(found);
     }
@@ -136,6 +136,7 @@ abstract class OrderCommand implements Callable<Integer> {
 
     /** Checks the options before any question. */
     void check() {
+        checkFilterValues();
         boolean some = !filter.isEmpty() || target != null || errorContains != null;
         if (gid != null && some) {
             throw usage("Specify either a GID or a filter, not both");
@@ -143,6 +144,30 @@ abstract class OrderCommand implements Callable<Integer> {
         if (gid == null && !some) {
             throw usage("Specify a GID, or a filter such as --needs-attention or --target HOST:PORT");
         }
+    }
+
+    /** An ignored condition would select more transactions than the operator intended. */
+    private void checkFilterValues() {
+        if (target != null && (target.isBlank() || target.contains("/"))) {
+            throw usage("--target is '" + Words.clean(target) + "'; allowed: HOST:PORT, without a scheme or path");
+        }
+        if (errorContains != null && errorContains.isBlank()) {
+            throw usage("--error-contains is empty; specify a text, or omit the option");
+        }
+        CommandLine.ParseResult given = commandLine().getParseResult();
+        if (given.hasMatchedOption("--state") && filter.states().isEmpty()) {
+            throw usage("--state is empty; specify a state, or omit the option");
+        }
+        for (String flag : List.of("--needs-attention", "--paused")) {
+            if (!given.matchedOptionValue(flag, true)) {
+                throw usage(flag + " cannot be negated; specify it without a value, or omit it");
+            }
+        }
+    }
+
+    /** Consequences for the matching transactions that their list does not show. */
+    List<String> warnings(Matches matches) {
+        return List.of();
     }
 
     @Override
@@ -261,7 +286,7 @@ abstract class OrderCommand implements Callable<Integer> {
             end(found, matches, NOTHING_DONE, "No changes were made.", out);
             return NOT_CONFIRMED;
         }
-        Batch.Done done = carryOut(client, batch, found, line -> told(line, out));
+        Batch.Done done = carryOut(client, batch, found, matches, line -> told(line, out));
         end(found, matches, done, sum(done) + ".", out);
         done.problems().forEach(
                 one -> err.println("holdfast: " + Words.text(one, "gid") + ": " + Words.text(one, "message")));
@@ -276,6 +301,9 @@ abstract class OrderCommand implements Callable<Integer> {
             matches.lines().forEach(to::println);
             to.flush();
         }
+        PrintWriter warned = json ? err : out;
+        warnings(matches).forEach(warned::println);
+        warned.flush();
     }
 
     private void told(String line, PrintWriter out) {

@@ -7,6 +7,7 @@ import io.holdfast.cli.client.Json;
 import io.holdfast.cli.client.ServerClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -36,11 +37,21 @@ final class SettleEach {
         this.told = told;
     }
 
-    Batch.Done carryOut(List<String> gids) throws InterruptedException {
+    /** What settling abandons besides reservations, as a sentence. */
+    static Optional<String> consequence(JsonNode transaction) {
+        return switch (Words.text(transaction, "kind")) {
+            case "message" -> Optional.of("The remaining actions of the message are never delivered.");
+            case "workflow" -> Optional.of("The workflow is never resumed.");
+            default -> Optional.empty();
+        };
+    }
+
+    Batch.Done carryOut(List<JsonNode> transactions) throws InterruptedException {
         boolean isThere = true;
-        for (String gid : gids) {
+        for (JsonNode transaction : transactions) {
+            String gid = transaction.path("gid").asText();
             if (isThere) {
-                isThere = settle(gid);
+                isThere = settle(gid, transaction);
             } else {
                 other(gid, NOT_ORDERED, "not sent: the server had already stopped responding");
             }
@@ -49,7 +60,7 @@ final class SettleEach {
     }
 
     /** Returns whether the server still answers. */
-    private boolean settle(String gid) throws InterruptedException {
+    private boolean settle(String gid, JsonNode transaction) throws InterruptedException {
         try {
             client.post(Cases.path(gid, "/operator/settle"), signed.deepCopy().put("confirmGid", gid));
         } catch (ClientException e) {
@@ -64,7 +75,9 @@ final class SettleEach {
             return !e.isNoAnswer();
         }
         settled++;
-        told.accept("  " + Words.clean(gid) + ": settled");
+        String kind = Words.text(transaction, "kind");
+        told.accept("  " + Words.clean(gid) + ": settled" + (kind.isEmpty() ? "" : " (" + kind + ")")
+                + consequence(transaction).map(text -> ". " + text).orElse(""));
         return true;
     }
 

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.api.State;
-import io.holdfast.api.TransactionKind;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.Json;
 import io.holdfast.cli.client.ServerClient;
@@ -43,9 +42,6 @@ final class TxListCommand implements Callable<Integer> {
 
     @Mixin
     private FilterOptions filter = new FilterOptions();
-
-    @Option(names = "--kind", paramLabel = "KIND", description = "Filters by kind: tcc, saga, xa, message or workflow.")
-    private @Nullable TransactionKind kind;
 
     @Option(names = "--business-key", paramLabel = "KEY", description = "Finds the transaction with this business key, such as an order number, even if it is finished.")
     private @Nullable String businessKey;
@@ -90,9 +86,6 @@ final class TxListCommand implements Callable<Integer> {
 
     private String query() {
         StringBuilder query = new StringBuilder(filter.query());
-        if (kind != null) {
-            query.append("&kind=").append(kind.wireName());
-        }
         if (businessKey != null) {
             query.append("&businessKey=").append(ServerClient.encoded(businessKey));
         }

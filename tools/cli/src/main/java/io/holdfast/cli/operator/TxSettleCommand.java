@@ -62,11 +62,7 @@ final class TxSettleCommand extends OrderCommand {
                 + (transaction.has("decision")
                         ? "Its decision, " + Words.text(transaction, "decision") + ", does not change. "
                         : "It remains permanently undecided. ")
-                + switch (Words.text(transaction, "kind")) {
-                    case "message" -> "The remaining actions of the message are never delivered. ";
-                    case "workflow" -> "The workflow is never resumed. ";
-                    default -> "";
-                }
+                + SettleEach.consequence(transaction).map(text -> text + " ").orElse("")
                 + (held.isEmpty()
                         ? "No reservations remain."
                         : "You must confirm or release these reservations at the participants: "
@@ -87,6 +83,12 @@ final class TxSettleCommand extends OrderCommand {
             return false;
         }
         return true;
+    }
+
+    @Override
+    List<String> warnings(Matches matches) {
+        return matches.shown().stream().flatMap(one -> SettleEach.consequence(one)
+                .map(text -> "Warning for " + Words.text(one, "gid") + ": " + text).stream()).toList();
     }
 
     @Override
@@ -130,9 +132,9 @@ final class TxSettleCommand extends OrderCommand {
     }
 
     @Override
-    Batch.Done carryOut(ServerClient client, Batch batch, Batch.Found found, Consumer<String> told)
+    Batch.Done carryOut(ServerClient client, Batch batch, Batch.Found found, Matches matches, Consumer<String> told)
             throws InterruptedException {
-        return new SettleEach(client, signed(), told).carryOut(found.gids());
+        return new SettleEach(client, signed(), told).carryOut(matches.shown());
     }
 
     @Override

@@ -6,11 +6,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.cli.client.Json;
 import io.holdfast.core.Branch.Progress;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command.Operate;
 import io.holdfast.core.Command.OperatorAction;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Transaction;
+import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.Page;
 import io.holdfast.server.testing.TestServer;
 import io.holdfast.server.testing.Transactions;
@@ -22,6 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /** Orders of operators: what reaches the engine, and what does not without a second confirmation. */
 class TxCommandTest {
+
+    private static final Callback CALLBACK = new Callback("", 1_000);
 
     private final TestServer server = TestServer.ready();
     private final TxRun tx = new TxRun("--server", server.server.url());
@@ -130,7 +136,7 @@ class TxCommandTest {
     @Test
     void settlingManyNeedsTheirNumber() {
         server.coordinator.lists(new Page(List.of(confirming("g1"), confirming("g2")), ""));
-        String[] order = {"settle", "--error-contains", "", "--state", "confirming", "--reason", "given up"};
+        String[] order = {"settle", "--state", "confirming", "--reason", "given up"};
         assertThat(tx.run(order)).isEqualTo(2);
         assertThat(tx.err()).contains("--confirm-count 2");
         assertThat(tx.run("settle", "--state", "confirming", "--reason", "r", "--confirm-count", "3")).isEqualTo(2);
@@ -272,5 +278,53 @@ class TxCommandTest {
         server.coordinator.lists(new Page(List.of(), ""));
         assertThat(tx.run("retry", "--paused")).isZero();
         assertThat(tx.out()).contains("0 unfinished transactions match.");
+    }
+
+    @Test
+    void filterThatWouldBeIgnoredIsAUsageError() {
+        server.coordinator.lists(new Page(List.of(confirming("g1")), ""));
+        for (String filter : List.of("--target=", "--target=http://127.0.0.1:1", "--error-contains=", "--state=",
+                "--state=,", "--kind=", "--from=", "--to=", "--paused=false", "--needs-attention=")) {
+            assertThat(tx.run("pause", "--mode", "tcc", "--yes", filter)).as(filter).isEqualTo(2);
+        }
+        assertThat(server.coordinator.commands()).isEmpty();
+    }
+
+    @Test
+    void batchSettleFiltersByKindAndWarnsAboutUndeliveredMessages() {
+        server.coordinator.knows(message(0));
+        server.coordinator.lists(new Page(List.of(message(0)), ""));
+
+        assertThat(tx.types("1").run("settle", "--kind", "message", "--reason", "r")).as(tx.err()).isZero();
+
+        assertThat(server.coordinator.listQueries()).extracting(ListQuery::kind).containsOnly(TransactionKind.MESSAGE);
+        assertThat(tx.seenWhenAsked()).contains("KIND", "Warning for g1", "never delivered");
+        assertThat(tx.out()).contains("g1: settled (message). The remaining actions");
+    }
+
+    @Test
+    void delayedMessageNeedsNoActionUntilItIsDue() {
+        server.coordinator.lists(new Page(List.of(), ""));
+        server.coordinator.knows(message(System.currentTimeMillis() + 3_600_000));
+        assertThat(tx.run("show", "g1")).as(tx.err()).isZero();
+        assertThat(tx.out()).contains("No action is required.").doesNotContain("stuck", "tx retry");
+
+        server.coordinator.knows(message(1_000));
+        assertThat(tx.run("show", "g1")).as(tx.err()).isZero();
+        assertThat(tx.out()).contains("stuck", "tx retry");
+    }
+
+    @Test
+    void workflowStepsAreNotShownAsReservations() {
+        server.coordinator.knows(Transactions.ofKind(new KindTerms.Workflow(CALLBACK, ""), State.TRYING,
+                Transactions.branch("01-action-succeed", Progress.IDLE, Progress.IDLE)));
+
+        assertThat(tx.run("show", "g1")).as(tx.err()).isZero();
+        assertThat(tx.out()).contains("Executed steps").doesNotContain("Still reserved");
+    }
+
+    private static Transaction message(long dueMillis) {
+        return Transactions.ofKind(new KindTerms.Message(CALLBACK, 0, 0, dueMillis), State.CONFIRMING,
+                Transactions.branch("01", Progress.OWED, Progress.IDLE));
     }
 }

@@ -140,7 +140,8 @@ final class ProtoRequests {
                 new BatchOrder.Filter(filter.getStatesList().stream().map(ProtoNames::state).toList(),
                         ProtoNames.anyMode(filter.getMode()), filter.getFromUnixMillis(), filter.getToUnixMillis(),
                         filter.hasNeedsAttention() ? filter.getNeedsAttention() : null,
-                        filter.hasPaused() ? filter.getPaused() : null, filter.getErrorContains(), filter.getTarget()),
+                        filter.hasPaused() ? filter.getPaused() : null, filter.getErrorContains(), filter.getTarget(),
+                        ProtoNames.anyKind(filter.getKind())),
                 from.getDryRun(), from.hasConfirmCount() ? from.getConfirmCount() : null, from.getCursor());
     }
 }

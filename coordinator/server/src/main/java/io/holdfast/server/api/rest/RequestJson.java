@@ -5,6 +5,7 @@ import com.linecorp.armeria.common.RequestHeaders;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Attributes.Label;
 import io.holdfast.core.Command;
@@ -45,7 +46,7 @@ final class RequestJson {
     static final Set<String> OPERATOR = Set.of("reason", "actor", "confirmGid");
     static final Set<String> BATCH = Set.of("filter", "dryRun", "reason", "actor", "confirmCount", "cursor");
     static final Set<String> FILTER = Set.of("states", "mode", "from", "to", "needsAttention", "paused",
-            "errorContains", "target");
+            "errorContains", "target", "kind");
 
     private RequestJson() {
     }
@@ -198,7 +199,7 @@ final class RequestJson {
         return new BatchOrder.Filter(states, filter.oneOf("mode", Mode.class, true),
                 Times.parse("filter.from", filter.text("from")), Times.parse("filter.to", filter.text("to")),
                 filter.flag("needsAttention"), filter.flag("paused"), filter.text("errorContains"),
-                filter.text("target"));
+                filter.text("target"), filter.oneOf("kind", TransactionKind.class, true));
     }
 
     static OperatorAction action(String text) {
