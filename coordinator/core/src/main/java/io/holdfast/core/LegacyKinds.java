@@ -29,13 +29,15 @@ public final class LegacyKinds {
      * @param delayMillis reads the delay of a message from its custom data
      */
     public static KindTerms terms(Mode mode, Attributes attributes, ToLongFunction<String> delayMillis) {
-        return withDecision(switch (attributes.wire()) {
-            case Attributes.XA -> KindTerms.XA;
-            case Attributes.MESSAGE ->
-                new KindTerms.Message(callback(attributes), delayMillis.applyAsLong(attributes.customData()), 0, 0);
-            case Attributes.WORKFLOW -> new KindTerms.Workflow(callback(attributes), "");
-            default -> KindTerms.of(mode);
-        }, attributes);
+        if (attributes.wire().equals(Attributes.MESSAGE)) {
+            return withDecision(
+                    new KindTerms.Message(callback(attributes), delayMillis.applyAsLong(attributes.customData()), 0, 0),
+                    attributes);
+        }
+        if (attributes.wire().equals(Attributes.WORKFLOW)) {
+            return withDecision(new KindTerms.Workflow(callback(attributes), ""), attributes);
+        }
+        return attributes.wire().equals(Attributes.XA) ? KindTerms.XA : KindTerms.of(mode);
     }
 
     private static Callback callback(Attributes attributes) {

@@ -119,7 +119,7 @@ class MalformedRequestsIT {
                 address("file:///etc/passwd", "http:// or https://"),
                 address("gopher://127.0.0.1:70/1", "http:// or https://"),
                 address("http://user@127.0.0.1/action", "user information"),
-                address("http://127.0.0.1:99999/action", "port"), address("http://127.0.0.1/a b", "blanks"));
+                address("http://127.0.0.1:99999/action", "port"), address("http://127.0.0.1/a b", "spaces"));
     }
 
     private static Bad address(String url, String... words) {

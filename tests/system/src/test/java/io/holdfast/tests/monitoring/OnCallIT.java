@@ -114,7 +114,7 @@ class OnCallIT {
                 "Decision            confirm",
                 "Why it is stuck     Confirm of branch money at 127.0.0.1:" + downPort,
                 "If nothing is done  Confirm is called",
-                "the decision is final", "Still held          money", "no other transaction is waiting for",
+                "the decision is final", "Still reserved      money", "no other transaction is waiting for",
                 "./holdfast tx retry order-4711");
         try (Participant mended = mend()) {
             assertThat(run("retry")).contains("retry of order-4711", "confirmed: all branches took effect");
