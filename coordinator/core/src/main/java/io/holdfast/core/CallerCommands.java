@@ -43,8 +43,7 @@ final class CallerCommands {
         if (known != null) {
             if (known.now.isPrepared() && known.now.kind() == TransactionKind.WORKFLOW
                     && begin.kindTerms() instanceof KindTerms.Workflow) {
-                // Its owner is running it again, which postpones the callback.
-                ledger.changes.rebound(known);
+                WorkflowSteps.resume(ledger, known);
             }
             return begunBefore(known.now, begin);
         }

@@ -68,8 +68,13 @@ public sealed interface KindTerms {
      * A workflow that runs in its owner. Its branches are recorded steps. The callback resumes it, and never decides.
      *
      * @param result the return value, set by the decision; empty for none
+     * @param resumed whether a second run has begun
      */
-    record Workflow(Callback callback, String result) implements Owned {
+    record Workflow(Callback callback, String result, boolean resumed) implements Owned {
+        public Workflow(Callback callback, String result) {
+            this(callback, result, false);
+        }
+
         @Override
         public TransactionKind kind() {
             return TransactionKind.WORKFLOW;

@@ -52,6 +52,10 @@ final class OwnerCommands {
         if (!live.now.isPrepared()) {
             return CallerCommands.decidedBefore(live.now, resolve.decision());
         }
+        Reply refusal = WorkflowSteps.contradiction(resolve, live.now);
+        if (refusal != null) {
+            return refusal;
+        }
         Draft draft = ledger.draft(live);
         if (resolve.decision() == Decision.CONFIRM) {
             confirm(draft, resolve);
@@ -67,7 +71,7 @@ final class OwnerCommands {
         if (terms.kindTerms() instanceof KindTerms.Message message && resolve.delayMillis() > 0) {
             terms = terms.with(message.dueAt(terms.createdWallMillis() + resolve.delayMillis()));
         } else if (terms.kindTerms() instanceof KindTerms.Workflow workflow) {
-            terms = terms.with(new KindTerms.Workflow(workflow.callback(), resolve.result()));
+            terms = terms.with(new KindTerms.Workflow(workflow.callback(), resolve.result(), workflow.resumed()));
         }
         draft.terms = terms;
         draft.apply(Event.CONFIRM_DECIDED, "");

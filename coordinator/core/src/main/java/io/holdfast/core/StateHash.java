@@ -147,6 +147,7 @@ final class StateHash {
             put(message.dueWallMillis());
         } else if (terms instanceof KindTerms.Workflow workflow) {
             put(workflow.result());
+            put(workflow.resumed() ? 1 : 0);
         }
         for (Branch branch : transaction.branches()) {
             WorkflowStep step = branch.step();

@@ -1,5 +1,6 @@
 package io.holdfast.core;
 
+import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Outcome.PayloadKind;
 import io.holdfast.core.Outcome.StoredPayload;
@@ -56,6 +57,39 @@ public final class WorkflowSteps {
                 ? null
                 : Reply.refused(ErrorCode.BRANCH_CONFLICT,
                         "step " + record.step().name() + " is already recorded with a different result", workflow);
+    }
+
+    /** The owner runs an unfinished workflow again, which also postpones the callback. */
+    static void resume(TransactionTable ledger, Live live) {
+        if (!mayHaveSeveralRuns(live.now) && live.now.terms().kindTerms() instanceof KindTerms.Workflow workflow) {
+            Draft draft = ledger.draft(live);
+            draft.terms = draft.terms.with(new KindTerms.Workflow(workflow.callback(), workflow.result(), true));
+            ledger.commit(live, draft);
+        }
+        ledger.changes.rebound(live);
+    }
+
+    /** Whether a repeated record may come from another run instead of a retry. Earlier rules did not track this. */
+    public static boolean mayHaveSeveralRuns(Transaction transaction) {
+        return transaction.terms().kindTerms() instanceof KindTerms.Workflow workflow
+                && (workflow.resumed() || LegacyKinds.isAnnotated(transaction.terms().attributes()));
+    }
+
+    /** The refusal of a decision after another run has begun the opposite phase 2; null otherwise. */
+    public static @Nullable Reply contradiction(Command.Resolve resolve, Transaction transaction) {
+        WorkflowStep.Phase opposite = resolve.decision() == Decision.CONFIRM
+                ? WorkflowStep.Phase.ROLLBACK
+                : WorkflowStep.Phase.COMMIT;
+        for (Branch branch : transaction.branches()) {
+            WorkflowStep step = branch.step();
+            if (step != null && step.phase() == opposite && transaction.isPrepared()) {
+                return Reply.refused(ErrorCode.WRONG_STATE,
+                        "the workflow cannot end with this status, because a run has recorded the "
+                                + opposite.wireName() + " of step " + step.id(),
+                        transaction);
+            }
+        }
+        return null;
     }
 
     private @Nullable Reply overLimit(Command.RecordStep record, Transaction workflow) {

@@ -96,7 +96,10 @@ final class EarlierRules {
             return CompletableFuture.completedFuture(refusal);
         }
         if (command instanceof Command.Resolve resolve) {
-            return translated(resolve, LegacyKinds.decide(resolve, known.terms()));
+            Reply contradiction = WorkflowSteps.contradiction(resolve, known);
+            return contradiction != null
+                    ? CompletableFuture.completedFuture(contradiction)
+                    : translated(resolve, LegacyKinds.decide(resolve, known.terms()));
         }
         if (command instanceof Command.RecordStep record) {
             return translated(record, LegacyKinds.register(record)).thenApply(reply -> reply instanceof Reply.Done done

@@ -3,6 +3,7 @@ package io.holdfast.simulator;
 import io.holdfast.api.State;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Callback;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
 import java.util.List;
@@ -17,7 +18,8 @@ final class FixedTerms {
     static void check(Transaction before, Transaction after) {
         Callback callback = before.callback();
         boolean ownerHasActed = before.state() == State.TRYING && after.callback() != null
-                && (callback == null || callback.equals(after.callback()) && after.state() != State.TRYING);
+                && (callback == null || callback.equals(after.callback()) && (after.state() != State.TRYING
+                        || after.terms().kindTerms().equals(new KindTerms.Workflow(callback, "", true))));
         Violation.unless(
                 ownerHasActed
                         ? fixedPart(before.terms()).equals(fixedPart(after.terms()))

@@ -49,7 +49,7 @@ final class KindCodec {
                 to.setCallback(encode(message.callback())).setDelayMillis(message.delayMillis())
                         .setFingerprint(message.fingerprint()).setDueWallMillis(message.dueWallMillis());
             case KindTerms.Workflow workflow ->
-                to.setCallback(encode(workflow.callback())).setResult(workflow.result());
+                to.setCallback(encode(workflow.callback())).setResult(workflow.result()).setResumed(workflow.resumed());
         }).build();
     }
 
@@ -64,7 +64,7 @@ final class KindCodec {
             case TCC -> new KindTerms.PreparedTcc(callback);
             case MESSAGE ->
                 new KindTerms.Message(callback, from.getDelayMillis(), from.getFingerprint(), from.getDueWallMillis());
-            case WORKFLOW -> new KindTerms.Workflow(callback, from.getResult());
+            case WORKFLOW -> new KindTerms.Workflow(callback, from.getResult(), from.getResumed());
             case SAGA, XA -> throw CommandDecoder.unknown("prepared kind");
         };
     }

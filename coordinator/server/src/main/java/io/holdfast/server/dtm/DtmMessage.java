@@ -166,15 +166,13 @@ final class DtmMessage {
                         : CompletableFuture.completedFuture(stored))
                 .thenCompose(reply -> switch (reply.ofTransaction()) {
                     case Reply.Done done ->
-                        begin.attributes().waitResult() || done.transaction().terms().attributes().waitResult()
-                                ? DtmWait.forMessage(request.coordinator(), done.transaction(), timeoutMillis)
-                                : CompletableFuture.completedFuture(DtmAnswers.success());
+                        sent(request, begin, done.transaction(), timeoutMillis);
                     case Reply.Refused refused ->
                         CompletableFuture.completedFuture(refused(refused, DtmAnswers::cannotSubmit));
                 });
     }
 
-    /** A message that was already sent with other headers or another delay is not the one that this request describes. */
+    /** A message that was already sent with other headers is not the one that this request describes. */
     private static CompletableFuture<Reply> send(DtmRequest request, Transaction message, Command.CallChanges calls,
             long delayMillis) {
         long preparedDelay = message.terms().kindTerms() instanceof KindTerms.Message prepared
@@ -183,9 +181,22 @@ final class DtmMessage {
         Command send = Command.Resolve.confirm(message.gid(), TransactionKind.MESSAGE, calls,
                 delayMillis > 0 ? delayMillis : preparedDelay);
         return request.coordinator().submit(send).thenApply(reply -> reply instanceof Reply.Done done && !done.changed()
-                && !MessageContent.isSentWith(done.transaction(), calls.headers(), delayMillis)
+                && !DtmHeaders.areSentBy(done.transaction(), calls.headers())
                         ? otherContent(done.transaction())
                         : reply);
+    }
+
+    private static CompletableFuture<DtmResult> sent(DtmRequest request, Command.Begin begin, Transaction message,
+            long timeoutMillis) {
+        long delayMillis = terms(begin).delayMillis();
+        if (delayMillis > 0 && message.terms().dueWallMillis() != message.terms().createdWallMillis() + delayMillis) {
+            // Not a rejection: the message is delivered.
+            return CompletableFuture.completedFuture(DtmAnswers.error(
+                    "the message was already sent without this delay. Do not send it again; set the delay in prepare too"));
+        }
+        return begin.attributes().waitResult() || message.terms().attributes().waitResult()
+                ? DtmWait.forMessage(request.coordinator(), message, timeoutMillis)
+                : CompletableFuture.completedFuture(DtmAnswers.success());
     }
 
     private static long delaySeconds(String customData) throws DtmProblem {

@@ -18,6 +18,7 @@ import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Text;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.WorkflowStep;
+import io.holdfast.core.WorkflowSteps;
 import io.holdfast.server.participant.AddressGuard;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -112,7 +113,10 @@ final class DtmWorkflow {
         Payload result = DtmBranches.payload("data", request.body().node("data"));
         return request.coordinator().submit(new Command.RecordStep(gid, step, result))
                 .thenApply(reply -> switch (reply.ofTransaction()) {
-                    case Reply.Done done -> DtmAnswers.success();
+                    // dtm's clients rely on this error to stop the slower of two concurrent runs.
+                    case Reply.Done done -> !done.changed() && WorkflowSteps.mayHaveSeveralRuns(done.transaction())
+                            ? DtmAnswers.error("step " + step.name() + " is already recorded, so this run must stop")
+                            : DtmAnswers.success();
                     case Reply.Refused refused -> mustNotRollBack(request, refused)
                             ? DtmAnswers.error("workflow " + gid + " has already ended, so this run must stop")
                             : DtmAnswers.notRegistered(gid, WORKFLOW, step.name(), refused);
@@ -137,7 +141,10 @@ final class DtmWorkflow {
                 end.text("result", MAX_RESULT_CHARS));
         return request.coordinator().submit(resolve).thenApply(reply -> switch (reply.ofTransaction()) {
             case Reply.Done done -> DtmAnswers.success();
-            case Reply.Refused refused -> DtmAnswers.notSubmitted(gid, WORKFLOW, refused);
+            case Reply.Refused refused -> refused.code() == ErrorCode.WRONG_STATE && refused.transaction() != null
+                    && refused.transaction().isPrepared()
+                            ? DtmAnswers.error(refused.message())
+                            : DtmAnswers.notSubmitted(gid, WORKFLOW, refused);
         });
     }
 

@@ -1,6 +1,5 @@
 package io.holdfast.server.dtm;
 
-import io.holdfast.core.Attributes;
 import io.holdfast.core.Branch;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
@@ -41,11 +40,6 @@ final class MessageContent {
         return request.branches().isEmpty() || (known == 0
                 ? matches(stored.branches(), request.branches())
                 : known == fingerprint(request.kindTerms()));
-    }
-
-    static boolean isSentWith(Transaction sent, List<Attributes.Header> headers, long delayMillis) {
-        return DtmHeaders.areSentBy(sent, headers)
-                && (delayMillis == 0 || sent.terms().dueWallMillis() == sent.terms().createdWallMillis() + delayMillis);
     }
 
     static long fingerprint(KindTerms terms) {

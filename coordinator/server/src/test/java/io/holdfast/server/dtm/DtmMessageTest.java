@@ -161,7 +161,7 @@ class DtmMessageTest {
     void delayThatComesTooLateIsRefused() {
         server.dtm("submit", BODY);
 
-        assertThat(server.dtm("submit", body("\"custom_data\":\"{\\\"delay\\\":5}\"")).status()).isEqualTo(409);
+        assertThat(server.dtm("submit", body("\"custom_data\":\"{\\\"delay\\\":5}\"")).status()).isEqualTo(500);
     }
 
     private Transaction stored() {

@@ -249,6 +249,29 @@ class DtmWorkflowTest {
         }
     }
 
+    @Test
+    void repeatedRecordStopsARunOnlyIfThereAreSeveral() {
+        server.coordinator.runsCore();
+        server.dtm("prepareWorkflow", prepare(INPUT));
+        server.dtm("registerBranch", register("business", "succeed"));
+        assertThat(server.dtm("registerBranch", register("business", "succeed")).status()).isEqualTo(200);
+
+        server.dtm("prepareWorkflow", prepare(INPUT));
+
+        assertThat(server.dtm("registerBranch", register("business", "succeed")).status()).isEqualTo(500);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rollback,succeed,failed", "commit,failed,succeed"})
+    void endMustAgreeWithTheRecordedPhaseTwo(String op, String refused, String accepted) {
+        server.coordinator.runsCore();
+        server.dtm("prepareWorkflow", prepare(INPUT));
+        server.dtm("registerBranch", register(op, "succeed"));
+
+        assertThat(server.dtm("submit", submit(refused, "\"result\":\"\"")).status()).isEqualTo(500);
+        assertThat(server.dtm("submit", submit(accepted, "\"result\":\"\"")).status()).isEqualTo(200);
+    }
+
     private static void isReadable(Answer got, int status, String why) {
         assertThat(got.status()).as(got.text()).isEqualTo(status);
         assertThat(got.json().path("transaction").isTextual()).as(got.text()).isTrue();

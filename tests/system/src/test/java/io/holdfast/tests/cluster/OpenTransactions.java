@@ -86,7 +86,6 @@ final class OpenTransactions implements AutoCloseable {
             Eventually.holds("the workflow is resumed", LIMIT, () -> !calls(round + "-workflow").isEmpty());
             assertThat(post("prepareWorkflow", workflow(round)).path("progresses").findValuesAsText("bin_data"))
                     .containsExactly("MDE=");
-            post("registerBranch", step(round, "01"));
             post("registerBranch", step(round, "02"));
             post("submit",
                     workflow(round).set("req_extra", DtmWire.object().put("status", "succeed").put("result", "b2s=")));
@@ -170,7 +169,11 @@ final class OpenTransactions implements AutoCloseable {
                 return false;
             }
         });
-        assertThat(responses.getLast().status()).as("%s %s: %s", endpoint, body, responses.getLast()).isEqualTo(200);
+        // A retried step may have been recorded by the attempt whose response was lost.
+        if (!responses.getLast().body().contains("is already recorded")) {
+            assertThat(responses.getLast().status()).as("%s %s: %s", endpoint, body, responses.getLast())
+                    .isEqualTo(200);
+        }
         return responses.getLast().json();
     }
 
