@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
+import io.holdfast.api.State;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Tcc;
 import io.holdfast.client.internal.link.NewTransaction;
@@ -71,5 +72,17 @@ class ChangedRetriesTest {
         client.saga().deadline(Duration.ofNanos(900_000)).then(client.branch(Mail.class)::send, "a").start();
 
         assertThat(sent).containsExactly(Duration.ofMillis(1));
+    }
+
+    @Test
+    void resumeLeavesARunningSagaAlone(Holdfast holdfast, TestCoordinator coordinator) {
+        Mail mail = holdfast.branch(Mail.class);
+        coordinator.on(mail::send).fails(1);
+        String gid = holdfast.saga().then(mail::send, "a").start();
+
+        assertThatThrownBy(() -> holdfast.resume(gid).run()).hasMessageContaining("is not a TCC");
+
+        coordinator.settle();
+        assertThat(coordinator.state(gid)).isEqualTo(State.CONFIRMED);
     }
 }

@@ -4,6 +4,7 @@ import io.holdfast.api.CancelledException;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.HoldfastException;
+import io.holdfast.api.State;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Outcome;
@@ -604,6 +605,10 @@ public final class OpenTransaction {
 
     /** Without an answer it is cancelled too: at its deadline, because no other process confirms it. That does not hold for a held one. */
     public <T extends @Nullable Object> Outcome<T> cancel(Throwable cause) {
+        if (role == Role.HOLDER && cause.getCause() instanceof RefusedException refused && isOfAnotherKind(refused)) {
+            throw new IllegalStateException(
+                    "transaction " + gid + " is not a TCC, so it cannot be resumed. It is unchanged", refused);
+        }
         // An interrupted thread gets no answer, and what is held would stay held until the deadline.
         boolean wasInterrupted = Thread.interrupted();
         boolean isUnanswered = false;
@@ -630,5 +635,11 @@ public final class OpenTransaction {
                 ? new Outcomes.Pending<>(gid,
                         "the coordinator did not acknowledge the cancellation caused by: " + Reasons.of(cause))
                 : new Outcomes.Cancelled<>(gid, Reasons.of(cause), cause);
+    }
+
+    private boolean isOfAnotherKind(RefusedException refused) {
+        TransactionStatus now = refused.transaction();
+        return now != null && now.gid().equals(gid)
+                && (now.state() == State.RUNNING || refused.code() == ErrorCode.MODE_CONFLICT);
     }
 }
