@@ -183,7 +183,8 @@ public final class Diagnosis {
 
     private static String progress(String what, PendingCall call) {
         if (call.waitsForRoom()) {
-            return what + " is waiting for a free slot: all workers are busy, or none is connected";
+            return what
+                    + " is waiting for a free slot: all workers are busy, none is connected, or the server is paused";
         }
         if (call.attempts() == 0) {
             return what + " has not been called yet";

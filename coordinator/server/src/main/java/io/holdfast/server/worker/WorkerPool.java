@@ -154,6 +154,10 @@ public final class WorkerPool implements Participants {
 
     @Override
     public int room() {
+        if (isPaused) {
+            // The dispatcher then starts nothing. A refused call would count against the retry limit of a Saga.
+            return 0;
+        }
         long room = 0;
         for (WorkerSession session : sessions) {
             room += session.free();

@@ -77,8 +77,8 @@ class DiagnosisTest {
         Diagnosis told = of(State.CONFIRMING, "", 0, List.of(due), owed("01"));
         assertThat(told.whyStuck())
                 .isEqualTo(
-                        "Confirm of branch 01 at 127.0.0.1 is waiting for a free slot: all workers are busy, or none "
-                                + "is connected.");
+                        "Confirm of branch 01 at 127.0.0.1 is waiting for a free slot: all workers are busy, none "
+                                + "is connected, or the server is paused.");
         assertThat(told.ifNothingIsDone())
                 .startsWith("Confirm is called as soon as a worker has a free slot, then retried with");
     }

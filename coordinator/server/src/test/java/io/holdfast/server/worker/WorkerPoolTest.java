@@ -392,6 +392,10 @@ class WorkerPoolTest {
     @Test
     void aPausedServerCallsNeitherAnAddressNorAService() throws Exception {
         server.workers.pause();
+        WorkerPool own = new WorkerPool((call, whenDone) -> whenDone.accept(new Result.Success(false)), false);
+        assertThat(own.room()).isPositive();
+        own.pause();
+        assertThat(own.room()).as("no attempt is started or counted").isZero();
         CompletableFuture<Result> ofService = new CompletableFuture<>();
         server.workers.call(new Call("g", Mode.TCC, "01", Operation.CANCEL, "branch:stock", Payload.EMPTY, List.of(),
                 TIMEOUT_MILLIS, "", "native", "1.1"), ofService::complete);
