@@ -283,7 +283,7 @@
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-            <configuration><systemPropertyVariables><holdfast.seeds>100</holdfast.seeds></systemPropertyVariables></configuration>
+            <configuration><systemPropertyVariables><holdfast.seeds>100</holdfast.seeds><holdfast.quietSeeds>100</holdfast.quietSeeds></systemPropertyVariables></configuration>
           </plugin>
         </plugins>
       </build>

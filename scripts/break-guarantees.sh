@@ -95,7 +95,7 @@ run_test() ( # module:class, directory
   qualified=$(find target/quick/test-classes -name "$class.class" -printf '%P' -quit | tr / .)
   [ -n "$qualified" ] || { echo "$module has no test class $class"; exit 2; }
   read -ra flags <<<"$(pom_property test.jvm.flags)"
-  # 300 seeds are enough to expose each patch.
+  # 300 normal seeds and all quiet ones are enough to expose each patch.
   timeout --kill-after=10 "$max_seconds" "$JAVA_HOME/bin/java" -ea "${flags[@]}" "-Dholdfast.root=$control" -Dholdfast.seeds=300 \
     -cp "$2/classes:$(class_path_of "$module"):$control/junit/*" org.junit.platform.console.ConsoleLauncher execute \
     --select-class "${qualified%.class}" --exclude-tag nightly --fail-fast --fail-if-no-tests --reports-dir "$2/$class" \

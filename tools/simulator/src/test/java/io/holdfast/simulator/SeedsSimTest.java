@@ -10,7 +10,7 @@ class SeedsSimTest {
 
     /** More, or others, by {@code -Dholdfast.seeds=N -Dholdfast.firstSeed=N}. */
     private static final int SEEDS = Integer.getInteger("holdfast.seeds", 150);
-    private static final int QUIET_SEEDS = Integer.getInteger("holdfast.seeds", 2_000);
+    private static final int QUIET_SEEDS = Integer.getInteger("holdfast.quietSeeds", 2_000);
     private static final long FIRST_SEED = Long.getLong("holdfast.firstSeed", 1);
     private static final int TRANSACTIONS = 200;
     private static final int FAULTS = 50;
