@@ -302,6 +302,11 @@ public final class Core {
         return ledger.nowMillis();
     }
 
+    /** Wall time of the last applied entry. */
+    public long wallMillis() {
+        return ledger.wallMillis();
+    }
+
     /** Number of the last boot; 0 for a new log. */
     public long bootNumber() {
         return bootNumber;

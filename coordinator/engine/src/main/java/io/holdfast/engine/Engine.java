@@ -14,6 +14,7 @@ import io.holdfast.core.Snapshot;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.dispatch.Dispatcher;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -165,9 +166,17 @@ public final class Engine implements Coordinator, AutoCloseable {
         storeRecoveryNanos = clock.nanos() - beganNanos;
         Replay replay = new Replay(core);
         long keptBySnapshot = core.finishedOrdinals() - core.finishedKept();
-        long last = log.recover(replay.snapshotSequence(), (sequence, payload) -> {
-            replayedBytes += payload.remaining();
-            replayed(replay.apply(sequence, payload));
+        long last = log.recover(replay.snapshotSequence(), new Log.EntryVisitor() {
+            @Override
+            public void entry(long sequence, ByteBuffer payload) throws StorageException {
+                replayedBytes += payload.remaining();
+                replayed(replay.apply(sequence, payload));
+            }
+
+            @Override
+            public void lastSkipped(ByteBuffer payload) throws StorageException {
+                replay.requireSameHistory(payload);
+            }
         });
         replay.end(last);
         healedByReplay = core.healing();

@@ -59,5 +59,9 @@ public interface Log extends AutoCloseable {
          * @param payload  read only, valid during the call
          */
         void entry(long sequence, ByteBuffer payload) throws StorageException;
+
+        /** Receives the last entry that recovery skips, if the log still has it. */
+        default void lastSkipped(ByteBuffer payload) throws StorageException {
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.holdfast.engine;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.core.Core;
+import io.holdfast.core.Entry;
 import io.holdfast.core.Outcome;
 import io.holdfast.engine.StorageException.Kind;
 import io.holdfast.engine.codec.EntryReader;
@@ -37,8 +38,24 @@ public final class Replay {
         if (sequence != core.sequence() + 1) {
             throw apart("the log begins with entry " + sequence + ", the store ends with entry " + snapshotSequence);
         }
+        return core.step(read(sequence, payload));
+    }
+
+    /**
+     * Checks that the snapshot was taken after this entry. After a restore, two histories use the same sequence numbers.
+     *
+     * @param payload the entry of the log that has the sequence of the snapshot
+     */
+    public void requireSameHistory(ByteBuffer payload) throws StorageException {
+        Entry entry = read(snapshotSequence, payload);
+        if (entry.nowMillis() != core.nowMillis() || entry.wallMillis() != core.wallMillis()) {
+            throw apart("the log and the store have different versions of entry " + snapshotSequence);
+        }
+    }
+
+    private Entry read(long sequence, ByteBuffer payload) throws StorageException {
         try {
-            return core.step(reader.read(sequence, payload));
+            return reader.read(sequence, payload);
         } catch (InvalidProtocolBufferException e) {
             throw new StorageException(Kind.DAMAGED, "log entry " + sequence + " cannot be read: " + e.getMessage(), e);
         }

@@ -163,6 +163,8 @@ final class Recovery {
     private void visit(Frame frame) throws StorageException {
         if (frame.type == FrameType.DATA && frame.sequence > after) {
             visitor.entry(frame.sequence, frame.payload.asReadOnlyBuffer());
+        } else if (frame.type == FrameType.DATA && frame.sequence == after) {
+            visitor.lastSkipped(frame.payload.asReadOnlyBuffer());
         }
     }
 

@@ -91,6 +91,9 @@ final class Verification {
         if (entries % TELL_EVERY == 0) {
             findings.looking("log entries", entries);
         }
+        if (replay != null && sequence == replay.snapshotSequence()) {
+            replay.requireSameHistory(payload);
+        }
         if (replay == null || sequence <= replay.snapshotSequence()) {
             return;
         }
