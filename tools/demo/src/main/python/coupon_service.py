@@ -66,6 +66,7 @@ FENCE = {
 def enter(cursor, gid, branch_id, op):
     """Decides one call in the open transaction of the cursor. Run the business only after RAN, and commit before you answer."""
     opening, now_millis = FENCE[op, None][1], time.time_ns() // 1_000_000
+    cursor.execute("select set_config('synchronous_commit', 'local', true) where current_setting('synchronous_commit') = 'off'")
     if opening:
         cursor.execute(
             "insert into holdfast_fence as f (gid, branch_id, state, met, changed_at_millis) values (%s, %s, %s, 0, %s)"
