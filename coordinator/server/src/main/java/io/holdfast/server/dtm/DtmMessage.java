@@ -137,7 +137,11 @@ final class DtmMessage {
     }
 
     CompletableFuture<DtmResult> prepare(DtmRequest request) throws DtmProblem {
-        return store(request, begin(request)).thenApply(reply -> switch (reply.ofTransaction()) {
+        Command.Begin begin = begin(request);
+        return store(request, begin).thenApply(reply -> switch (reply.ofTransaction()) {
+            case Reply.Done done when !done.changed() && done.transaction().isPrepared()
+                    && !MessageContent.isPreparedAs(done.transaction(), begin) ->
+                DtmAnswers.taken(done.transaction());
             case Reply.Done done -> done.transaction().isPrepared()
                     ? DtmAnswers.success()
                     : DtmAnswers.cannotPrepare(done.transaction(), MSG);
@@ -192,7 +196,7 @@ final class DtmMessage {
         if (delayMillis > 0 && message.terms().dueWallMillis() != message.terms().createdWallMillis() + delayMillis) {
             // Not a rejection: the message is delivered.
             return CompletableFuture.completedFuture(DtmAnswers.error(
-                    "the message was already sent without this delay. Do not send it again; set the delay in prepare too"));
+                    "the message was already submitted without this delay, by its callback or an earlier request. Do not send it again"));
         }
         return begin.attributes().waitResult() || message.terms().attributes().waitResult()
                 ? DtmWait.forMessage(request.coordinator(), message, timeoutMillis)

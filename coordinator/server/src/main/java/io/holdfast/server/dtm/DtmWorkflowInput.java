@@ -46,11 +46,11 @@ record DtmWorkflowInput(String name, Payload data) {
         }
     }
 
-    /** Whether a request with this input refers to the stored workflow. The result of a finished one can be read without its input. */
+    /** Whether a request with this input refers to the stored workflow. The result of a finished one can be read with any input, as in dtm. */
     boolean continues(Transaction workflow) {
         DtmWorkflowInput first = stored(workflow.terms().attributes().customData());
         return name.equals(first.name)
-                && (data.equals(first.data) || data.sizeBytes() == 0 && workflow.state().isFinished());
+                && (data.equals(first.data) || workflow.state().isFinished());
     }
 
     /** The body of the call: over gRPC a message with the data as its first field. */

@@ -42,6 +42,15 @@ final class MessageContent {
                 : known == fingerprint(request.kindTerms()));
     }
 
+    /** Whether the callback would send the stored message as a repeated prepare expects. Instances of one sender may have different addresses. */
+    static boolean isPreparedAs(Transaction stored, Command.Begin request) {
+        return stored.terms().kindTerms() instanceof KindTerms.Message first
+                && request.kindTerms() instanceof KindTerms.Message again
+                && (again.callback().url().isEmpty() || !first.callback().url().isEmpty())
+                && (again.delayMillis() == 0 || again.delayMillis() == first.delayMillis())
+                && DtmHeaders.areSentBy(stored, request.attributes().headers());
+    }
+
     static long fingerprint(KindTerms terms) {
         return terms instanceof KindTerms.Message message ? message.fingerprint() : 0;
     }

@@ -164,6 +164,17 @@ class DtmMessageTest {
         assertThat(server.dtm("submit", body("\"custom_data\":\"{\\\"delay\\\":5}\"")).status()).isEqualTo(500);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"\"query_prepared\":\"http://127.0.0.1:1/asked\"",
+            "\"branch_headers\":{\"tenant\":\"south\"}", "\"custom_data\":\"{\\\"delay\\\":5}\""})
+    void repeatedPrepareCannotChangeWhatTheCallbackDoes(String change) {
+        String first = "\"query_prepared\":\"\"";
+        server.dtm("prepare", body(first));
+
+        assertThat(server.dtm("prepare", body(first + "," + change)).status()).isEqualTo(409);
+        assertThat(server.dtm("prepare", body(first)).status()).isEqualTo(200);
+    }
+
     private Transaction stored() {
         return Objects.requireNonNull(core.find("m1"));
     }

@@ -57,7 +57,7 @@ class DtmGrpcIT {
             assertThat(lines).extracting(Line::kind).containsExactly("tcc", "saga", "tcc", "saga", "tcc", "saga",
                     "tcc", "saga", "msg", "msg");
             for (int over = 0; over < 4; over += 2) {
-                String protocol = over == 0 ? "grpc" : "http";
+                String protocol = over == 0 ? "grpc" : "json-rpc";
                 ended(dtm, lines.get(over), "done", "succeed", protocol, TCC_DONE);
                 ended(dtm, lines.get(over + 1), "done", "succeed", protocol, SAGA_DONE);
                 ended(dtm, lines.get(over + 4), "refused", "failed", protocol, TCC_REFUSED);

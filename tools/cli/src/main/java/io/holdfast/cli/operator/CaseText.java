@@ -193,7 +193,9 @@ final class CaseText {
     private void next() {
         lines.add("");
         if (transaction.path("finished").asBoolean() || isDelayed()) {
-            lines.add("No action is required.");
+            lines.add(transaction.path("finished").asBoolean() && !transaction.path("held").isEmpty()
+                    ? "The coordinator makes no more calls. Resolve the remaining branches at their participants."
+                    : "No action is required.");
             return;
         }
         lines.add("Next");
