@@ -20,8 +20,10 @@ import io.holdfast.core.Transaction;
 import io.holdfast.core.WorkflowStep;
 import io.holdfast.core.WorkflowSteps;
 import io.holdfast.server.participant.AddressGuard;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Workflows: the client runs a function, records each step, and submits the outcome. If it stops, the engine calls it back to continue after
@@ -38,6 +40,8 @@ final class DtmWorkflow {
 
     /** The call lasts as long as the workflow runs. A shorter limit would start a second run beside it. */
     private static final int RUN_MILLIS = 30_000;
+    private static final Payload INTERRUPTED = Payload
+            .of("the workflow was resumed before this XA step was prepared".getBytes(StandardCharsets.UTF_8));
 
     private final AddressGuard guard;
 
@@ -96,14 +100,42 @@ final class DtmWorkflow {
             return CompletableFuture.completedFuture(new DtmResult.Refused(ErrorCode.TOO_LARGE,
                     "the results of its steps have " + bytes + " bytes", "at most " + MAX_RESULTS_BYTES + " bytes"));
         }
-        return request.coordinator().find(stored.gid()).thenApplyAsync(view -> {
+        return request.coordinator().find(stored.gid()).thenComposeAsync(view -> {
             if (view == null) {
-                return DtmAnswers.unknownGid(stored.gid());
+                return CompletableFuture.completedFuture(DtmAnswers.unknownGid(stored.gid()));
             }
-            return view.unreadable().isEmpty()
+            WorkflowStep interrupted = interruptedXaStep(view.transaction());
+            if (interrupted != null) {
+                return failStep(request, stored, interrupted);
+            }
+            return CompletableFuture.completedFuture(view.unreadable().isEmpty()
                     ? new DtmResult.Progress(view)
-                    : new DtmResult.Refused(ErrorCode.UNKNOWN_OUTCOME, view.unreadable(), null);
+                    : new DtmResult.Refused(ErrorCode.UNKNOWN_OUTCOME, view.unreadable(), null));
         }, request.executor());
+    }
+
+    /** The failed action of an XA step that has recorded its business logic, but not its prepare; null if there is no such step. */
+    private static @Nullable WorkflowStep interruptedXaStep(Transaction workflow) {
+        for (Branch branch : workflow.branches()) {
+            WorkflowStep step = branch.step();
+            if (workflow.isPrepared() && step != null && step.phase() == WorkflowStep.Phase.BUSINESS) {
+                WorkflowStep action = new WorkflowStep(step.id(), WorkflowStep.Phase.ACTION, false);
+                if (action.recordIn(workflow) == null) {
+                    return action;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** A run that sees such a step rolls back. Recording the failure first keeps the earlier run from committing at the same time. */
+    private static CompletableFuture<DtmResult> failStep(DtmRequest request, Transaction workflow,
+            WorkflowStep action) {
+        return request.coordinator().submit(new Command.RecordStep(workflow.gid(), action, INTERRUPTED))
+                .thenCompose(reply -> reply instanceof Reply.Refused refused
+                        && refused.code() != ErrorCode.BRANCH_CONFLICT && refused.code() != ErrorCode.WRONG_STATE
+                                ? CompletableFuture.completedFuture(DtmAnswers.refused(refused))
+                                : progress(request, workflow));
     }
 
     CompletableFuture<DtmResult> register(DtmRequest request) throws DtmProblem {

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How REST and gRPC show and explain each kind of transaction. */
 class KindViewsTest {
@@ -172,5 +173,13 @@ class KindViewsTest {
 
     private static Branch pending(String id) {
         return Transactions.branch(id, Progress.OWED, Progress.IDLE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"target", "errorContains", "from", "to"})
+    void emptyFilterDoesNotSelectEverything(String name) {
+        assertThat(server.post("/api/v1/operator/pause",
+                "{\"dryRun\":false,\"filter\":{\"mode\":\"tcc\",\"" + name + "\":\"\"}}", "content-type",
+                "application/json").message()).contains("filter." + name + " is empty");
     }
 }

@@ -272,6 +272,18 @@ class DtmWorkflowTest {
         assertThat(server.dtm("submit", submit(accepted, "\"result\":\"\"")).status()).isEqualTo(200);
     }
 
+    @Test
+    void xaStepThatASecondRunRollsBackCannotSucceed() {
+        server.coordinator.runsCore();
+        server.dtm("prepareWorkflow", prepare(INPUT));
+        server.dtm("registerBranch", register("business", "succeed"));
+
+        assertThat(server.dtm("prepareWorkflow", prepare(INPUT)).json().path("progresses").findValuesAsText("status"))
+                .containsExactly("succeed", "failed");
+
+        assertThat(server.dtm("registerBranch", register("action", "succeed")).status()).isEqualTo(500);
+    }
+
     private static void isReadable(Answer got, int status, String why) {
         assertThat(got.status()).as(got.text()).isEqualTo(status);
         assertThat(got.json().path("transaction").isTextual()).as(got.text()).isTrue();

@@ -192,6 +192,11 @@ final class RequestJson {
     }
 
     private static BatchOrder.Filter filter(JsonBody filter) {
+        for (String name : List.of("target", "errorContains", "from", "to")) {
+            if (filter.has(name) && filter.text(name).isEmpty()) {
+                throw ApiProblem.field("filter." + name, "empty", "a value; omit the field to match all transactions");
+            }
+        }
         List<State> states = new ArrayList<>();
         for (String state : filter.texts("states")) {
             states.add(Names.parse("filter.states", state, State.class, false));
