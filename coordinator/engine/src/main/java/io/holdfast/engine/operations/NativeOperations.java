@@ -70,7 +70,7 @@ public final class NativeOperations {
                                 done.transaction());
                     }
                     int stored = done.transaction().branches().size();
-                    if (begin.mode() == Mode.SAGA && stored != begin.branches().size()) {
+                    if (!done.changed() && begin.mode() == Mode.SAGA && stored != begin.branches().size()) {
                         throw new ApiProblem(ErrorCode.BRANCH_CONFLICT,
                                 "transaction " + done.transaction().gid() + " already exists with " + stored
                                         + " branches, but this request has " + begin.branches().size(),
