@@ -336,7 +336,7 @@ msg:
     send: submit; await succeed; submit
     status: succeed
     calls: 01 action, 02 action
-    differs: submit of a message that a check has sent already
+    differs: submit of a message that the callback has already sent
     dtm: {send: "submit; await succeed; submit = FAILURE current status 'succeed', cannot sumbmit"}
   - name: abort after it was sent
     send: submit; await succeed; abort = FAILURE cannot abort
