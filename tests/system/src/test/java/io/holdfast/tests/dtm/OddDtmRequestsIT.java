@@ -108,6 +108,10 @@ class OddDtmRequestsIT {
                 && Set.of("msg", "workflow").contains(found.path("transaction").path("trans_type").asText())) {
             return "";
         }
+        if (found.path("transaction") instanceof ObjectNode transaction) {
+            // Computed from two clocks for each response, so it can differ by a millisecond.
+            transaction.remove("next_cron_time");
+        }
         // Others may end by themselves meanwhile.
         return found.path("transaction").path("status").asText().equals("prepared")
                 && found.path("transaction").path("timeout_to_fail").asInt() == TIMEOUT_SECONDS ? found.toString() : "";
