@@ -82,7 +82,15 @@ final class KindDiagnosis {
         if (isTwoPhaseMessage) {
             return "The sender has neither submitted nor aborted the message";
         }
+        if (hasRecorded(WorkflowStep.Phase.COMMIT) && hasRecorded(WorkflowStep.Phase.ROLLBACK)) {
+            return "Concurrent runs recorded both a commit and a rollback, so an operator must correct the data and settle the workflow";
+        }
         return isWorkflow ? "The client has not finished the workflow" : "The caller has not reported its decision";
+    }
+
+    private boolean hasRecorded(WorkflowStep.Phase phase) {
+        return transaction.branches().stream().map(Branch::step)
+                .anyMatch(step -> step != null && step.phase() == phase);
     }
 
     /** What happens to a prepared transaction without intervention. */

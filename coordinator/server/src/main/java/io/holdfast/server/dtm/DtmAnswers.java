@@ -49,6 +49,12 @@ final class DtmAnswers {
         return cannot("sumbmit", stored, transType);
     }
 
+    /** The result of a repeated submit, when the transaction is no longer on its way to success. */
+    static DtmResult submittedBefore(Transaction stored, String transType) {
+        DtmResult rejection = cannotSubmit(stored, transType);
+        return stored.state() == State.CONFIRMED ? new DtmResult.NominalFailure(rejection, success()) : rejection;
+    }
+
     private static DtmResult cannot(String verb, Transaction stored, String transType) {
         return failure("current status '" + DtmStatus.of(stored.state()) + "', cannot " + verb
                 + (DtmStored.isOfType(transType, stored) ? "" : ": " + types(stored, transType)) + ". FAILURE");

@@ -26,6 +26,7 @@ import io.holdfast.server.http.GrpcRefusal;
 import io.holdfast.server.http.Lifecycle;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The gRPC service of dtm. Its clients read two statuses: ABORTED is a definite no, FAILED_PRECONDITION means
@@ -141,16 +142,21 @@ final class DtmGrpcService extends DtmImplBase {
                 .thenAcceptAsync(result -> end(observer, result, reply), context.eventLoop());
     }
 
-    private static <R> void end(StreamObserver<R> observer, DtmResult result, Function<DtmResult, R> reply) {
-        StatusException error = switch (result) {
+    private static @Nullable StatusException error(DtmResult result) {
+        return switch (result) {
             case DtmResult.Success success -> null;
             case DtmResult.Progress progress -> null;
             case DtmResult.Failure failure -> Status.ABORTED.withDescription(failure.message()).asException();
+            case DtmResult.NominalFailure nominal -> error(nominal.actual());
             case DtmResult.Ongoing ongoing ->
                 Status.FAILED_PRECONDITION.withDescription(ongoing.message()).asException();
             case DtmResult.Fault fault -> Status.INTERNAL.withDescription(fault.message()).asException();
             case DtmResult.Refused refused -> refusal(refused);
         };
+    }
+
+    private static <R> void end(StreamObserver<R> observer, DtmResult result, Function<DtmResult, R> reply) {
+        StatusException error = error(result);
         if (error == null) {
             observer.onNext(reply.apply(result));
             observer.onCompleted();

@@ -20,6 +20,7 @@ final class DtmHttp {
             case DtmResult.Progress progress -> progress(progress.workflow());
             case DtmResult.Failure failure ->
                 Answers.json(HttpStatus.CONFLICT, body("FAILURE").put("message", failure.message()));
+            case DtmResult.NominalFailure nominal -> response(nominal.rejection());
             case DtmResult.Ongoing ongoing ->
                 Answers.json(TOO_EARLY, body("ONGOING").put("message", ongoing.message()));
             case DtmResult.Fault fault ->

@@ -82,6 +82,7 @@ final class DtmJsonRpc {
             case DtmResult.Success success -> DtmHttp.ok(reply(id).putNull("error").putNull("result"));
             case DtmResult.Failure failure ->
                 DtmHttp.ok(error(id, FAILURE, failure.message()).set("result", Answers.object()));
+            case DtmResult.NominalFailure nominal -> response(id, nominal.rejection());
             case DtmResult.Ongoing ongoing -> DtmHttp.ok(error(id, ERROR, ongoing.message()));
             case DtmResult.Fault fault -> DtmHttp.ok(error(id, ERROR, fault.message()));
             case DtmResult.Refused refused -> refusal(id, refused);

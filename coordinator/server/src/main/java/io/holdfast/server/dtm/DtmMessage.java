@@ -171,8 +171,10 @@ final class DtmMessage {
                 .thenCompose(reply -> switch (reply.ofTransaction()) {
                     case Reply.Done done ->
                         sent(request, begin, done.transaction(), timeoutMillis);
-                    case Reply.Refused refused ->
-                        CompletableFuture.completedFuture(refused(refused, DtmAnswers::cannotSubmit));
+                    case Reply.Refused refused -> {
+                        LateReports.refusedSubmit(refused);
+                        yield CompletableFuture.completedFuture(refused(refused, DtmAnswers::cannotSubmit));
+                    }
                 });
     }
 

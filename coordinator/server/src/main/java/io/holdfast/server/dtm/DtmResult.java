@@ -15,6 +15,12 @@ sealed interface DtmResult {
     /** A definite rejection. */
     record Failure(String message) implements DtmResult {}
 
+    /**
+     * dtm's rejection of a transaction that has taken effect, or still may. HTTP and JSON-RPC keep it, because clients only pass on its text.
+     * gRPC returns {@code actual}, because clients roll back an enclosing workflow on ABORTED.
+     */
+    record NominalFailure(DtmResult rejection, DtmResult actual) implements DtmResult {}
+
     /** The transaction has not finished yet. */
     record Ongoing(String message) implements DtmResult {}
 

@@ -42,10 +42,11 @@ final class DtmSaga {
             case Reply.Done done -> {
                 State state = done.transaction().state();
                 if (!done.changed() && state != State.RUNNING) {
-                    yield CompletableFuture.completedFuture(DtmAnswers.cannotSubmit(done.transaction(), SAGA));
+                    yield CompletableFuture.completedFuture(repeats(begin, done.transaction())
+                            ? DtmAnswers.submittedBefore(done.transaction(), SAGA)
+                            : DtmAnswers.cannotSubmit(done.transaction(), SAGA));
                 }
-                if (!done.changed() && !(isSame(done.transaction().branches(), begin.branches())
-                        && DtmHeaders.areSentBy(done.transaction(), begin.attributes().headers()))) {
+                if (!done.changed() && !repeats(begin, done.transaction())) {
                     yield CompletableFuture.completedFuture(DtmAnswers.taken(done.transaction()));
                 }
                 yield begin.attributes().waitResult()
@@ -71,5 +72,10 @@ final class DtmSaga {
             same = running.get(i).sameAs(submitted.get(i));
         }
         return same;
+    }
+
+    private static boolean repeats(Command.Begin begin, Transaction stored) {
+        return isSame(stored.branches(), begin.branches())
+                && DtmHeaders.areSentBy(stored, begin.attributes().headers());
     }
 }

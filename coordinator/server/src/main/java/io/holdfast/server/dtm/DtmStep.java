@@ -5,7 +5,9 @@ import io.holdfast.core.Branch;
 import io.holdfast.core.Payload;
 import io.holdfast.core.WorkflowStep;
 import io.holdfast.engine.Coordinator.TransactionView;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -55,6 +57,14 @@ record DtmStep(WorkflowStep step, Payload result) {
             }
         }
         return steps;
+    }
+
+    /** Over HTTP, the Go client replaces invalid UTF-8 with U+FFFD. Control characters distinguish binary data from text. */
+    boolean hasCorruptedResult() {
+        String text = new String(result.bytes(), StandardCharsets.UTF_8);
+        return step.succeeded() && text.indexOf(0xFFFD) >= 0
+                && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), result.bytes())
+                && text.chars().anyMatch(c -> c < ' ' && c != '\t' && c != '\n' && c != '\r');
     }
 
     String branchId() {

@@ -104,7 +104,7 @@ final class DtmTcc {
                 State state = done.transaction().state();
                 if (state.decision() == Decision.CANCEL || !done.changed() && state != State.CONFIRMING) {
                     yield CompletableFuture
-                            .completedFuture(DtmAnswers.cannotSubmit(done.transaction(), transType));
+                            .completedFuture(DtmAnswers.submittedBefore(done.transaction(), transType));
                 }
                 yield waits
                         ? DtmWait.forTcc(request.coordinator(), done.transaction(), patience)

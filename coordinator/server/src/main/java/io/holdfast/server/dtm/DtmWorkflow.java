@@ -104,6 +104,16 @@ final class DtmWorkflow {
             if (view == null) {
                 return CompletableFuture.completedFuture(DtmAnswers.unknownGid(stored.gid()));
             }
+            if (view.transaction().isPrepared() && !request.protocol().equals(DtmRequest.GRPC)) {
+                for (DtmStep step : DtmStep.of(view)) {
+                    if (step.hasCorruptedResult()) {
+                        return CompletableFuture
+                                .completedFuture(DtmAnswers.error("the workflow cannot be resumed: step "
+                                        + step.branchId() + " returned binary data, which the client corrupted in JSON."
+                                        + " Use gRPC or Base64 for binary results, and settle this workflow manually"));
+                    }
+                }
+            }
             WorkflowStep interrupted = interruptedXaStep(view.transaction());
             if (interrupted != null) {
                 return failStep(request, stored, interrupted);
@@ -149,9 +159,12 @@ final class DtmWorkflow {
                     case Reply.Done done -> !done.changed() && WorkflowSteps.mayHaveSeveralRuns(done.transaction())
                             ? DtmAnswers.error("step " + step.name() + " is already recorded, so this run must stop")
                             : DtmAnswers.success();
-                    case Reply.Refused refused -> mustNotRollBack(request, refused)
-                            ? DtmAnswers.error("workflow " + gid + " has already ended, so this run must stop")
-                            : DtmAnswers.notRegistered(gid, WORKFLOW, step.name(), refused);
+                    case Reply.Refused refused -> {
+                        LateReports.refusedStep(step, refused.transaction());
+                        yield mustNotRollBack(request, refused)
+                                ? DtmAnswers.error("workflow " + gid + " has already ended, so this run must stop")
+                                : DtmAnswers.notRegistered(gid, WORKFLOW, step.name(), refused);
+                    }
                 });
     }
 

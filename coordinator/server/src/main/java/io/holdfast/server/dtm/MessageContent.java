@@ -2,6 +2,7 @@ package io.holdfast.server.dtm;
 
 import io.holdfast.core.Branch;
 import io.holdfast.core.BranchSpec;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Transaction;
@@ -42,13 +43,18 @@ final class MessageContent {
                 : known == fingerprint(request.kindTerms()));
     }
 
-    /** Whether the callback would send the stored message as a repeated prepare expects. Instances of one sender may have different addresses. */
+    /** Whether the callback would send the stored message as a repeated prepare expects. Instances of one sender may have different hosts. */
     static boolean isPreparedAs(Transaction stored, Command.Begin request) {
         return stored.terms().kindTerms() instanceof KindTerms.Message first
                 && request.kindTerms() instanceof KindTerms.Message again
-                && (again.callback().url().isEmpty() || !first.callback().url().isEmpty())
+                && (again.callback().url().isEmpty()
+                        || withoutHost(again.callback()).equals(withoutHost(first.callback())))
                 && (again.delayMillis() == 0 || again.delayMillis() == first.delayMillis())
                 && DtmHeaders.areSentBy(stored, request.attributes().headers());
+    }
+
+    private static String withoutHost(Callback callback) {
+        return callback.url().replaceFirst("//[^/?]*", "//");
     }
 
     static long fingerprint(KindTerms terms) {

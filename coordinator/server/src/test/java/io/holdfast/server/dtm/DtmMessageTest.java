@@ -175,6 +175,14 @@ class DtmMessageTest {
         assertThat(server.dtm("prepare", body(first)).status()).isEqualTo(200);
     }
 
+    @Test
+    void repeatedPrepareMayComeFromAnotherInstanceOnly() {
+        server.dtm("prepare", BODY);
+
+        assertThat(server.dtm("prepare", BODY.replace(":1/asked", ":2/asked")).status()).isEqualTo(200);
+        assertThat(server.dtm("prepare", BODY.replace("/asked", "/asked?shard=2")).status()).isEqualTo(409);
+    }
+
     private Transaction stored() {
         return Objects.requireNonNull(core.find("m1"));
     }

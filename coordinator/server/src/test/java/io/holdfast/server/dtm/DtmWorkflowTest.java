@@ -26,6 +26,7 @@ import io.holdfast.core.WorkflowStep;
 import io.holdfast.engine.Coordinator.Overloaded;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.Participants;
+import io.holdfast.server.api.Diagnosis;
 import io.holdfast.server.participant.DtmWords;
 import io.holdfast.server.testing.TestServer;
 import io.holdfast.server.testing.TestServer.Answer;
@@ -282,6 +283,31 @@ class DtmWorkflowTest {
                 .containsExactly("succeed", "failed");
 
         assertThat(server.dtm("registerBranch", register("action", "succeed")).status()).isEqualTo(500);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0003efbfbd,500", "52656eefbfbd0a,200", "0003,200"})
+    void corruptedBinaryResultIsNeverReplayed(String result, int status) {
+        server.coordinator.answers(known(workflow(State.TRYING)));
+        server.coordinator.knows(new TransactionView(workflow(State.TRYING, step("01-action-succeed")), List.of(),
+                List.of(HexFormat.of().parseHex(result)), 0));
+
+        assertThat(server.dtm("prepareWorkflow", prepare(INPUT)).status()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CANCELLED,01-action-failed,true", "TRYING,01-action-failed,true", "CANCELLED,02-action-failed,true",
+            "CONFIRMED,01-action-succeed,false", "TRYING,02-action-succeed,false"})
+    void lateStepOutsideTheOutcomeNeedsReconciliation(State state, String recorded, boolean expected) {
+        assertThat(LateReports.contradicts(new WorkflowStep("01", WorkflowStep.Phase.ACTION, true),
+                workflow(state, step(recorded)))).isEqualTo(expected);
+    }
+
+    @Test
+    void diagnosisNamesContradictingRuns() {
+        Transaction both = workflow(State.TRYING, step("01-commit-succeed"), step("02-rollback-succeed"));
+
+        assertThat(Diagnosis.ofListed(both, List.of()).whyStuck()).contains("both a commit and a rollback");
     }
 
     private static void isReadable(Answer got, int status, String why) {

@@ -61,11 +61,21 @@ saga:
     send: submit = FAILURE FAILURE
     status: failed
   - name: the client waits in vain
+    over: http json-rpc
     options: {wait_result: true, request_timeout: 2}
     participants: {01 action: ONGOING ONGOING ONGOING SUCCESS}
     send: "submit = FAILURE wait result not return success: FAILURE"
     status: succeed
     calls: 01 action, 01 action, 01 action, 01 action, 02 action
+  - name: a timeout of the wait is not a rejection
+    over: grpc
+    options: {wait_result: true, request_timeout: 2}
+    participants: {01 action: ONGOING ONGOING ONGOING SUCCESS}
+    send: submit = ONGOING wait result not return success
+    status: succeed
+    calls: 01 action, 01 action, 01 action, 01 action, 02 action
+    differs: submit of a transaction that takes effect, over gRPC
+    dtm: {send: "submit = FAILURE wait result not return success: FAILURE"}
   - name: a step fails too often
     options: {retry_limit: 1}
     participants: {01 action: ERROR}
@@ -83,6 +93,13 @@ saga:
     calls: 01 action, 02 action, 02 action, 02 action
     differs: submit of a Saga whose gid is running
     dtm: {calls: "01 action, 02 action, 01 action, 02 action, 02 action"}
+  - name: a retry after success succeeds
+    over: grpc
+    send: submit; await succeed; submit
+    status: succeed
+    calls: 01 action, 02 action
+    differs: submit of a transaction that takes effect, over gRPC
+    dtm: {send: "submit; await succeed; submit = FAILURE current status 'succeed', cannot sumbmit"}
   - name: only participants roll it back
     participants: {01 action: ONGOING SUCCESS}
     send: submit; abort = FAILURE current status 'submitted', cannot abort
@@ -205,6 +222,13 @@ tcc:
     payloads: false
     status: succeed
     calls: 01 confirm & 02 confirm
+  - name: a retry after success succeeds
+    over: grpc
+    send: prepare; register 01; submit; await succeed; submit
+    status: succeed
+    calls: 01 confirm
+    differs: submit of a transaction that takes effect, over gRPC
+    dtm: {send: "prepare; register 01; submit; await succeed; submit = FAILURE current status 'succeed', cannot sumbmit"}
   - name: never prepared
     send: submit = FAILURE prepare it first
     status: unknown
@@ -327,11 +351,21 @@ msg:
     status: succeed
     calls: 01 action, 02 action
   - name: the client waits in vain
+    over: http json-rpc
     options: {wait_result: true, request_timeout: 2}
     participants: {01 action: ONGOING ONGOING ONGOING SUCCESS}
     send: "submit = FAILURE wait result not return success: FAILURE"
     status: succeed
     calls: 01 action, 01 action, 01 action, 01 action, 02 action
+  - name: a timeout of the wait is not a rejection
+    over: grpc
+    options: {wait_result: true, request_timeout: 2}
+    participants: {01 action: ONGOING ONGOING ONGOING SUCCESS}
+    send: submit = ONGOING wait result not return success
+    status: succeed
+    calls: 01 action, 01 action, 01 action, 01 action, 02 action
+    differs: submit of a transaction that takes effect, over gRPC
+    dtm: {send: "submit = FAILURE wait result not return success: FAILURE"}
   - name: submit after a check has sent it
     send: submit; await succeed; submit
     status: succeed
