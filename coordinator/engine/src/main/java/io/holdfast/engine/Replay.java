@@ -1,6 +1,7 @@
 package io.holdfast.engine;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.holdfast.core.Command;
 import io.holdfast.core.Core;
 import io.holdfast.core.Entry;
 import io.holdfast.core.Outcome;
@@ -12,6 +13,9 @@ import java.nio.ByteBuffer;
  * Brings a core from the snapshot that it was restored from to the end of the log. Owned by one thread, like the core.
  */
 public final class Replay {
+
+    /** How much a restore raises the boot number: more starts than a server has between a backup and its restore. Part of stored logs. */
+    public static final long BOOTS_SKIPPED = 1_000_000;
 
     private final Core core;
     private final EntryReader reader = new EntryReader();
@@ -38,7 +42,25 @@ public final class Replay {
         if (sequence != core.sequence() + 1) {
             throw apart("the log begins with entry " + sequence + ", the store ends with entry " + snapshotSequence);
         }
-        return core.step(read(sequence, payload));
+        Entry entry = read(sequence, payload);
+        if (sequence == snapshotSequence + 1) {
+            requireSameBackup(entry);
+        }
+        return core.step(entry);
+    }
+
+    /**
+     * The log of a restored directory lacks the entry of the snapshot. Its first entry identifies the backup instead: it repeats the engine
+     * time of the snapshot and raises the boot number by a fixed amount.
+     */
+    private void requireSameBackup(Entry first) throws StorageException {
+        if (first.commands().size() == 1 && first.commands().getFirst() instanceof Command.Boot boot) {
+            long increase = boot.bootNumber() - core.bootNumber();
+            boolean isRestore = boot.bootNumber() >= BOOTS_SKIPPED && increase != 1;
+            if (isRestore && (increase != BOOTS_SKIPPED || first.nowMillis() != core.nowMillis())) {
+                throw apart("the log and the store come from different backups of entry " + snapshotSequence);
+            }
+        }
     }
 
     /**

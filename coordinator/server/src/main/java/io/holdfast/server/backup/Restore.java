@@ -3,6 +3,7 @@ package io.holdfast.server.backup;
 import io.holdfast.core.Command;
 import io.holdfast.core.Core;
 import io.holdfast.core.Snapshot;
+import io.holdfast.engine.Replay;
 import io.holdfast.engine.StorageException;
 import io.holdfast.engine.codec.CommandEncoder;
 import io.holdfast.engine.codec.EntryWriter;
@@ -40,9 +41,6 @@ import java.util.stream.Stream;
  * higher boot number. The last step writes a file that names the backup; without this file no node starts there.
  */
 final class Restore {
-
-    /** More starts than a server has between a backup and its restore. */
-    static final long BOOTS_SKIPPED = 1_000_000;
 
     private static final String STORE = "store/";
     private static final SummedFiles.Steps NO_STEPS = bytes -> {
@@ -176,7 +174,8 @@ final class Restore {
     private void raiseBootNumber() throws StorageException {
         try (RocksStore store = new RocksStore(data.store(), StoreOptions.DEFAULT)) {
             Snapshot.Header was = store.recover().snapshot().header();
-            store.snapshot(new Snapshot(was.withBootNumber(was.bootNumber() + BOOTS_SKIPPED), List.of(), List.of()),
+            store.snapshot(
+                    new Snapshot(was.withBootNumber(was.bootNumber() + Replay.BOOTS_SKIPPED), List.of(), List.of()),
                     List.of());
         }
     }
@@ -185,7 +184,7 @@ final class Restore {
         RandomGenerator random = RandomGenerator.of("L64X128MixRandom");
         NioDisk disk = NioDisk.open(data.log());
         FileLog.createAfter(core.sequence(), disk, FileLogOptions.DEFAULT, random);
-        Command boot = new Command.Boot(core.bootNumber() + BOOTS_SKIPPED, random.nextLong(), core.limits());
+        Command boot = new Command.Boot(core.bootNumber() + Replay.BOOTS_SKIPPED, random.nextLong(), core.limits());
         try (FileLog log = new FileLog(disk, FileLogOptions.DEFAULT, random)) {
             log.recover((sequence, payload) -> {
             });

@@ -18,6 +18,7 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.engine.Participants;
+import io.holdfast.engine.Replay;
 import io.holdfast.engine.StorageException;
 import io.holdfast.engine.StorageException.Kind;
 import io.holdfast.files.DurableFiles;
@@ -116,7 +117,7 @@ class GroupRestoreTest {
         assertThat(before.sequence()).isEqualTo(one.snapshot());
         Snapshot.Header after = header(directory.resolve("n1"));
         assertThat(after).isEqualTo(header(directory.resolve("n2")));
-        assertThat(after.bootNumber()).isEqualTo(before.bootNumber() + Restore.BOOTS_SKIPPED);
+        assertThat(after.bootNumber()).isEqualTo(before.bootNumber() + Replay.BOOTS_SKIPPED);
         assertThat(after.sequence()).isEqualTo(before.sequence());
         assertThat(after.values()).hasSize(1).isEqualTo(before.values());
         assertThat(said).anyMatch(line -> line.contains("Restore the same backup on every other node"));
@@ -139,7 +140,7 @@ class GroupRestoreTest {
             assertThat(Objects.requireNonNull(node.cluster()).foundation().get()).isEqualTo(foundation);
         }
         assertThat(new FoundationFile(n1).unused()).isNull();
-        assertThat(header(n1).bootNumber()).isGreaterThan(header(data).bootNumber() + Restore.BOOTS_SKIPPED);
+        assertThat(header(n1).bootNumber()).isGreaterThan(header(data).bootNumber() + Replay.BOOTS_SKIPPED);
         try (ClusterNode node = group(n1)) {
             assertThatTheTransactionIsThere(node);
             assertThat(node.coordinator().find("later").get()).isNotNull();

@@ -13,6 +13,7 @@ import io.holdfast.core.Payload;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
+import io.holdfast.engine.Replay;
 import io.holdfast.engine.StorageException;
 import io.holdfast.engine.StorageException.Kind;
 import io.holdfast.files.DurableFiles;
@@ -118,7 +119,7 @@ class RestoreTest {
                 throw new StorageException(Kind.DAMAGED, "no entry", e);
             }
         }).read();
-        assertThat(boots).containsExactly(1 + Restore.BOOTS_SKIPPED);
+        assertThat(boots).containsExactly(1 + Replay.BOOTS_SKIPPED);
     }
 
     @Test
