@@ -142,7 +142,7 @@ public final class HttpServer implements AutoCloseable {
         backups.bind(builder, traffic, metrics);
         NativeApi api = new NativeApi(lifecycle, guard, config.limits().maxBranches(),
                 new EarlyBinding(workers::onlyFence));
-        new RestEndpoints(entrance, api).bind(builder);
+        new RestEndpoints(entrance, api, config.workers().isPaused()).bind(builder);
         new GrpcEndpoints(entrance, api, workers, config.token(), config.maxRequestBytes()).bind(builder, dtm);
         new WorkerService(workers).bind(builder);
         new WorkerEndpoints(workers).bind(builder, metrics);

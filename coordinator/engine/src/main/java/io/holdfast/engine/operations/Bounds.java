@@ -122,6 +122,14 @@ public final class Bounds {
         return value;
     }
 
+    /** Checks the fields {@code from} and {@code to} of a filter, in which 0 means no limit. */
+    public static void timeRange(String prefix, long fromWallMillis, long toWallMillis) {
+        if (toWallMillis != 0 && fromWallMillis > toWallMillis) {
+            throw ApiProblem.field(prefix + "from", "later than " + prefix + "to",
+                    "a time at or before " + prefix + "to");
+        }
+    }
+
     static void count(String name, int count, int most) {
         if (count > most) {
             throw ApiProblem.tooLarge(name, count + " elements", "at most " + most + " elements");

@@ -203,6 +203,7 @@ public final class NativeOperations {
     public CompletableFuture<Page> list(Coordinator coordinator, ListQuery query) {
         Bounds.number("limit", query.limit(), 1, Bounds.MAX_AT_ONCE);
         Bounds.businessKey(query.businessKey());
+        Bounds.timeRange("", query.createdFromWallMillis(), query.createdToWallMillis());
         Bounds.cursor(query.cursor());
         return coordinator.list(query);
     }

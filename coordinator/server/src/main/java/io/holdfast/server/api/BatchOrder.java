@@ -13,7 +13,7 @@ import io.holdfast.engine.operations.Bounds;
 import io.holdfast.engine.operations.OperatorCommand;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +55,11 @@ public record BatchOrder(OperatorCommand order, Filter filter, boolean dryRun, @
         public Filter {
             Bounds.text("filter.errorContains", errorContains, 0, 256);
             Bounds.text("filter.target", target, 0, 256);
+            target = target.isEmpty() ? target : TargetFilter.normalize(target);
+            if (!errorContains.isEmpty() && errorContains.isBlank()) {
+                throw ApiProblem.field("filter.errorContains", "blank", "a part of an error message");
+            }
+            Bounds.timeRange("filter.", createdFromWallMillis, createdToWallMillis);
             if (states.isEmpty() && mode == null && kind == null && createdFromWallMillis == 0
                     && createdToWallMillis == 0
                     && needsAttention == null && paused == null && errorContains.isEmpty() && target.isEmpty()) {
@@ -78,15 +83,22 @@ public record BatchOrder(OperatorCommand order, Filter filter, boolean dryRun, @
             return (errorContains.isEmpty()
                     || transaction.branches().stream().anyMatch(branch -> branch.lastError().contains(errorContains))
                     || calls.stream().anyMatch(call -> call.lastError().contains(errorContains)))
-                    && (target.isEmpty() || owesTo(transaction, target.toLowerCase(Locale.ROOT)));
+                    && (target.isEmpty()
+                            || pendingUrls(transaction).anyMatch(url -> TargetFilter.matches(target, url)));
         }
 
-        private static boolean owesTo(Transaction transaction, String target) {
-            if (transaction.isPrepared()) {
-                return OwedCall.callback(transaction).filter(url -> Address.authority(url).equals(target)).isPresent();
-            }
-            return transaction.branches().stream().anyMatch(branch -> OwedCall.of(transaction, branch)
-                    .filter(url -> Address.authority(url).equals(target)).isPresent());
+        /** The targets of the transaction that this filter names only in part. */
+        Stream<String> completionsOfTarget(Transaction transaction) {
+            return target.isEmpty()
+                    ? Stream.empty()
+                    : pendingUrls(transaction).filter(url -> TargetFilter.isIncomplete(target, url))
+                            .map(Address::authority);
+        }
+
+        private static Stream<String> pendingUrls(Transaction transaction) {
+            return transaction.isPrepared()
+                    ? OwedCall.callback(transaction).stream()
+                    : transaction.branches().stream().flatMap(branch -> OwedCall.of(transaction, branch).stream());
         }
     }
 

@@ -9,6 +9,8 @@ import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /** One run of a {@link BatchOrder}: collects the matching transactions page by page, then gives the order. */
@@ -16,10 +18,13 @@ final class BatchRun {
 
     /** Limits the pages of one run: each page looks at a limited number of transactions, and a run must end. */
     private static final int MAX_PAGES = 100;
+    /** Keeps an error message short. */
+    private static final int MAX_SUGGESTIONS = 5;
 
     private final Coordinator coordinator;
     private final BatchOrder batch;
     private final List<String> gids = new ArrayList<>();
+    private final Set<String> suggestedTargets = new TreeSet<>();
     private int pages;
 
     BatchRun(Coordinator coordinator, BatchOrder batch) {
@@ -28,9 +33,23 @@ final class BatchRun {
     }
 
     CompletableFuture<BatchOrder.Result> run() {
-        return collect(batch.cursor()).thenCompose(nextCursor -> batch.dryRun()
-                ? CompletableFuture.completedFuture(result(nextCursor, 0, List.of()))
-                : order(nextCursor));
+        return collect(batch.cursor()).thenCompose(nextCursor -> {
+            rejectIncompleteTarget(nextCursor);
+            return batch.dryRun()
+                    ? CompletableFuture.completedFuture(result(nextCursor, 0, List.of()))
+                    : order(nextCursor);
+        });
+    }
+
+    /**
+     * A host alone is the target of URLs without a port, so it can neither be rejected by its syntax nor stand for every port. It is a
+     * mistake if a complete scan finds the host only with ports.
+     */
+    private void rejectIncompleteTarget(String nextCursor) {
+        if (gids.isEmpty() && !suggestedTargets.isEmpty() && batch.cursor().isEmpty() && nextCursor.isEmpty()) {
+            throw ApiProblem.field("filter.target", "incomplete",
+                    "a full target, such as " + String.join(", ", suggestedTargets));
+        }
     }
 
     /** Completes with the cursor for further matches. */
@@ -47,6 +66,9 @@ final class BatchRun {
             Transaction transaction = page.transactions().get(i);
             if (batch.filter().matches(transaction, page.calls().get(i))) {
                 gids.add(transaction.gid());
+            } else {
+                batch.filter().completionsOfTarget(transaction).limit(MAX_SUGGESTIONS - suggestedTargets.size())
+                        .forEach(suggestedTargets::add);
             }
         }
         return !page.nextCursor().isEmpty() && gids.size() < Bounds.MAX_AT_ONCE && ++pages < MAX_PAGES;

@@ -85,10 +85,10 @@ public final class TestServer implements AutoCloseable {
         }
     }
 
-    private TestServer(@Nullable AccessToken token, int drainMillis) {
+    private TestServer(@Nullable AccessToken token, int drainMillis, WorkersConfig workersConfig) {
         server = new HttpServer(new ServerConfig(Path.of("unused"), "127.0.0.1", 0, AllowList.LOOPBACK, token, null,
                 false, Limits.DEFAULT, SnapshotOptions.DEFAULT, MAX_REQUEST_BYTES, drainMillis, null, null,
-                WorkersConfig.NONE), metrics, guard, workers);
+                workersConfig), metrics, guard, workers);
         server.start();
     }
 
@@ -99,7 +99,15 @@ public final class TestServer implements AutoCloseable {
 
     /** One that takes requests and, when it stops, gives them so long. */
     public static TestServer ready(int drainMillis) {
-        TestServer started = new TestServer(null, drainMillis);
+        return serving(new TestServer(null, drainMillis, WorkersConfig.NONE));
+    }
+
+    /** A ready server that is configured with {@code --paused}. */
+    public static TestServer paused() {
+        return serving(new TestServer(null, DRAIN_MILLIS, new WorkersConfig(false, 0, 0, 1, true)));
+    }
+
+    private static TestServer serving(TestServer started) {
         started.server.serve(started.coordinator, registry -> {
         });
         return started;
@@ -107,7 +115,7 @@ public final class TestServer implements AutoCloseable {
 
     /** One whose engine is not there yet. */
     public static TestServer starting(@Nullable AccessToken token) {
-        return new TestServer(token, DRAIN_MILLIS);
+        return new TestServer(token, DRAIN_MILLIS, WorkersConfig.NONE);
     }
 
     public Answer get(String path, String... headers) {

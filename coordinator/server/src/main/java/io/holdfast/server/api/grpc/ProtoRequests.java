@@ -37,6 +37,10 @@ final class ProtoRequests {
 
     static final String WIRE = "native-grpc";
 
+    /** The years 2001 to 2286 in Unix seconds. Read as milliseconds they fall in 1970, and would match everything or nothing. */
+    private static final long MIN_UNIX_SECONDS = 1_000_000_000L;
+    private static final long MAX_UNIX_SECONDS = 9_999_999_999L;
+
     private ProtoRequests() {
     }
 
@@ -119,8 +123,8 @@ final class ProtoRequests {
         known(from);
         return new ListQuery(from.getStatesList().stream().map(ProtoNames::state).toList(),
                 ProtoNames.anyMode(from.getMode()), from.getBusinessKey(),
-                Bounds.number("fromUnixMillis", from.getFromUnixMillis(), 0, Long.MAX_VALUE),
-                Bounds.number("toUnixMillis", from.getToUnixMillis(), 0, Long.MAX_VALUE),
+                time("fromUnixMillis", from.getFromUnixMillis()),
+                time("toUnixMillis", from.getToUnixMillis()),
                 from.hasNeedsAttention() ? from.getNeedsAttention() : null, from.hasPaused() ? from.getPaused() : null,
                 from.getCursor(), from.getLimit() == 0 ? Bounds.DEFAULT_PAGE : from.getLimit(), false,
                 ProtoNames.anyKind(from.getKind()));
@@ -138,10 +142,18 @@ final class ProtoRequests {
         return new BatchOrder(
                 new OperatorCommand(action, from.getActor(), asksOnly ? "dry run" : from.getReason()),
                 new BatchOrder.Filter(filter.getStatesList().stream().map(ProtoNames::state).toList(),
-                        ProtoNames.anyMode(filter.getMode()), filter.getFromUnixMillis(), filter.getToUnixMillis(),
+                        ProtoNames.anyMode(filter.getMode()), time("filter.fromUnixMillis", filter.getFromUnixMillis()),
+                        time("filter.toUnixMillis", filter.getToUnixMillis()),
                         filter.hasNeedsAttention() ? filter.getNeedsAttention() : null,
                         filter.hasPaused() ? filter.getPaused() : null, filter.getErrorContains(), filter.getTarget(),
                         ProtoNames.anyKind(filter.getKind())),
                 from.getDryRun(), from.hasConfirmCount() ? from.getConfirmCount() : null, from.getCursor());
+    }
+
+    private static long time(String name, long unixMillis) {
+        if (unixMillis >= MIN_UNIX_SECONDS && unixMillis <= MAX_UNIX_SECONDS) {
+            throw ApiProblem.field(name, Long.toString(unixMillis), "milliseconds since 1970, not seconds");
+        }
+        return Bounds.number(name, unixMillis, 0, Long.MAX_VALUE);
     }
 }

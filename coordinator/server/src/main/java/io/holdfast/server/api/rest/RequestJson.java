@@ -175,7 +175,10 @@ final class RequestJson {
                 body.text("confirmGid"));
     }
 
-    static BatchOrder batch(byte[] bytes, OperatorAction action) {
+    /** @param hasEmptyStates whether the filter has {@code states: []}, which generated clients may send for an unset field */
+    record BatchRequest(BatchOrder order, boolean hasEmptyStates) {}
+
+    static BatchRequest batch(byte[] bytes, OperatorAction action) {
         JsonBody body = JsonBody.parse(bytes, BATCH);
         Boolean dryRun = body.flag("dryRun");
         JsonBody filter = body.object("filter", FILTER);
@@ -187,8 +190,10 @@ final class RequestJson {
         // A dry run of a settle needs no reason.
         String reason = body.text("reason");
         boolean asksOnly = dryRun && action == OperatorAction.SETTLE && reason.isBlank();
-        return new BatchOrder(new OperatorCommand(action, body.text("actor"), asksOnly ? "dry run" : reason),
+        BatchOrder order = new BatchOrder(
+                new OperatorCommand(action, body.text("actor"), asksOnly ? "dry run" : reason),
                 filter(filter), dryRun, confirmCount, body.text("cursor"));
+        return new BatchRequest(order, filter.has("states") && filter.texts("states").isEmpty());
     }
 
     private static BatchOrder.Filter filter(JsonBody filter) {

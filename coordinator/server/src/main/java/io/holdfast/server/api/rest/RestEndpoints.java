@@ -21,9 +21,9 @@ public final class RestEndpoints {
     private final RestHandlers handlers;
     private final EventStreams events;
 
-    public RestEndpoints(Entrance entrance, NativeApi api) {
+    public RestEndpoints(Entrance entrance, NativeApi api, boolean isServerPaused) {
         this.entrance = entrance;
-        this.handlers = new RestHandlers(api);
+        this.handlers = new RestHandlers(api, isServerPaused);
         this.events = new EventStreams(api, entrance.lifecycle());
     }
 

@@ -33,9 +33,11 @@ final class RestHandlers {
             "needsAttention", "paused", "limit", "cursor");
 
     private final NativeApi api;
+    private final boolean isServerPaused;
 
-    RestHandlers(NativeApi api) {
+    RestHandlers(NativeApi api, boolean isServerPaused) {
         this.api = api;
+        this.isServerPaused = isServerPaused;
     }
 
     CompletableFuture<AggregatedHttpResponse> newGids(RestRequest request) {
@@ -100,13 +102,16 @@ final class RestHandlers {
 
     CompletableFuture<AggregatedHttpResponse> operateAll(RestRequest request) {
         request.requireNoQuery();
-        BatchOrder batch = RequestJson.batch(request.body(), RequestJson.action(request.path("action")));
-        return api.operateAll(request.coordinator(), batch)
-                .thenApplyAsync(RestHandlers::batch, request.readers());
+        RequestJson.BatchRequest batch = RequestJson.batch(request.body(), RequestJson.action(request.path("action")));
+        return api.operateAll(request.coordinator(), batch.order())
+                .thenApplyAsync(result -> batch(result, batch.hasEmptyStates()), request.readers());
     }
 
-    private static AggregatedHttpResponse batch(BatchOrder.Result result) {
+    private static AggregatedHttpResponse batch(BatchOrder.Result result, boolean hasEmptyStates) {
         ObjectNode body = Answers.object().put("dryRun", result.dryRun()).put("matched", result.gids().size());
+        if (hasEmptyStates) {
+            body.put("warning", "filter.states is empty and was ignored; only the other conditions apply");
+        }
         if (!result.nextCursor().isEmpty()) {
             body.put("nextCursor", result.nextCursor());
         }
@@ -121,8 +126,10 @@ final class RestHandlers {
 
     CompletableFuture<AggregatedHttpResponse> get(RestRequest request) {
         request.requireNoQuery();
-        return api.operations().find(request.coordinator(), request.gid()).thenApplyAsync(
-                view -> RestAnswers.ok(TransactionJson.view(view)), request.readers());
+        return api.operations().find(request.coordinator(), request.gid()).thenApplyAsync(view -> {
+            ObjectNode body = TransactionJson.view(view);
+            return RestAnswers.ok(isServerPaused ? body.put("serverPaused", true) : body);
+        }, request.readers());
     }
 
     CompletableFuture<AggregatedHttpResponse> waitForEnd(RestRequest request) {

@@ -1,0 +1,50 @@
+package io.holdfast.server.api;
+
+import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.engine.dispatch.Address;
+import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.engine.operations.ParsedUrl;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The syntax and matching rules of the {@code target} in a batch filter. */
+final class TargetFilter {
+
+    private TargetFilter() {
+    }
+
+    /** Returns the target in the lower-case form that the other methods expect, or throws {@link ApiProblem}. */
+    static String normalize(String text) {
+        String target = text.toLowerCase(Locale.ROOT);
+        boolean isAddress = BranchAddress.tryParse(target) != null || tryParse("http://" + target).isPresent();
+        if (!isAddress || !Address.authority(target).equals(target)) {
+            throw ApiProblem.field("filter.target", ApiProblem.shown(text),
+                    "HOST:PORT without a scheme or path, or branch:NAME[@FENCE]");
+        }
+        return target;
+    }
+
+    /** The target may name a default port that the URL omits. */
+    static boolean matches(String target, String url) {
+        String authority = Address.authority(url);
+        return target.equals(authority) || (target.startsWith(authority + ":")
+                && tryParse(url).filter(parsed -> target.equals(authority + ":" + parsed.port())).isPresent());
+    }
+
+    /** Whether the target lacks only the port, the fence or the {@code branch:} prefix of the URL. */
+    static boolean isIncomplete(String target, String url) {
+        BranchAddress branch = BranchAddress.tryParse(url);
+        String authority = Address.authority(url);
+        return branch == null
+                ? authority.startsWith(target + ":")
+                : authority.startsWith(target + "@") || branch.name().equals(target);
+    }
+
+    private static Optional<ParsedUrl> tryParse(String url) {
+        try {
+            return Optional.of(ParsedUrl.parse(url));
+        } catch (ApiProblem e) {
+            return Optional.empty();
+        }
+    }
+}
