@@ -1,6 +1,7 @@
 package io.holdfast.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.api.Operation;
 import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
 import io.holdfast.cli.client.TerminalText;
@@ -76,7 +77,7 @@ final class CaseText {
     /** Whether a submitted message is only waiting for its due time. */
     private boolean isDelayed() {
         return transaction.has("dueAt") && Instant.parse(text("dueAt")).isAfter(now)
-                && text("state").equals(State.CONFIRMING.name()) && text("lastError").isEmpty()
+                && text("state").equals(State.CONFIRMING.name()) && text("lastError").isEmpty() && !isServerPaused()
                 && !transaction.path("paused").asBoolean() && !transaction.path("needsAttention").asBoolean();
     }
 
@@ -113,6 +114,7 @@ final class CaseText {
 
     private void why() {
         lines.add("");
+        Cases.pausedServer(transaction).ifPresent(text -> line("Warning", text));
         line(isDelayed() ? "Why it is waiting" : "Why it is stuck", text("whyStuck"));
         line("If nothing is done", text("ifNothingIsDone"));
         List<String> held = new ArrayList<>();
@@ -146,9 +148,21 @@ final class CaseText {
             JsonNode call = owed(branch);
             lines.add("  " + Words.text(branch, "branchId") + ": "
                     + (call.has("url")
-                            ? Words.text(call, "operation") + " " + Words.text(call, "url")
+                            ? operation(call) + " " + Words.text(call, "url")
                             : "nothing to call"));
         }
+    }
+
+    /** The API reports the action of a dtm message as the Confirm of a TCC. */
+    private String operation(JsonNode call) {
+        String operation = Words.text(call, "operation");
+        return text("kind").equals(TransactionKind.MESSAGE.wireName()) && operation.equals(Operation.CONFIRM.wireName())
+                ? Operation.ACTION.wireName()
+                : operation;
+    }
+
+    private boolean isServerPaused() {
+        return Cases.pausedServer(transaction).isPresent();
     }
 
     /** The owed operation, or else the last or the next one. */
@@ -161,7 +175,7 @@ final class CaseText {
         if (branch.path("inFlight").asBoolean()) {
             return "in progress";
         }
-        return transaction.path("paused").asBoolean()
+        return transaction.path("paused").asBoolean() || isServerPaused()
                 ? Words.NOTHING
                 : Words.orNothing(Words.until(branch, "nextAttemptAt", now));
     }
@@ -201,13 +215,13 @@ final class CaseText {
         lines.add("Next");
         if (transaction.path("paused").asBoolean()) {
             command("resume", "", "resume calls to participants");
-        } else if (alike >= 0) {
+        } else if (alike >= 0 && !isServerPaused()) {
             command("retry", "",
                     isPrepared()
                             ? "retry the callback, once its service is fixed"
                             : "retry now, once the participant is fixed");
         }
-        if (alike > 1) {
+        if (alike > 1 && !isServerPaused()) {
             next("retry --target " + TerminalText.quoted(Words.clean(Cases.target(transaction))) + " --dry-run"
                     + server,
                     "retry all " + (alike < MANY

@@ -1,10 +1,12 @@
 package io.holdfast.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Ids;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.Json;
 import io.holdfast.cli.client.ServerClient;
+import java.util.Optional;
 
 /** Reads one transaction with all its details. */
 final class Cases {
@@ -69,11 +71,27 @@ final class Cases {
         }
         var order = Json.object().put("dryRun", true);
         order.putObject("filter").put("target", target);
-        return client.post("/api/v1/operator/retry", order).path("matched").asInt();
+        try {
+            return client.post("/api/v1/operator/retry", order).path("matched").asInt();
+        } catch (ClientException e) {
+            // The server can reject a target without a port once its last transaction has finished.
+            if (e.code().equals(ErrorCode.INVALID.wireName())) {
+                return 0;
+            }
+            throw e;
+        }
     }
 
     /** Host and port of the participant that blocks the transaction; empty if there is none. */
     static String target(JsonNode transaction) {
         return transaction.path("target").asText();
+    }
+
+    /** Explains that the server calls no participants, if that affects the transaction. */
+    static Optional<String> pausedServer(JsonNode transaction) {
+        return transaction.path("serverPaused").asBoolean() && !transaction.path("finished").asBoolean()
+                ? Optional.of(
+                        "The server runs with --paused and calls no participants until it is restarted without that setting.")
+                : Optional.empty();
     }
 }

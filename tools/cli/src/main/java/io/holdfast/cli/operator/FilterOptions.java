@@ -11,7 +11,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** The filter options that a list and an order for many share. */
 final class FilterOptions {
@@ -36,6 +38,24 @@ final class FilterOptions {
 
     @Option(names = "--paused", description = "Selects only paused transactions.")
     private boolean paused;
+
+    /** Rejects values that would otherwise be ignored, and so select more transactions than intended. */
+    void check(CommandLine command) {
+        CommandLine.ParseResult given = command.getParseResult();
+        if (given.hasMatchedOption("--state") && states.isEmpty()) {
+            throw new ParameterException(command, "--state is empty; specify a state, or omit the option");
+        }
+        for (String flag : List.of("--needs-attention", "--paused")) {
+            if (!given.matchedOptionValue(flag, true)) {
+                throw new ParameterException(command,
+                        flag + " cannot be negated; specify it without a value, or omit it");
+            }
+        }
+        if (from != null && to != null && from.isAfter(to)) {
+            throw new ParameterException(command,
+                    "--from is later than --to; specify the earlier time first, as in --from 2h --to 1h");
+        }
+    }
 
     List<State> states() {
         return states;

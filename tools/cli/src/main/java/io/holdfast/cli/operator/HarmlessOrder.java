@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
 import java.io.PrintWriter;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /** An order that another order can undo. For one transaction it is carried out at once; for many it needs a confirmation. */
@@ -62,6 +63,16 @@ abstract class HarmlessOrder extends OrderCommand {
             if (waitSeconds < 0 || waitSeconds > MAX_SECONDS) {
                 throw usage("--wait=" + waitSeconds + " is out of range; allowed: 0 to " + MAX_SECONDS);
             }
+        }
+
+        @Override
+        List<String> warnings(Matches matches) {
+            return matches.shown().stream().flatMap(one -> warningsForOne(one).stream()).distinct().toList();
+        }
+
+        @Override
+        List<String> warningsForOne(JsonNode transaction) {
+            return Cases.pausedServer(transaction).map(text -> "Warning: " + text).stream().toList();
         }
 
         @Override

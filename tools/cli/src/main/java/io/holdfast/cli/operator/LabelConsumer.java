@@ -21,7 +21,13 @@ final class LabelConsumer implements IParameterConsumer {
         }
         Map<String, String> earlier = option.getValue();
         Map<String, String> labels = new TreeMap<>(earlier);
-        labels.put(label.substring(0, separator), label.substring(separator + 1));
+        String name = label.substring(0, separator);
+        String value = label.substring(separator + 1);
+        String previous = labels.put(name, value);
+        if (previous != null && !previous.equals(value)) {
+            throw new ParameterException(command.commandLine(),
+                    "--label: '" + Words.clean(name) + "' has two values; allowed: one value per name");
+        }
         option.setValue(labels);
     }
 }

@@ -154,19 +154,16 @@ abstract class OrderCommand implements Callable<Integer> {
         if (errorContains != null && errorContains.isBlank()) {
             throw usage("--error-contains is empty; specify a text, or omit the option");
         }
-        CommandLine.ParseResult given = commandLine().getParseResult();
-        if (given.hasMatchedOption("--state") && filter.states().isEmpty()) {
-            throw usage("--state is empty; specify a state, or omit the option");
-        }
-        for (String flag : List.of("--needs-attention", "--paused")) {
-            if (!given.matchedOptionValue(flag, true)) {
-                throw usage(flag + " cannot be negated; specify it without a value, or omit it");
-            }
-        }
+        filter.check(commandLine());
     }
 
     /** Consequences for the matching transactions that their list does not show. */
     List<String> warnings(Matches matches) {
+        return List.of();
+    }
+
+    /** Warnings for a single transaction, shown before a command or its dry run. */
+    List<String> warningsForOne(JsonNode transaction) {
         return List.of();
     }
 
@@ -188,6 +185,8 @@ abstract class OrderCommand implements Callable<Integer> {
             throws ClientException, InterruptedException {
         JsonNode transaction = Cases.byGidOrKey(client, id);
         String found = transaction.path("gid").asText();
+        warningsForOne(transaction).forEach(err::println);
+        err.flush();
         if (dryRun) {
             if (json) {
                 out.println(Words.json(

@@ -66,6 +66,7 @@ final class TxListCommand implements Callable<Integer> {
     @Override
     public Integer call() throws ClientException, InterruptedException {
         CommandLine commandLine = Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
+        filter.check(commandLine);
         int most = limit == null ? group ? DEFAULT_GROUP_LIMIT : DEFAULT_LIMIT : limit;
         if (most < 1 || most > MAX_LIMIT) {
             throw new ParameterException(commandLine,
@@ -109,7 +110,7 @@ final class TxListCommand implements Callable<Integer> {
 
     private boolean hasLabels(JsonNode summary) {
         return labels.entrySet().stream().allMatch(
-                label -> summary.path("labels").path(label.getKey()).asText().equals(label.getValue()));
+                label -> label.getValue().equals(summary.path("labels").path(label.getKey()).textValue()));
     }
 
     private void list(Summaries summaries, Instant now, PrintWriter out) {

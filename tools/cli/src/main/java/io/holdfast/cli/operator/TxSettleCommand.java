@@ -6,6 +6,7 @@ import io.holdfast.cli.client.ServerClient;
 import io.holdfast.cli.client.TerminalText;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -57,16 +58,24 @@ final class TxSettleCommand extends OrderCommand {
         if (transaction.path("finished").asBoolean()) {
             return "The transaction is finished, so the command would be rejected.";
         }
-        List<String> held = Matches.held(transaction);
         return "The transaction would be marked as manually settled, and no participant would be called again. "
                 + (transaction.has("decision")
                         ? "Its decision, " + Words.text(transaction, "decision") + ", does not change. "
                         : "It remains permanently undecided. ")
                 + SettleEach.consequence(transaction).map(text -> text + " ").orElse("")
-                + (held.isEmpty()
-                        ? "No reservations remain."
-                        : "You must confirm or release these reservations at the participants: "
-                                + String.join(", ", held) + ".");
+                + reservations(transaction).orElse("No reservations remain.");
+    }
+
+    private static Optional<String> reservations(JsonNode transaction) {
+        List<String> held = Matches.held(transaction);
+        return held.isEmpty()
+                ? Optional.empty()
+                : Optional.of("You must confirm or release these reservations at the participants: "
+                        + String.join(", ", held) + ".");
+    }
+
+    private static String warning(JsonNode transaction, String text) {
+        return "Warning for " + Words.text(transaction, "gid") + ": " + text;
     }
 
     @Override
@@ -82,13 +91,18 @@ final class TxSettleCommand extends OrderCommand {
                     + (gid.startsWith("-") ? "=" : " ") + TerminalText.argument(gid));
             return false;
         }
+        if (confirm != null) {
+            SettleEach.consequence(transaction).ifPresent(text -> err.println(warning(transaction, text)));
+            reservations(transaction).ifPresent(text -> err.println(warning(transaction, text)));
+            err.flush();
+        }
         return true;
     }
 
     @Override
     List<String> warnings(Matches matches) {
         return matches.shown().stream().flatMap(one -> SettleEach.consequence(one)
-                .map(text -> "Warning for " + Words.text(one, "gid") + ": " + text).stream()).toList();
+                .map(text -> warning(one, text)).stream()).toList();
     }
 
     @Override

@@ -327,4 +327,56 @@ class TxCommandTest {
         return Transactions.ofKind(new KindTerms.Message(CALLBACK, 0, 0, dueMillis), State.CONFIRMING,
                 Transactions.branch("01", Progress.OWED, Progress.IDLE));
     }
+
+    @Test
+    void confirmedSettleOfOneWarnsAboutWhatItAbandons() {
+        assertThat(tx.run("settle", "g1", "--reason", "r", "--confirm", "g1")).isZero();
+        assertThat(tx.err()).contains("release these reservations", "money");
+
+        server.coordinator.knows(message(0));
+        assertThat(tx.run("settle", "g1", "--reason", "r", "--confirm", "g1", "--json")).isZero();
+        assertThat(tx.err()).contains("Warning for g1", "never delivered");
+        assertThat(tx.out()).startsWith("{");
+    }
+
+    @Test
+    void stepOfAMessageIsShownAsAnAction() {
+        server.coordinator.lists(new Page(List.of(), ""));
+        server.coordinator.knows(message(0));
+
+        assertThat(tx.run("show", "g1")).isZero();
+        assertThat(tx.out()).contains(": action http").doesNotContain(": confirm http");
+    }
+
+    @Test
+    void listRejectsFiltersThatItCannotApply() {
+        for (String options : List.of("--state=,", "--paused=false", "--needs-attention=false", "--from 1h --to 2h",
+                "--to 20261122", "--label a=1 --label a=2")) {
+            assertThat(tx.run(("list " + options).split(" "))).as(options).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void emptyLabelValueDoesNotMatchAMissingLabel() {
+        server.coordinator.lists(new Page(List.of(confirming("g1")), ""));
+
+        assertThat(tx.run("list", "--label", "region=")).isZero();
+        assertThat(tx.out()).contains("No unfinished transaction matches");
+    }
+
+    @Test
+    void pausedServerIsReported() {
+        try (TestServer paused = TestServer.paused()) {
+            paused.coordinator.knows(confirming("g1"));
+            paused.coordinator.answers(Transactions.changed(confirming("g1")));
+            paused.coordinator.lists(new Page(List.of(confirming("g1")), ""));
+            TxRun run = new TxRun("--server", paused.server.url());
+
+            for (String command : List.of("show g1", "retry g1 --wait 0", "resume g1 --dry-run",
+                    "retry --mode tcc --yes")) {
+                assertThat(run.run(command.split(" "))).as(run.err()).isZero();
+                assertThat(run.out() + run.err()).containsOnlyOnce("runs with --paused").doesNotContain("tx retry");
+            }
+        }
+    }
 }

@@ -95,14 +95,14 @@ class TxQueriesTest {
     @Test
     void filtersAreHandedToTheServer() {
         assertThat(tx.run("list", "--state", "confirming,cancelled", "--mode", "tcc", "--from", "2h", "--to",
-                "2026-11-22T10:00:00Z", "--needs-attention", "--paused", "--business-key", "a b", "--limit", "7"))
+                "2100-01-01T00:00:00Z", "--needs-attention", "--paused", "--business-key", "a b", "--limit", "7"))
                 .as(tx.err()).isZero();
         ListQuery asked = server.coordinator.listQueries().getLast();
         assertThat(asked.states()).containsExactly(State.CONFIRMING, State.CANCELLED);
         assertThat(asked.mode()).isEqualTo(Mode.TCC);
         assertThat(asked.businessKey()).isEqualTo("a b");
         assertThat(System.currentTimeMillis() - asked.createdFromWallMillis()).isBetween(7_200_000L, 7_260_000L);
-        assertThat(asked.createdToWallMillis()).isEqualTo(1_795_341_600_000L);
+        assertThat(asked.createdToWallMillis()).isEqualTo(4_102_444_800_000L);
         assertThat(asked.needsAttention()).isTrue();
         assertThat(asked.paused()).isTrue();
         assertThat(tx.out()).isEqualToIgnoringNewLines("No transaction matches.");
