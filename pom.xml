@@ -99,7 +99,7 @@
          time-outs. -->
     <tests.forks>1</tests.forks>
     <!-- What a run of the tests leaves out: tests with this tag, and classes with such a name. -->
-    <tests.without.tag>nightly</tests.without.tag>
+    <tests.without.tag>nightly | extended</tests.without.tag>
     <tests.without.class>none</tests.without.class>
     <holdfast.root>${maven.multiModuleProjectDirectory}</holdfast.root>
   </properties>
@@ -277,7 +277,7 @@
         <holdfast.target>target/fast</holdfast.target>
         <spotless.check.skip>true</spotless.check.skip>
         <tests.without.class>**/*IT.java</tests.without.class>
-        <tests.without.tag>nightly | slow</tests.without.tag>
+        <tests.without.tag>nightly | extended | slow</tests.without.tag>
       </properties>
       <build>
         <plugins>

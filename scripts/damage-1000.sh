@@ -18,5 +18,5 @@ damages=${DAMAGES:-1000}
 JAVA_HOME=$("$root/tools/cli/src/main/dist/bin/find-java") || exit
 export JAVA_HOME
 # shellcheck disable=SC2086 # several arguments in one variable
-(cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -pl :holdfast-tests -am verify -Dtest=DamageIT \
+(cd "$root" && mvn -B -q -ntp ${HOLDFAST_MAVEN_ARGS:-} -Pnightly -pl :holdfast-tests -am verify -Dtest=DamageIT \
     -Dsurefire.failIfNoSpecifiedTests=false "-Dholdfast.damages=$damages" "-Dholdfast.seed=$seed") || exit 1

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that has lost its log begins anew, and a leader that goes hands over. Three nodes in this process. */
-@Tag("slow")
+@Tag("extended")
 class RaftJoinTest {
 
     private static final int HAND_OVER_MILLIS = 2_000;

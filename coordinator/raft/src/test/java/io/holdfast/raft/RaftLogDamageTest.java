@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node on Ratis alone, and what becomes of its files. */
-@Tag("slow")
+@Tag("extended")
 class RaftLogDamageTest {
 
     private static final int SEGMENT_BYTES = 64 << 10;

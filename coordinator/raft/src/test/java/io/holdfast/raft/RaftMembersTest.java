@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members come and go. Nodes in this process; those from the fourth on are not configured anywhere but with themselves. */
-@Tag("slow")
+@Tag("extended")
 class RaftMembersTest {
 
     private static final int HAND_OVER_MILLIS = 2_000;

@@ -14,10 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes, of which the leading one stands still for a while (SIGSTOP), and then believes that no time has passed. */
+@Tag("extended")
 class RaftPauseIT {
 
     private static final int PATIENCE_SECONDS = 90;

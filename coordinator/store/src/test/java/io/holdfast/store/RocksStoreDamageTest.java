@@ -21,10 +21,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever happens to a file: the store either answers as before, or says that it is damaged, and where. */
+@Tag("extended")
 class RocksStoreDamageTest {
 
     private static final long SEED = 20_261_122;

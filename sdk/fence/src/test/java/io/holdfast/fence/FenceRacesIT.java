@@ -33,6 +33,7 @@ import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Calls of one branch, and of neighbouring ones, at the same time. */
 @ParameterizedClass
 @EnumSource(value = Variant.class, mode = EnumSource.Mode.EXCLUDE, names = "CONNECTOR_J")
+@Tag("extended")
 class FenceRacesIT {
     private static final int THREADS = 8;
     private static final int ROUNDS = 12;

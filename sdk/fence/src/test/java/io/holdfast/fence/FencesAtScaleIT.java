@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource(value = Variant.class, names = {"POSTGRESQL_READ_COMMITTED", "MARIADB_REPEATABLE_READ", "CONNECTOR_J",
         "MYSQL_REPEATABLE_READ"})
+@Tag("extended")
 class FencesAtScaleIT {
     private static final long SEED = Long.getLong("holdfast.seed", 20_261_223L);
     private static final int TRANSACTIONS = Integer.getInteger("holdfast.transactions", 100_000);

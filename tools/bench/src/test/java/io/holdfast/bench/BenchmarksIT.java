@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each benchmark once, so short that figures mean nothing: they must be there, and in order. */
 @Timeout(240)
+@Tag("extended")
 class BenchmarksIT {
 
     private static final int SECONDS = 1;

@@ -21,6 +21,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
  * <p>
  * {@code -Dholdfast.damages=N} (40); {@code -Dholdfast.seed=N} (a random one). scripts/damage-1000.sh runs a thousand.
  */
+@Tag("extended")
 class DamageIT {
 
     private static final int DAMAGES = Integer.getInteger("holdfast.damages", 40);

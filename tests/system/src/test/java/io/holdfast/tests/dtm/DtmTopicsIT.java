@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Subscriptions to topics, while servers are killed. */
+@Tag("extended")
 class DtmTopicsIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The commands of docs/on-call.md as they stand there, against a packaged server with a transaction that is stuck because the
  * participant of one branch is down.
  */
+@Tag("extended")
 class OnCallIT {
 
     private static final Path PAGE = Path.of(System.getProperty("holdfast.root", "../.."), "docs/on-call.md");

@@ -17,10 +17,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of docs/operations/server.md and docs/operations/backup.md as they stand there, in the order of a bad day. */
+@Tag("extended")
 class OperationsIT {
 
     private static final Path DOCS = Path.of(System.getProperty("holdfast.root", "../.."), "docs");

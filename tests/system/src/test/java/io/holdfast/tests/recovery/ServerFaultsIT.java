@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator can do to a server: stop it, start it twice, let its disk run full. */
+@Tag("extended")
 class ServerFaultsIT {
 
     private static final int CLIENTS = 16;

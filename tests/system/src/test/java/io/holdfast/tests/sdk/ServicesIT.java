@@ -26,10 +26,12 @@ import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two services, one of which calls the branch of the other by its contract, with a packaged server between them. */
+@Tag("extended")
 class ServicesIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>
  * {@code -Dholdfast.longWorkers=true} adds what takes minutes: two workers, eight, and two again.
  */
+@Tag("extended")
 class WorkersIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
