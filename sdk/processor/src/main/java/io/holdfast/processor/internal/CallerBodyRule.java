@@ -1,5 +1,6 @@
 package io.holdfast.processor.internal;
 
+import com.sun.source.tree.BlockTree;
 import com.sun.source.tree.ExpressionStatementTree;
 import com.sun.source.tree.ExpressionTree;
 import com.sun.source.tree.LambdaExpressionTree;
@@ -7,6 +8,7 @@ import com.sun.source.tree.MemberReferenceTree;
 import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.Tree;
+import com.sun.source.tree.VariableTree;
 import io.holdfast.api.internal.contract.Role;
 import javax.lang.model.element.AnnotationMirror;
 import javax.lang.model.element.Element;
@@ -36,6 +38,8 @@ final class CallerBodyRule implements BodyRule {
             }
         } else if (tree instanceof ExpressionStatementTree statement) {
             checkDropped(statement, place);
+        } else if (tree instanceof VariableTree variable && place.parent() instanceof BlockTree scope) {
+            checkLocalPlan(variable, scope, place);
         }
     }
 
@@ -54,6 +58,10 @@ final class CallerBodyRule implements BodyRule {
                 && Inheritance.isA(type, declared.getQualifiedName().toString())) {
             return true;
         }
+        return hasTests(type);
+    }
+
+    private static boolean hasTests(TypeElement type) {
         for (ExecutableElement method : ElementFilter.methodsIn(type.getEnclosedElements())) {
             for (AnnotationMirror annotation : method.getAnnotationMirrors()) {
                 if (Annotations.nameOf(annotation).endsWith("Test")) {
@@ -91,16 +99,33 @@ final class CallerBodyRule implements BodyRule {
         if (Inheritance.isA(type, OUTCOME) && !place.calls(call, "cancel"::equals, HOLDFAST)) {
             place.report(statement, Message.K04);
         } else if (Inheritance.isA(type, CALLS) && isMadeHere(call, place)) {
-            place.report(statement, Inheritance.isA(type, MESSAGE) ? Message.K05_MESSAGE : Message.K05);
+            reportUnused(statement, type, place);
         }
+    }
+
+    /** Tests are exempt because they may build a plan only to verify that a builder call throws. */
+    private static void checkLocalPlan(VariableTree variable, BlockTree scope, Place place) {
+        TypeMirror type = place.type(variable);
+        if (type != null && Inheritance.isA(type, CALLS) && LocalPlan.isNeverRun(variable, scope, place)
+                && place.types().stream().noneMatch(CallerBodyRule::hasTests)) {
+            reportUnused(variable, type, place);
+        }
+    }
+
+    private static void reportUnused(Tree tree, TypeMirror plan, Place place) {
+        place.report(tree, Inheritance.isA(plan, MESSAGE) ? Message.K05_MESSAGE : Message.K05);
+    }
+
+    static boolean createsPlan(MethodInvocationTree call, Place place) {
+        return place.calls(call, name -> name.matches("tcc|saga|held|resume"), HOLDFAST)
+                || place.calls(call, "then"::equals, MESSAGES);
     }
 
     /** Whether the statement makes the plan itself; one in a variable may run later. */
     private static boolean isMadeHere(MethodInvocationTree last, Place place) {
         ExpressionTree part = last;
         while (part instanceof MethodInvocationTree call) {
-            if (place.calls(call, name -> name.matches("tcc|saga|held|resume"), HOLDFAST)
-                    || place.calls(call, "then"::equals, MESSAGES)) {
+            if (createsPlan(call, place)) {
                 return true;
             }
             part = call.getMethodSelect() instanceof MemberSelectTree select ? select.getExpression() : null;

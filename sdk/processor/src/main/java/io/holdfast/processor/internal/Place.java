@@ -45,6 +45,10 @@ final class Place {
         this.report = report;
     }
 
+    Tree parent() {
+        return path.getParentPath().getLeaf();
+    }
+
     /** What a name or a reference below this place stands for. */
     @Nullable
     Element meaning(Tree tree) {
