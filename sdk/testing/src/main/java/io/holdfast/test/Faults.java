@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -45,14 +46,26 @@ final class Faults implements Deliveries {
 
     private final Map<Method, Deque<Fault>> ordered = new HashMap<>();
     private final Map<String, List<Callable<?>>> late = new HashMap<>();
+    /** By identity: {@code fails(n)} queues one fault n times, and counts as used after the first call. */
+    private final IdentityHashMap<Fault, Method> unused = new IdentityHashMap<>();
     private final List<String> story = new ArrayList<>();
 
     synchronized void order(String branch, Operation operation, Fault fault) {
         ordered.computeIfAbsent(new Method(branch, operation), method -> new ArrayDeque<>()).add(fault);
+        unused.put(fault, new Method(branch, operation));
+    }
+
+    /** Returns the operations with a fault that has affected no call. Each fault is reported once. */
+    synchronized List<String> drainUnused() {
+        List<String> operations = unused.values().stream()
+                .map(method -> method.operation().wireName() + " of " + method.branch()).distinct().sorted().toList();
+        unused.clear();
+        return operations;
     }
 
     synchronized void clear() {
         ordered.clear();
+        unused.clear();
         late.clear();
         story.clear();
     }
@@ -78,7 +91,11 @@ final class Faults implements Deliveries {
             return null;
         }
         Fault next = faults.peek();
-        return next == null || next.kind().isBehindFence != isBehindFence ? null : faults.poll();
+        if (next == null || next.kind().isBehindFence != isBehindFence) {
+            return null;
+        }
+        unused.remove(next);
+        return faults.poll();
     }
 
     /** Delivers a call of a check. */

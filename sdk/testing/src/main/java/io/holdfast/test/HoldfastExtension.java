@@ -22,6 +22,9 @@ final class HoldfastExtension implements ParameterResolver, BeforeEachCallback, 
     private static final String SPRING = "org.springframework.test.context.junit.jupiter.SpringExtension";
     private static final String TRANSACTIONAL = "org.springframework.transaction.annotation.Transactional";
 
+    /** Wraps the link because JUnit closes the closeable values of a store. */
+    private record UsedLink(TestLink link) {}
+
     @Override
     public void beforeEach(ExtensionContext context) {
         refuseTransactional(context);
@@ -48,7 +51,18 @@ final class HoldfastExtension implements ParameterResolver, BeforeEachCallback, 
             List<String> story = link(context).story();
             System.err.println("Participant calls in " + context.getDisplayName() + ":");
             story.forEach(line -> System.err.println("  " + line));
+            return;
         }
+        // Looking the link up again would start a coordinator, or reload a Spring context that the test has closed.
+        if (context.getStore(NAMESPACE).get(UsedLink.class) instanceof UsedLink used) {
+            used.link().reportUnusedFaults(context.getDisplayName(), isStrict(context));
+        }
+    }
+
+    /** The nearest annotation applies to a nested class. */
+    private static boolean isStrict(ExtensionContext context) {
+        return AnnotationSupport.findAnnotation(context.getTestClass(), HoldfastTest.class).map(HoldfastTest::strict)
+                .or(() -> context.getParent().map(HoldfastExtension::isStrict)).orElse(false);
     }
 
     @Override
@@ -64,6 +78,7 @@ final class HoldfastExtension implements ParameterResolver, BeforeEachCallback, 
 
     private static TestLink link(ExtensionContext context) {
         if (client(context).link() instanceof TestLink link) {
+            context.getStore(NAMESPACE).put(UsedLink.class, new UsedLink(link));
             return link;
         }
         throw new IllegalStateException(

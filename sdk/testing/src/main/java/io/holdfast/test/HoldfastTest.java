@@ -37,4 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Target(ElementType.TYPE)
 @ExtendWith(HoldfastExtension.class)
 public @interface HoldfastTest {
+
+    /** Whether a test fails if one of its injected faults affects no call. By default, a warning is printed to standard error. */
+    boolean strict() default false;
 }

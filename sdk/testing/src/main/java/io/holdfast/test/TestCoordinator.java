@@ -112,7 +112,11 @@ public interface TestCoordinator {
         /** Rejects the next call with this code, without running the method. */
         void rejects(String code);
 
-        /** Sets the Try result of a stubbed branch, that is, one without a participant in this test. */
+        /**
+         * Sets the Try result of a stubbed branch, that is, one without a participant in this test.
+         *
+         * @throws IllegalStateException if a participant implements the branch
+         */
         void answers(Object value);
     }
 }

@@ -64,6 +64,23 @@ final class TestLink extends EngineLink implements TestCoordinator {
         return faults.story();
     }
 
+    /** Fails a strict test if an injected fault affected no call. Other tests get a warning: they may expect that there is no call. */
+    void reportUnusedFaults(String test, boolean isStrict) {
+        if (isStrict) {
+            time.quiet();
+        }
+        List<String> unused = faults.drainUnused();
+        if (unused.isEmpty()) {
+            return;
+        }
+        String message = test + " injected a fault that affected no call: " + String.join(", ", unused)
+                + ". Inject it before the call, and use settle() to run pending retries";
+        if (isStrict) {
+            throw new AssertionError(message);
+        }
+        System.err.println("WARNING: " + message + ". To fail such tests, use @HoldfastTest(strict = true)");
+    }
+
     /** The next test begins without the faults and the story of the last one. */
     void forgetFaults() {
         faults.clear();
@@ -151,8 +168,9 @@ final class TestLink extends EngineLink implements TestCoordinator {
             if (times < 1) {
                 throw new IllegalArgumentException("times=" + times + "; allowed: 1 and above");
             }
+            Faults.Fault lost = new Faults.Fault(Faults.Kind.LOST, "");
             for (int i = 0; i < times; i++) {
-                order(Faults.Kind.LOST, "");
+                faults.order(method.branch(), method.operation(), lost);
             }
         }
 
@@ -183,6 +201,11 @@ final class TestLink extends EngineLink implements TestCoordinator {
 
         @Override
         public void answers(Object value) {
+            if (offered.containsKey(method.branch())) {
+                throw new IllegalStateException("answers() has no effect on the branch " + method.branch()
+                        + ", because a participant in this test implements it. Remove the call, or remove the"
+                        + " participant so that the branch is stubbed");
+            }
             branches.answer(method.branch(), Payloads.write(value));
         }
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-@HoldfastTest
+@HoldfastTest(strict = true)
 class TestCoordinatorTest {
 
     private final Warehouse warehouse = new Warehouse();
@@ -131,6 +131,20 @@ class TestCoordinatorTest {
                 .isInstanceOf(RejectedException.class);
         coordinator.settle();
         assertThat(warehouse.held).isZero();
+    }
+
+    @Test
+    void answersIsRefusedForARealParticipant(TestCoordinator coordinator) {
+        assertThatThrownBy(() -> coordinator.on(stock::reserve).answers("ignored"))
+                .isInstanceOf(IllegalStateException.class).hasMessageContaining("no effect on the branch stock");
+    }
+
+    @Test
+    void confirmedOutcomePrintsItsResultOnlyIfItHasOne(Holdfast holdfast) {
+        assertThat(holdfast.tcc().gid("a").and(stock::reserve, "tea").run())
+                .hasToString("Confirmed[gid=a, done=true]");
+        assertThat(holdfast.tcc().gid("b").and(stock::reserve, "tea").call(() -> 7))
+                .hasToString("Confirmed[gid=b, result=7, done=true]");
     }
 
     @Test

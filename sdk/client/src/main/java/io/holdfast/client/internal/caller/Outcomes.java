@@ -18,7 +18,13 @@ public final class Outcomes {
     private Outcomes() {
     }
 
-    record Confirmed<T extends @Nullable Object>(String gid, T get, boolean done) implements Outcome.Confirmed<T> {}
+    record Confirmed<T extends @Nullable Object>(String gid, T get, boolean done) implements Outcome.Confirmed<T> {
+
+        @Override
+        public String toString() {
+            return "Confirmed[gid=" + gid + resultText(get) + ", done=" + done + "]";
+        }
+    }
 
     /** @param cause what the body or a branch has thrown */
     record Cancelled<T extends @Nullable Object>(String gid, String reason, @Nullable Throwable cause, boolean done)
@@ -54,7 +60,17 @@ public final class Outcomes {
     }
 
     /** A part of a transaction that somebody else decides. */
-    record Joined<T extends @Nullable Object>(String gid, T get) implements Outcome.Pending<T> {}
+    record Joined<T extends @Nullable Object>(String gid, T get) implements Outcome.Pending<T> {
+
+        @Override
+        public String toString() {
+            return "Joined[gid=" + gid + resultText(get) + "]";
+        }
+    }
+
+    private static String resultText(@Nullable Object result) {
+        return result == null ? "" : ", result=" + result;
+    }
 
     /** The value of a body that returns nothing. */
     @SuppressWarnings("NullAway") // Void has no other value
