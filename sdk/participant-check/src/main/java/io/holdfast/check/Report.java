@@ -35,8 +35,10 @@ public record Report(String subject, Mode mode, List<Finding> findings, List<Str
     public String toString() {
         int rules = Rule.of(mode).size();
         StringBuilder text = new StringBuilder(subject).append(": ");
-        if (isKept()) {
+        if (isKept() && notes.isEmpty()) {
             text.append("all ").append(rules).append(" rules passed in ").append(sequences).append(" sequences\n");
+        } else if (isKept()) {
+            text.append("no violations in ").append(sequences).append(" sequences, but some checks were skipped\n");
         } else {
             text.append(findings.size()).append(" of ").append(rules).append(" rules violated\n");
         }

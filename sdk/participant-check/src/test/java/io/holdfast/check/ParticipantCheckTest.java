@@ -93,6 +93,13 @@ class ParticipantCheckTest {
     }
 
     @Test
+    void allRulesPassOnlyIfNothingWasSkipped() throws Exception {
+        assertThat(check(200, null, Mode.TCC).toString()).startsWith("stock: all 12 rules passed in ");
+        assertThat(new ParticipantCheck(new Model(200, null), Mode.TCC, null).run().toString())
+                .startsWith("stock: no violations in ").contains("some checks were skipped\nNot checked: R12");
+    }
+
+    @Test
     void theReportShowsTheShortestCallsAndWhatIsWrong() throws Exception {
         assertThat(check(5, Mistake.LATE_TRY_HOLDS, Mode.TCC).toString()).startsWith("""
                 stock: 1 of 12 rules violated

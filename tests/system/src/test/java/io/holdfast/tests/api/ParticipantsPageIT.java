@@ -85,7 +85,7 @@ class ParticipantsPageIT {
         serve(Files.readString(ROOT.resolve(SERVICE)));
 
         assertThat(run("check")).as("%s", shell.said("check")).isZero();
-        assertThat(shell.said("check")).startsWith("stock: all 12 rules passed in ");
+        assertThat(shell.said("check")).startsWith("stock: no violations in ");
         assertThat(run("restart")).as("%s", shell.said("restart")).isZero();
     }
 

@@ -32,12 +32,12 @@ class CheckParticipantIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"tcc,12", "saga,10"})
-    void aCorrectParticipantKeepsEveryRule(String mode, int rules) throws IOException {
+    @CsvSource({"tcc,no violations", "saga,all 10 rules passed"})
+    void aCorrectParticipantKeepsEveryRule(String mode, String summary) throws IOException {
         try (WarehouseServer server = new WarehouseServer(5, null)) {
             assertThat(check(server, "--mode", mode, "--invariant", "free + held + sold = 5")).as("%s", out).isZero();
         }
-        assertThat(out.toString()).startsWith("stock: all " + rules + " rules passed in ");
+        assertThat(out.toString()).startsWith("stock: " + summary + " in ");
     }
 
     @ParameterizedTest
