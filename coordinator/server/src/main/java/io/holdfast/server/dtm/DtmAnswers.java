@@ -1,6 +1,7 @@
 package io.holdfast.server.dtm;
 
 import com.linecorp.armeria.common.HttpStatus;
+import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.State;
 import io.holdfast.core.Reply;
@@ -41,7 +42,7 @@ final class DtmAnswers {
 
     /** @param transType that of the request */
     static DtmResult cannotPrepare(Transaction stored, String transType) {
-        return cannot("prepare", stored, transType);
+        return unlessCommitted(stored, transType, "prepare", cannot("prepare", stored, transType));
     }
 
     /** @param transType that of the request */
@@ -53,6 +54,14 @@ final class DtmAnswers {
     static DtmResult submittedBefore(Transaction stored, String transType) {
         DtmResult rejection = cannotSubmit(stored, transType);
         return stored.state() == State.CONFIRMED ? new DtmResult.NominalFailure(rejection, success()) : rejection;
+    }
+
+    /** A caller that repeats a committed transaction from its start cannot continue, but must not roll back either. */
+    private static DtmResult unlessCommitted(Transaction stored, String transType, String verb, DtmResult rejection) {
+        return stored.state().decision() == Decision.CONFIRM && DtmStored.isOfType(transType, stored)
+                ? new DtmResult.NominalFailure(rejection, error("current status '" + DtmStatus.of(stored.state())
+                        + "', cannot " + verb + ": an earlier request has committed this transaction"))
+                : rejection;
     }
 
     private static DtmResult cannot(String verb, Transaction stored, String transType) {
@@ -111,7 +120,9 @@ final class DtmAnswers {
             return otherType(stored, transType);
         }
         return switch (refused.code()) {
-            case NOT_FOUND, WRONG_STATE, MODE_CONFLICT, DECISION_CONFLICT -> notPrepared(gid);
+            case NOT_FOUND, WRONG_STATE, MODE_CONFLICT, DECISION_CONFLICT -> stored == null
+                    ? notPrepared(gid)
+                    : unlessCommitted(stored, transType, "register a branch", notPrepared(gid));
             case BRANCH_CONFLICT -> otherBranch(gid, branch);
             default -> refused(refused);
         };

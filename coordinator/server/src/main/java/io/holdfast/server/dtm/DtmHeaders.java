@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +33,13 @@ record DtmHeaders(List<Header> headers, @Nullable String traceparent) {
     private static final Pattern TRACING = Pattern
             .compile("(?i).*trace.*|.*span-?id|.*request-?id|.*correlation-?id|baggage|b3|x-b3-.*|sw8.*");
 
-    /** Whether the calls of a transaction carry these headers. A header can select the tenant, so it is part of the content. */
+    /** Whether the calls of a transaction carry exactly these headers. A header can select the tenant, so it is part of the content. */
     static boolean areSentBy(Transaction stored, List<Header> requested) {
-        List<Header> sent = stored.terms().callHeaders();
-        return requested.stream().allMatch(header -> sent.contains(header) || TRACING.matcher(header.name()).matches());
+        return content(stored.terms().callHeaders()).equals(content(requested));
+    }
+
+    private static Set<Header> content(List<Header> headers) {
+        return headers.stream().filter(header -> !TRACING.matcher(header.name()).matches()).collect(Collectors.toSet());
     }
 
     static DtmHeaders of(DtmBody body) throws DtmProblem {

@@ -43,8 +43,8 @@ final class DtmIds {
     }
 
     /**
-     * Refuses a gid that HTTP would shorten. Clients of the other protocols do not shorten it, so their participants would know the
-     * transaction by another gid.
+     * Refuses a gid that HTTP would shorten. Clients do not shorten it, so a barrier that both they and the coordinator reach would
+     * know the transaction by two gids.
      */
     static void requireWhole(DtmBody body) throws DtmProblem {
         String gid = body.anyText("gid");

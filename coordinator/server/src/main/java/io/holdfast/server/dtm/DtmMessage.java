@@ -137,6 +137,7 @@ final class DtmMessage {
     }
 
     CompletableFuture<DtmResult> prepare(DtmRequest request) throws DtmProblem {
+        DtmIds.requireWhole(request.body());
         Command.Begin begin = begin(request);
         return store(request, begin).thenApply(reply -> switch (reply.ofTransaction()) {
             case Reply.Done done when !done.changed() && done.transaction().isPrepared()
@@ -166,7 +167,7 @@ final class DtmMessage {
         long timeoutMillis = DtmOptions.patienceMillis(request.body());
         return store(request, begin)
                 .thenCompose(stored -> stored instanceof Reply.Done done
-                        ? send(request, done.transaction(), calls, terms(begin).delayMillis())
+                        ? send(request, begin, done.transaction(), calls)
                         : CompletableFuture.completedFuture(stored))
                 .thenCompose(reply -> switch (reply.ofTransaction()) {
                     case Reply.Done done ->
@@ -178,16 +179,17 @@ final class DtmMessage {
                 });
     }
 
-    /** A message that was already sent with other headers is not the one that this request describes. */
-    private static CompletableFuture<Reply> send(DtmRequest request, Transaction message, Command.CallChanges calls,
-            long delayMillis) {
+    /** A message that was already sent with other options is not the one that this request describes. */
+    private static CompletableFuture<Reply> send(DtmRequest request, Command.Begin begin, Transaction message,
+            Command.CallChanges calls) {
+        long delayMillis = terms(begin).delayMillis();
         long preparedDelay = message.terms().kindTerms() instanceof KindTerms.Message prepared
                 ? prepared.delayMillis()
                 : 0;
         Command send = Command.Resolve.confirm(message.gid(), TransactionKind.MESSAGE, calls,
                 delayMillis > 0 ? delayMillis : preparedDelay);
         return request.coordinator().submit(send).thenApply(reply -> reply instanceof Reply.Done done && !done.changed()
-                && !DtmHeaders.areSentBy(done.transaction(), calls.headers())
+                && !MessageContent.isSubmittedAs(done.transaction(), begin)
                         ? otherContent(done.transaction())
                         : reply);
     }

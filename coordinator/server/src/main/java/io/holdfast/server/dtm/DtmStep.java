@@ -59,12 +59,11 @@ record DtmStep(WorkflowStep step, Payload result) {
         return steps;
     }
 
-    /** Over HTTP, the Go client replaces invalid UTF-8 with U+FFFD. Control characters distinguish binary data from text. */
+    /** Over HTTP, the Go client replaces invalid UTF-8 with U+FFFD. */
     boolean hasCorruptedResult() {
         String text = new String(result.bytes(), StandardCharsets.UTF_8);
         return step.succeeded() && text.indexOf(0xFFFD) >= 0
-                && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), result.bytes())
-                && text.chars().anyMatch(c -> c < ' ' && c != '\t' && c != '\n' && c != '\r');
+                && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), result.bytes());
     }
 
     String branchId() {

@@ -59,6 +59,7 @@ final class DtmTcc {
 
     CompletableFuture<DtmResult> register(DtmRequest request) throws DtmProblem {
         request.body().requireOnlyTexts();
+        DtmIds.requireWhole(request.body());
         String transType = request.transType();
         boolean isXa = transType.equals("xa");
         if (!isXa && !transType.equals("tcc")) {

@@ -56,6 +56,7 @@ final class DtmWorkflow {
             throw DtmProblem.field("trans_type", request.transType(), WORKFLOW);
         }
         request.requireProtocol();
+        DtmIds.requireWhole(request.body());
         Command.Begin begin = begin(request);
         DtmWorkflowInput input = DtmWorkflowInput.of(begin.attributes().customData());
         // Over gRPC the name travels like an id, so it has to be one that gRPC can carry.
@@ -109,8 +110,9 @@ final class DtmWorkflow {
                     if (step.hasCorruptedResult()) {
                         return CompletableFuture
                                 .completedFuture(DtmAnswers.error("the workflow cannot be resumed: step "
-                                        + step.branchId() + " returned binary data, which the client corrupted in JSON."
-                                        + " Use gRPC or Base64 for binary results, and settle this workflow manually"));
+                                        + step.branchId()
+                                        + " returned U+FFFD, which the client substitutes for invalid UTF-8."
+                                        + " Use gRPC or Base64 for such results, and settle this workflow manually"));
                     }
                 }
             }
@@ -168,11 +170,11 @@ final class DtmWorkflow {
                 });
     }
 
-    /** Over gRPC, the Go client takes a rejected record for a failed step. It would roll back a workflow that another run has completed. */
+    /** Over gRPC, the Go client takes a rejected record for a failed step. It would roll back a workflow that an operator has settled. */
     private static boolean mustNotRollBack(DtmRequest request, Reply.Refused refused) {
         Transaction stored = refused.transaction();
         return request.protocol().equals(DtmRequest.GRPC) && stored != null
-                && (stored.state() == State.CONFIRMED || stored.state() == State.SETTLED_BY_HAND);
+                && stored.state() == State.SETTLED_BY_HAND;
     }
 
     /** Ends the workflow. */

@@ -1,5 +1,6 @@
 package io.holdfast.server.dtm;
 
+import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Branch;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Callback;
@@ -50,7 +51,20 @@ final class MessageContent {
                 && (again.callback().url().isEmpty()
                         || withoutHost(again.callback()).equals(withoutHost(first.callback())))
                 && (again.delayMillis() == 0 || again.delayMillis() == first.delayMillis())
-                && DtmHeaders.areSentBy(stored, request.attributes().headers());
+                && (request.branches().isEmpty() && request.attributes().headers().isEmpty()
+                        || DtmHeaders.areSentBy(stored, request.attributes().headers()));
+    }
+
+    /** Whether a sent message is delivered as a repeated submit expects. A submit may omit only the options that a prepare has set. */
+    static boolean isSubmittedAs(Transaction stored, Command.Begin request) {
+        if (!(stored.terms().kindTerms() instanceof KindTerms.Message first
+                && request.kindTerms() instanceof KindTerms.Message again)) {
+            return false;
+        }
+        boolean mayOmit = request.branches().isEmpty() || !first.callback().url().isEmpty();
+        List<Header> headers = request.attributes().headers();
+        return (mayOmit && headers.isEmpty() || DtmHeaders.areSentBy(stored, headers))
+                && (again.delayMillis() > 0 || first.dueWallMillis() == 0 || mayOmit && first.delayMillis() > 0);
     }
 
     private static String withoutHost(Callback callback) {

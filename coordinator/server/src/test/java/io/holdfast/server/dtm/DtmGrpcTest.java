@@ -150,8 +150,10 @@ class DtmGrpcTest {
 
     static Stream<Arguments> refusals() {
         return Stream.of(
-                Arguments.of(known(tcc("g1", State.CONFIRMED)), Status.Code.ABORTED,
-                        "current status 'succeed', cannot prepare. FAILURE"),
+                Arguments.of(known(tcc("g1", State.CANCELLED)), Status.Code.ABORTED,
+                        "current status 'failed', cannot prepare. FAILURE"),
+                Arguments.of(known(tcc("g1", State.CONFIRMED)), Status.Code.INTERNAL,
+                        "current status 'succeed', cannot prepare: an earlier request has committed this transaction"),
                 // FAILED_PRECONDITION would mean that it is still in progress.
                 Arguments.of(refused(ErrorCode.WRONG_STATE, null), Status.Code.ABORTED, "said no"),
                 Arguments.of(refused(ErrorCode.OVERLOADED, null), Status.Code.RESOURCE_EXHAUSTED, "said no"));

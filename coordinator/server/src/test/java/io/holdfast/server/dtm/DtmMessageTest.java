@@ -183,6 +183,28 @@ class DtmMessageTest {
         assertThat(server.dtm("prepare", BODY.replace("/asked", "/asked?shard=2")).status()).isEqualTo(409);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"\"branch_headers\":{\"tenant\":\"north\"}", "\"custom_data\":\"{\\\"delay\\\":5}\""})
+    void repeatedSubmitMayOmitOnlyPreparedOptions(String option) {
+        String direct = "\"gid\":\"direct\",\"query_prepared\":\"\"";
+        server.dtm("submit", body(direct + "," + option));
+        server.dtm("prepare", body(option));
+        server.dtm("submit", BODY);
+
+        assertThat(server.dtm("submit", body(direct)).status()).isEqualTo(409);
+        assertThat(server.dtm("submit", body(direct + "," + option)).status()).isEqualTo(200);
+        assertThat(server.dtm("submit", BODY).status()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"prepare,msg", "prepareWorkflow,workflow", "registerBranch,tcc", "registerBranch,xa"})
+    void gidThatTheClientsBarrierWouldKnowDifferentlyIsRefused(String endpoint, String type) {
+        Answer got = server.dtm(endpoint, "{\"gid\":\"a;b\",\"trans_type\":\"" + type + "\"}");
+
+        assertThat(got.status()).isEqualTo(400);
+        assertThat(got.message()).contains("semicolons");
+    }
+
     private Transaction stored() {
         return Objects.requireNonNull(core.find("m1"));
     }

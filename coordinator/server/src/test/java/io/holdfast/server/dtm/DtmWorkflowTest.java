@@ -286,7 +286,7 @@ class DtmWorkflowTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0003efbfbd,500", "52656eefbfbd0a,200", "0003,200"})
+    @CsvSource({"0003efbfbd,500", "52656eefbfbd0a,500", "0003,200"})
     void corruptedBinaryResultIsNeverReplayed(String result, int status) {
         server.coordinator.answers(known(workflow(State.TRYING)));
         server.coordinator.knows(new TransactionView(workflow(State.TRYING, step("01-action-succeed")), List.of(),

@@ -240,7 +240,15 @@ tcc:
     calls: 01 confirm
     differs: the same branch registered again
     dtm: {send: prepare; register 01; register 01 = ERROR; submit}
+  - name: repeating a committed transaction is not a rejection
+    over: grpc
+    send: prepare; register 01; submit; prepare = ERROR cannot prepare; register 02 = ERROR has committed; abort = FAILURE cannot abort
+    status: succeed
+    calls: 01 confirm
+    differs: prepare or branch of a committed transaction, over gRPC
+    dtm: {send: prepare; register 01; submit; prepare = FAILURE cannot prepare; register 02 = FAILURE prepared found}
   - name: a branch too late
+    over: http json-rpc
     send: "prepare; register 01; submit; register 02 = FAILURE status: prepared found; abort = FAILURE cannot abort"
     status: succeed
     calls: 01 confirm
