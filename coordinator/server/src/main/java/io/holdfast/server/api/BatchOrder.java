@@ -83,8 +83,11 @@ public record BatchOrder(OperatorCommand order, Filter filter, boolean dryRun, @
             return (errorContains.isEmpty()
                     || transaction.branches().stream().anyMatch(branch -> branch.lastError().contains(errorContains))
                     || calls.stream().anyMatch(call -> call.lastError().contains(errorContains)))
-                    && (target.isEmpty()
-                            || pendingUrls(transaction).anyMatch(url -> TargetFilter.matches(target, url)));
+                    && matchesTarget(transaction);
+        }
+
+        boolean matchesTarget(Transaction transaction) {
+            return target.isEmpty() || pendingUrls(transaction).anyMatch(url -> TargetFilter.matches(target, url));
         }
 
         /** The targets of the transaction that this filter names only in part. */

@@ -1,6 +1,7 @@
 package io.holdfast.server.api;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
@@ -26,6 +27,8 @@ final class BatchRun {
     private final List<String> gids = new ArrayList<>();
     private final Set<String> suggestedTargets = new TreeSet<>();
     private int pages;
+    private boolean skippedPaused;
+    private boolean skippedPausedWithoutError;
 
     BatchRun(Coordinator coordinator, BatchOrder batch) {
         this.coordinator = coordinator;
@@ -35,6 +38,7 @@ final class BatchRun {
     CompletableFuture<BatchOrder.Result> run() {
         return collect(batch.cursor()).thenCompose(nextCursor -> {
             rejectIncompleteTarget(nextCursor);
+            rejectUnknownErrors();
             return batch.dryRun()
                     ? CompletableFuture.completedFuture(result(nextCursor, 0, List.of()))
                     : order(nextCursor);
@@ -52,6 +56,17 @@ final class BatchRun {
         }
     }
 
+    /** A paused transaction keeps at most the type of its last error, so the filter that paused it may no longer match. */
+    private void rejectUnknownErrors() {
+        boolean selectsPaused = batch.order().action() == OperatorAction.RESUME
+                || Boolean.TRUE.equals(batch.filter().paused());
+        if (selectsPaused && (skippedPausedWithoutError || skippedPaused && gids.isEmpty())) {
+            throw ApiProblem.field("filter.errorContains",
+                    "unreliable, because pausing discards the details of the last error",
+                    "paused, target or another condition instead");
+        }
+    }
+
     /** Completes with the cursor for further matches. */
     private CompletableFuture<String> collect(String cursor) {
         return coordinator.list(batch.filter().query(cursor, Bounds.MAX_AT_ONCE - gids.size()))
@@ -66,6 +81,10 @@ final class BatchRun {
             Transaction transaction = page.transactions().get(i);
             if (batch.filter().matches(transaction, page.calls().get(i))) {
                 gids.add(transaction.gid());
+            } else if (transaction.isPaused() && batch.filter().matchesTarget(transaction)) {
+                skippedPaused = true;
+                skippedPausedWithoutError |= transaction.branches().stream()
+                        .allMatch(branch -> branch.lastError().isEmpty());
             } else {
                 batch.filter().completionsOfTarget(transaction).limit(MAX_SUGGESTIONS - suggestedTargets.size())
                         .forEach(suggestedTargets::add);

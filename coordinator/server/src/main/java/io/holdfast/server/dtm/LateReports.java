@@ -33,9 +33,10 @@ final class LateReports {
 
     static void refusedSubmit(Reply.Refused refused) {
         Transaction message = refused.transaction();
-        if (refused.code() == ErrorCode.DECISION_CONFLICT && message != null) {
+        if ((refused.code() == ErrorCode.DECISION_CONFLICT || refused.code() == ErrorCode.WRONG_STATE)
+                && message != null) {
             LOG.atWarn().addKeyValue("gid", message.gid())
-                    .log("needs reconciliation: a sender submitted a message that was already discarded");
+                    .log("needs reconciliation: a sender submitted a message that was already discarded or settled");
         }
     }
 }

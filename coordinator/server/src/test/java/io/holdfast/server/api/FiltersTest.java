@@ -8,6 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.holdfast.api.State;
 import io.holdfast.core.Callback;
+import io.holdfast.core.Core;
 import io.holdfast.core.KindTerms;
 import io.holdfast.engine.Coordinator.Page;
 import io.holdfast.rpc.v1.CoordinatorGrpc;
@@ -18,6 +19,7 @@ import io.holdfast.rpc.v1.OperatorFilter;
 import io.holdfast.server.testing.TestServer;
 import io.holdfast.server.testing.Transactions;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -93,6 +95,17 @@ class FiltersTest {
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    @Test
+    void resumeByErrorDoesNotSilentlySkipPausedTransactions() {
+        Core core = server.coordinator.runsCore();
+        server.dtm("prepare", "{\"gid\":\"m1\",\"trans_type\":\"msg\"}");
+        server.post("/api/v1/transactions/m1/operator/pause", "{}", "content-type", "application/json");
+        server.coordinator.lists(new Page(List.of(Objects.requireNonNull(core.find("m1"))), ""));
+
+        assertThat(server.post("/api/v1/operator/resume", "{\"dryRun\":true,\"filter\":{\"errorContains\":\"500\"}}",
+                "content-type", "application/json").message()).contains("pausing discards");
     }
 
     private void pending(String... urls) {
