@@ -88,8 +88,25 @@ public final class WorkflowSteps {
                                 + opposite.wireName() + " of step " + step.id(),
                         transaction);
             }
+            if (step != null && transaction.isPrepared() && commitsFailedXaStep(step, transaction)) {
+                return Reply.refused(ErrorCode.WRONG_STATE,
+                        "the workflow needs manual review, because a run has committed XA step "
+                                + step.id() + " after it had failed",
+                        transaction);
+            }
         }
         return null;
+    }
+
+    /** Whether a record commits an XA step that the workflow function saw fail, although it may have been prepared. */
+    public static boolean commitsFailedXaStep(WorkflowStep step, Transaction workflow) {
+        if (step.phase() != WorkflowStep.Phase.COMMIT) {
+            return false;
+        }
+        WorkflowStep failure = new WorkflowStep(step.id(), WorkflowStep.Phase.ACTION, false);
+        Branch action = failure.recordIn(workflow);
+        return action != null && failure.equals(action.step())
+                && new WorkflowStep(step.id(), WorkflowStep.Phase.BUSINESS, true).recordIn(workflow) != null;
     }
 
     private @Nullable Reply overLimit(Command.RecordStep record, Transaction workflow) {

@@ -6,6 +6,7 @@ import io.holdfast.server.config.ConfigLoader;
 import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.config.Setting;
 import io.holdfast.server.dtm.DtmCallbacks;
+import io.holdfast.server.dtm.RepeatedXaCalls;
 import io.holdfast.server.http.ServerMetrics;
 import io.holdfast.server.ops.Watch;
 import io.holdfast.server.participant.AddressGuard;
@@ -181,7 +182,8 @@ public final class ServerCommand implements Callable<Integer> {
                         "the server is paused: participant calls are suspended until it is restarted without --paused");
             }
             FutureTask<RunningEngine> starting = new FutureTask<>(
-                    () -> engine.start(settings, new DtmCallbacks(workers)));
+                    () -> engine.start(settings,
+                            new DtmCallbacks(RepeatedXaCalls.around(workers, settings.dtmXaRepeatMillis()))));
             Thread.ofPlatform().name("holdfast-start").start(starting);
             try (HttpServer server = open(settings, metrics, guard, workers, starting);
                     RunningEngine running = await(starting);

@@ -37,7 +37,7 @@ public sealed interface Outcome<T extends @Nullable Object> {
     /** The transaction is confirmed. Confirm calls may still be pending. */
     non-sealed interface Confirmed<T extends @Nullable Object> extends Outcome<T> {
 
-        /** Returns whether all calls to participants have completed. */
+        /** Returns whether all calls to participants have completed, or an operator has settled the transaction in their place. */
         boolean done();
     }
 
@@ -51,7 +51,7 @@ public sealed interface Outcome<T extends @Nullable Object> {
         @Nullable
         Throwable cause();
 
-        /** Returns whether the coordinator reported that all Cancel or Compensate calls have completed. */
+        /** Returns whether the coordinator reported that all Cancel or Compensate calls have completed, or were settled manually. */
         default boolean done() {
             return false;
         }

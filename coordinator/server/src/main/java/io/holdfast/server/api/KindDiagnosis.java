@@ -9,6 +9,7 @@ import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.WorkflowStep;
+import io.holdfast.core.WorkflowSteps;
 import io.holdfast.engine.Coordinator.PendingCall;
 import java.util.HashSet;
 import java.util.List;
@@ -84,6 +85,10 @@ final class KindDiagnosis {
         }
         if (hasRecorded(WorkflowStep.Phase.COMMIT) && hasRecorded(WorkflowStep.Phase.ROLLBACK)) {
             return "Concurrent runs recorded both a commit and a rollback, so an operator must correct the data and settle the workflow";
+        }
+        if (transaction.branches().stream().map(Branch::step)
+                .anyMatch(step -> step != null && WorkflowSteps.commitsFailedXaStep(step, transaction))) {
+            return "The client committed an XA step that had failed, so an operator must correct the data and settle the workflow";
         }
         return isWorkflow ? "The client has not finished the workflow" : "The caller has not reported its decision";
     }

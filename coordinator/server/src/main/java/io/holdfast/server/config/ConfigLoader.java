@@ -76,7 +76,8 @@ public final class ConfigLoader {
                 tls(), flag(Setting.INSECURE), limits(), snapshots(), (int) number(Setting.MAX_REQUEST_BYTES),
                 (int) number(Setting.DRAIN_MILLIS),
                 settings.containsKey(Setting.BACKUP_DIRECTORY) ? path(Setting.BACKUP_DIRECTORY) : null, cluster(),
-                workers(), flag(Setting.MUST_EXIST), (int) number(Setting.DTM_GRPC_PORT));
+                workers(), flag(Setting.MUST_EXIST), (int) number(Setting.DTM_GRPC_PORT),
+                (int) number(Setting.DTM_XA_REPEAT_MILLIS));
     }
 
     private List<String> allow() {

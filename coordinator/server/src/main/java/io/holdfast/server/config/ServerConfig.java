@@ -32,12 +32,13 @@ import org.jspecify.annotations.Nullable;
  * @param workers         the workers that call participants
  * @param mustExist       whether the store has to exist already
  * @param dtmGrpcPort     a second port; 0 for none
+ * @param dtmXaRepeatMillis the delay before a successful XA call is repeated; 0 for no repetition
  */
 public record ServerConfig(Path data, String listen, int port, List<String> allow, @Nullable AccessToken token,
         @Nullable Tls tls, boolean insecure, Limits limits, SnapshotOptions snapshots, int maxRequestBytes,
         int drainMillis,
         @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers, boolean mustExist,
-        int dtmGrpcPort) {
+        int dtmGrpcPort, int dtmXaRepeatMillis) {
 
     public static final int DEFAULT_PORT = 36_789;
     public static final int DEFAULT_MAX_REQUEST_BYTES = Bounds.DEFAULT_MAX_REQUEST_BYTES;
@@ -75,7 +76,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
             @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers) {
         this(data, listen, port, allow, token, tls, insecure, limits, snapshots, maxRequestBytes, drainMillis, backups,
                 cluster,
-                workers, false, 0);
+                workers, false, 0, 0);
     }
 
     private static void requireFit(ClusterConfig cluster, String listen, int port, @Nullable Tls tls,
@@ -115,7 +116,8 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         return (token == null) == (other.token == null) && (tls == null) == (other.tls == null)
                 && new ServerConfig(other.data, other.listen, other.port, other.allow, token, tls, other.insecure,
                         other.limits, other.snapshots, other.maxRequestBytes, other.drainMillis, other.backups,
-                        other.cluster, other.workers, other.mustExist, other.dtmGrpcPort).equals(this);
+                        other.cluster, other.workers, other.mustExist, other.dtmGrpcPort, other.dtmXaRepeatMillis)
+                        .equals(this);
     }
 
     /** The address to bind. */

@@ -42,7 +42,7 @@ final class DtmAnswers {
 
     /** @param transType that of the request */
     static DtmResult cannotPrepare(Transaction stored, String transType) {
-        return unlessCommitted(stored, transType, "prepare", cannot("prepare", stored, transType));
+        return cannot("prepare", stored, transType);
     }
 
     /** @param transType that of the request */
@@ -56,17 +56,26 @@ final class DtmAnswers {
         return stored.state() == State.CONFIRMED ? new DtmResult.NominalFailure(rejection, success()) : rejection;
     }
 
-    /** A caller that repeats a committed transaction from its start cannot continue, but must not roll back either. */
-    private static DtmResult unlessCommitted(Transaction stored, String transType, String verb, DtmResult rejection) {
-        return stored.state().decision() == Decision.CONFIRM && DtmStored.isOfType(transType, stored)
-                ? new DtmResult.NominalFailure(rejection, error("current status '" + DtmStatus.of(stored.state())
-                        + "', cannot " + verb + ": an earlier request has committed this transaction"))
-                : rejection;
+    /**
+     * A request that conflicts with a transaction of its own type may be a rerun of the request that began it, even if the bytes differ:
+     * protobuf maps have no fixed order. Its caller cannot continue, but must not roll back either.
+     */
+    private static DtmResult unlessRolledBack(Transaction stored, String conflict, DtmResult rejection) {
+        return stored.state().decision() == Decision.CANCEL || stored.state() == State.SETTLED_BY_HAND
+                ? rejection
+                : new DtmResult.NominalFailure(rejection,
+                        error(conflict + ": the earlier transaction remains in effect"));
     }
 
     private static DtmResult cannot(String verb, Transaction stored, String transType) {
-        return failure("current status '" + DtmStatus.of(stored.state()) + "', cannot " + verb
-                + (DtmStored.isOfType(transType, stored) ? "" : ": " + types(stored, transType)) + ". FAILURE");
+        String conflict = cannotText(verb, stored);
+        return DtmStored.isOfType(transType, stored)
+                ? unlessRolledBack(stored, conflict, failure(conflict + ". FAILURE"))
+                : failure(conflict + ": " + types(stored, transType) + ". FAILURE");
+    }
+
+    private static String cannotText(String verb, Transaction stored) {
+        return "current status '" + DtmStatus.of(stored.state()) + "', cannot " + verb;
     }
 
     private static String types(Transaction stored, String transType) {
@@ -75,11 +84,12 @@ final class DtmAnswers {
 
     /** Another transaction of the same type has the gid. */
     static DtmResult taken(Transaction stored) {
-        return failure("gid " + stored.gid() + " is taken: a " + DtmTransactionJson.transType(stored)
+        String conflict = "gid " + stored.gid() + " is taken: a " + DtmTransactionJson.transType(stored)
                 + (DtmStored.isOfType("workflow", stored)
                         ? " with another name or input"
                         : " with other steps, payloads or options")
-                + " runs under it. FAILURE");
+                + " runs under it";
+        return unlessRolledBack(stored, conflict, failure(conflict + ". FAILURE"));
     }
 
     static DtmResult cannotAbort(Transaction stored) {
@@ -122,7 +132,7 @@ final class DtmAnswers {
         return switch (refused.code()) {
             case NOT_FOUND, WRONG_STATE, MODE_CONFLICT, DECISION_CONFLICT -> stored == null
                     ? notPrepared(gid)
-                    : unlessCommitted(stored, transType, "register a branch", notPrepared(gid));
+                    : unlessRolledBack(stored, cannotText("register a branch", stored), notPrepared(gid));
             case BRANCH_CONFLICT -> otherBranch(gid, branch);
             default -> refused(refused);
         };

@@ -8,12 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /** Translates the callback of a workflow into the request that resumes it in dtm's clients. Other calls pass unchanged. Thread-safe. */
-public final class DtmCallbacks implements Participants {
-
-    private final Participants next;
+public final class DtmCallbacks extends ForwardingParticipants {
 
     public DtmCallbacks(Participants next) {
-        this.next = next;
+        super(next);
     }
 
     @Override
@@ -30,18 +28,4 @@ public final class DtmCallbacks implements Participants {
                 call.timeoutMillis(), call.traceparent(), DtmWords.workflow(input.name()), call.epoch());
     }
 
-    @Override
-    public int room() {
-        return next.room();
-    }
-
-    @Override
-    public void whenThereIsRoom(Runnable listener) {
-        next.whenThereIsRoom(listener);
-    }
-
-    @Override
-    public void whenReachable(Consumer<String> listener) {
-        next.whenReachable(listener);
-    }
 }

@@ -153,7 +153,7 @@ class DtmGrpcTest {
                 Arguments.of(known(tcc("g1", State.CANCELLED)), Status.Code.ABORTED,
                         "current status 'failed', cannot prepare. FAILURE"),
                 Arguments.of(known(tcc("g1", State.CONFIRMED)), Status.Code.INTERNAL,
-                        "current status 'succeed', cannot prepare: an earlier request has committed this transaction"),
+                        "current status 'succeed', cannot prepare: the earlier transaction remains in effect"),
                 // FAILED_PRECONDITION would mean that it is still in progress.
                 Arguments.of(refused(ErrorCode.WRONG_STATE, null), Status.Code.ABORTED, "said no"),
                 Arguments.of(refused(ErrorCode.OVERLOADED, null), Status.Code.RESOURCE_EXHAUSTED, "said no"));
@@ -226,5 +226,19 @@ class DtmGrpcTest {
         assertThat(failure(() -> dtm.registerBranch(DtmBranchRequest.newBuilder().setGid("w1").setTransType("workflow")
                 .setBranchID("02").putData("op", "action").putData("status", "succeed").build())).getStatus().getCode())
                 .isEqualTo(code);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"saga", "msg"})
+    void rerunWithOtherBytesDoesNotCauseARollback(String type) {
+        server.coordinator.runsCore();
+        var submit = request(type).setSteps("[{\"action\":\"127.0.0.1:1/a.B/C\"}]").addBinPayloads(ByteString.EMPTY);
+        var unused = dtm.submit(submit.build());
+
+        Status got = failure(() -> dtm.submit(submit.setBinPayloads(0, ByteString.copyFrom(BYTES)).build()))
+                .getStatus();
+
+        assertThat(got.getCode()).isEqualTo(Status.Code.INTERNAL);
+        assertThat(got.getDescription()).contains("is taken").doesNotContain("FAILURE");
     }
 }

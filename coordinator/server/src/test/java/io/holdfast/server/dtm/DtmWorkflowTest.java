@@ -310,6 +310,17 @@ class DtmWorkflowTest {
         assertThat(Diagnosis.ofListed(both, List.of()).whyStuck()).contains("both a commit and a rollback");
     }
 
+    @Test
+    void workflowThatCommittedAnInterruptedXaStepCannotSucceed() {
+        server.coordinator.runsCore();
+        server.dtm("prepareWorkflow", prepare(INPUT));
+        server.dtm("registerBranch", register("business", "succeed"));
+        server.dtm("prepareWorkflow", prepare(INPUT));
+        server.dtm("registerBranch", register("commit", "succeed"));
+
+        assertThat(server.dtm("submit", submit("succeed", "\"result\":\"\"")).message()).contains("manual review");
+    }
+
     private static void isReadable(Answer got, int status, String why) {
         assertThat(got.status()).as(got.text()).isEqualTo(status);
         assertThat(got.json().path("transaction").isTextual()).as(got.text()).isTrue();

@@ -101,7 +101,7 @@ saga:
     differs: submit of a transaction that takes effect, over gRPC
     dtm: {send: "submit; await succeed; submit = FAILURE current status 'succeed', cannot sumbmit"}
   - name: only participants roll it back
-    participants: {01 action: ONGOING SUCCESS}
+    participants: {01 action: ONGOING ONGOING ONGOING ONGOING SUCCESS}
     send: submit; abort = FAILURE current status 'submitted', cannot abort
     status: succeed
   - name: it cannot be prepared
@@ -242,10 +242,10 @@ tcc:
     dtm: {send: prepare; register 01; register 01 = ERROR; submit}
   - name: repeating a committed transaction is not a rejection
     over: grpc
-    send: prepare; register 01; submit; prepare = ERROR cannot prepare; register 02 = ERROR has committed; abort = FAILURE cannot abort
+    send: prepare; register 01; submit; prepare = ERROR cannot prepare; register 02 = ERROR remains in effect; abort = FAILURE cannot abort
     status: succeed
     calls: 01 confirm
-    differs: prepare or branch of a committed transaction, over gRPC
+    differs: conflict with a transaction that is not rolled back, over gRPC
     dtm: {send: prepare; register 01; submit; prepare = FAILURE cannot prepare; register 02 = FAILURE prepared found}
   - name: a branch too late
     over: http json-rpc
@@ -464,8 +464,16 @@ workflow:
     differs: the same branch registered again
     dtm: {send: prepare; step 01 action succeed; step 01 action succeed = ERROR; end succeed}
   - name: the same end again
+    over: http
     options: {retry_interval: 60}
     send: prepare; end succeed; end succeed; end failed = FAILURE current status 'succeed'
+    status: succeed
+    differs: repeated submit of a workflow
+    dtm: {send: prepare; end succeed; end succeed = ERROR}
+  - name: the same end again
+    over: grpc
+    options: {retry_interval: 60}
+    send: prepare; end succeed; end succeed; end failed = ERROR current status 'succeed'
     status: succeed
     differs: repeated submit of a workflow
     dtm: {send: prepare; end succeed; end succeed = ERROR}

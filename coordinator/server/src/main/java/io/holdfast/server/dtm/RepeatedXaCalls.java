@@ -1,0 +1,58 @@
+package io.holdfast.server.dtm;
+
+import io.holdfast.core.Attributes;
+import io.holdfast.engine.Participants;
+import java.util.LinkedHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Completes an XA branch only after its second success. dtm's Go client acknowledges a commit that MariaDB has ignored because the preparing
+ * session had not ended yet. Thread-safe. A forgotten first success, for example after a restart, only causes another repetition.
+ */
+public final class RepeatedXaCalls extends ForwardingParticipants {
+
+    /** Entries of settled transactions are never removed, so the oldest ones are evicted. */
+    private static final int MAX_REMEMBERED = 100_000;
+
+    private record BranchKey(String gid, String branchId) {}
+
+    private final long delayMillis;
+    private final LinkedHashMap<BranchKey, Long> firstSuccessNanos = new LinkedHashMap<>();
+
+    private RepeatedXaCalls(Participants next, long delayMillis) {
+        super(next);
+        this.delayMillis = delayMillis;
+    }
+
+    /** Returns {@code next} itself if the delay is 0. */
+    public static Participants around(Participants next, long delayMillis) {
+        return delayMillis == 0 ? next : new RepeatedXaCalls(next, delayMillis);
+    }
+
+    @Override
+    public void call(Call call, Consumer<Result> whenDone) {
+        if (!call.wire().equals(Attributes.XA)) {
+            next.call(call, whenDone);
+            return;
+        }
+        long startNanos = System.nanoTime();
+        next.call(call, result -> whenDone.accept(
+                result instanceof Result.Success
+                        && !isRepetition(new BranchKey(call.gid(), call.branchId()), startNanos)
+                                ? new Result.Ongoing("the call is repeated once", delayMillis)
+                                : result));
+    }
+
+    private synchronized boolean isRepetition(BranchKey branch, long startNanos) {
+        Long first = firstSuccessNanos.putIfAbsent(branch, System.nanoTime());
+        if (first != null && startNanos - first >= TimeUnit.MILLISECONDS.toNanos(delayMillis)) {
+            firstSuccessNanos.remove(branch);
+            return true;
+        }
+        if (firstSuccessNanos.size() > MAX_REMEMBERED) {
+            firstSuccessNanos.pollFirstEntry();
+        }
+        return false;
+    }
+}
