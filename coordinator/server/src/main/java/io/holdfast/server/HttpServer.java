@@ -136,7 +136,8 @@ public final class HttpServer implements AutoCloseable {
         RequestBodies bodies = new RequestBodies(RequestBodies.boundFor(config.maxRequestBytes()), BODY_MILLIS);
         Entrance entrance = new Entrance(lifecycle, traffic, bodies, metrics, errors,
                 new DirectEndpoints());
-        BindableService dtm = new DtmEndpoints(entrance, guard, config.limits().maxBranches())
+        BindableService dtm = new DtmEndpoints(entrance, guard, config.limits().maxBranches(),
+                config.dtmXaRepeatMillis())
                 .bind(builder);
         backups = new BackupEndpoints(config);
         backups.bind(builder, traffic, metrics);

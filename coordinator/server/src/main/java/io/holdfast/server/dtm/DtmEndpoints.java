@@ -30,9 +30,9 @@ public final class DtmEndpoints {
     private final DtmHandlers handlers;
     private final DtmOperations operations;
 
-    public DtmEndpoints(Entrance entrance, AddressGuard guard, int maxBranches) {
+    public DtmEndpoints(Entrance entrance, AddressGuard guard, int maxBranches, long xaDelayMillis) {
         this.entrance = entrance;
-        this.handlers = new DtmHandlers(guard, maxBranches);
+        this.handlers = new DtmHandlers(guard, maxBranches, xaDelayMillis);
         this.operations = new DtmOperations();
     }
 

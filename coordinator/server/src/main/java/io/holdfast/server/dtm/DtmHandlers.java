@@ -13,12 +13,12 @@ final class DtmHandlers {
     private final DtmWorkflow workflow;
     private final DtmTopics topics;
 
-    DtmHandlers(AddressGuard guard, int maxBranches) {
+    DtmHandlers(AddressGuard guard, int maxBranches, long xaDelayMillis) {
         this.tcc = new DtmTcc(guard);
         this.saga = new DtmSaga(guard, maxBranches);
         this.topics = new DtmTopics(guard, maxBranches);
         this.message = new DtmMessage(guard, maxBranches, topics);
-        this.workflow = new DtmWorkflow(guard);
+        this.workflow = new DtmWorkflow(guard, new XaStepDelay(xaDelayMillis));
     }
 
     CompletableFuture<DtmResult> prepare(DtmRequest request) throws DtmProblem {

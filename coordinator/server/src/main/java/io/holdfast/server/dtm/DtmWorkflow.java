@@ -44,8 +44,10 @@ final class DtmWorkflow {
             .of("the workflow was resumed before this XA step was prepared".getBytes(StandardCharsets.UTF_8));
 
     private final AddressGuard guard;
+    private final XaStepDelay xaDelay;
 
-    DtmWorkflow(AddressGuard guard) {
+    DtmWorkflow(AddressGuard guard, XaStepDelay xaDelay) {
+        this.xaDelay = xaDelay;
         this.guard = guard;
 
     }
@@ -67,7 +69,7 @@ final class DtmWorkflow {
                                 DtmAnswers.refused(rejected))
                         : request.coordinator().submit(begin).thenCompose(reply -> switch (reply.ofTransaction()) {
                             case Reply.Done done -> done.changed() || input.continues(done.transaction())
-                                    ? progress(request, done.transaction())
+                                    ? progress(request, done.transaction()).thenCompose(xaDelay::afterResume)
                                     : CompletableFuture.completedFuture(DtmAnswers.taken(done.transaction()));
                             case Reply.Refused refused -> CompletableFuture.completedFuture(
                                     refused.transaction() == null
@@ -156,6 +158,7 @@ final class DtmWorkflow {
         WorkflowStep step = DtmStep.parse(request.body());
         Payload result = DtmBranches.payload("data", request.body().node("data"));
         return request.coordinator().submit(new Command.RecordStep(gid, step, result))
+                .thenCompose(reply -> xaDelay.afterRecord(step, reply))
                 .thenApply(reply -> switch (reply.ofTransaction()) {
                     // dtm's clients rely on this error to stop the slower of two concurrent runs.
                     case Reply.Done done -> !done.changed() && WorkflowSteps.mayHaveSeveralRuns(done.transaction())

@@ -321,6 +321,20 @@ class DtmWorkflowTest {
         assertThat(server.dtm("submit", submit("succeed", "\"result\":\"\"")).message()).contains("manual review");
     }
 
+    @ParameterizedTest
+    @CsvSource({"60000,01-business-succeed,false", "60000,01-action-succeed,true", "0,01-business-succeed,true"})
+    void onlyXaStepsWaitForTheirSessionToEnd(long millis, String recorded, boolean immediate) {
+        XaStepDelay delay = new XaStepDelay(millis);
+        Transaction workflow = workflow(State.TRYING, step(recorded));
+
+        assertThat(
+                delay.afterRecord(new WorkflowStep("01", WorkflowStep.Phase.ACTION, true), changed(workflow)).isDone())
+                .isEqualTo(immediate);
+        assertThat(delay.afterResume(new DtmResult.Progress(new TransactionView(workflow, List.of(), List.of(), 0)))
+                .isDone())
+                .isEqualTo(immediate);
+    }
+
     private static void isReadable(Answer got, int status, String why) {
         assertThat(got.status()).as(got.text()).isEqualTo(status);
         assertThat(got.json().path("transaction").isTextual()).as(got.text()).isTrue();
