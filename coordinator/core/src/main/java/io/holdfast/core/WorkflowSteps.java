@@ -53,6 +53,12 @@ public final class WorkflowSteps {
     /** The refusal of a step that another run has recorded with a different outcome or result; null otherwise. */
     public static @Nullable Reply conflict(Command.RecordStep record, Transaction workflow) {
         Branch first = record.step().recordIn(workflow);
+        if (first == null && record.step().phase() == WorkflowStep.Phase.BUSINESS
+                && new WorkflowStep(record.step().id(), WorkflowStep.Phase.ACTION, true).recordIn(workflow) != null) {
+            // The client would prepare an XA transaction that no run completes.
+            return Reply.refused(ErrorCode.BRANCH_CONFLICT,
+                    "another run has already ended XA step " + record.step().id(), workflow);
+        }
         return first == null || record.step().equals(first.step()) && first.hasPayload(record.result())
                 ? null
                 : Reply.refused(ErrorCode.BRANCH_CONFLICT,

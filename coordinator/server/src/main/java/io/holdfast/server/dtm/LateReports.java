@@ -28,7 +28,8 @@ final class LateReports {
     /** Whether a step took effect although the workflow has recorded its failure, or has ended without it. */
     static boolean contradicts(WorkflowStep step, Transaction workflow) {
         Branch recorded = step.recordIn(workflow);
-        return step.succeeded() && (recorded == null ? workflow.state().isFinished() : !step.equals(recorded.step()));
+        return step.succeeded() && step.phase() != WorkflowStep.Phase.BUSINESS
+                && (recorded == null ? workflow.state().isFinished() : !step.equals(recorded.step()));
     }
 
     static void refusedSubmit(Reply.Refused refused) {

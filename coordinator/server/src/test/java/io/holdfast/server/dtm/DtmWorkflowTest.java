@@ -335,6 +335,15 @@ class DtmWorkflowTest {
                 .isEqualTo(immediate);
     }
 
+    @Test
+    void lateRunCannotPrepareAnXaStepThatHasEnded() {
+        server.coordinator.runsCore();
+        server.dtm("prepareWorkflow", prepare(INPUT));
+        server.dtm("registerBranch", register("action", "failed"));
+
+        assertThat(server.dtm("registerBranch", register("business", "succeed")).status()).isEqualTo(500);
+    }
+
     private static void isReadable(Answer got, int status, String why) {
         assertThat(got.status()).as(got.text()).isEqualTo(status);
         assertThat(got.json().path("transaction").isTextual()).as(got.text()).isTrue();

@@ -45,7 +45,7 @@ class DemoEndIT {
 
         assertThat(demo.process().waitFor(WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         Eventually.holds("nobody is left", WAIT, () -> family.stream().noneMatch(DemoEndIT::isRunning));
-        assertThat(demo.temporary()).isEmptyDirectory();
+        assertThat(demo.temporary()).isDirectoryNotContaining(entry -> !isSharedPortLock(entry));
     }
 
     @Test
@@ -82,10 +82,16 @@ class DemoEndIT {
     /** A library's script, deleted when its program exits, cannot be kept out of the way of a SIGKILL. */
     private static boolean isEmptyButForAScript(Path directory) {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory,
-                entry -> !entry.getFileName().toString().startsWith("detect_linux_distribution_"))) {
+                entry -> !isSharedPortLock(entry)
+                        && !entry.getFileName().toString().startsWith("detect_linux_distribution_"))) {
             return !entries.iterator().hasNext();
         } catch (IOException e) {
             return false;
         }
+    }
+
+    /** Other processes may hold locks in this empty file, so no run can delete it. */
+    private static boolean isSharedPortLock(Path entry) {
+        return entry.getFileName().toString().startsWith("holdfast-ports-");
     }
 }
