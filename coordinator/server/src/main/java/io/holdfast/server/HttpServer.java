@@ -20,6 +20,7 @@ import io.holdfast.server.cluster.MemberEndpoints;
 import io.holdfast.server.config.ClusterConfig;
 import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.dtm.DtmEndpoints;
+import io.holdfast.server.dtm.MigrationEndpoints;
 import io.holdfast.server.dtm.DtmWorkflowRefusals;
 import io.holdfast.server.http.AccessFilter;
 import io.holdfast.server.http.Connections;
@@ -139,6 +140,7 @@ public final class HttpServer implements AutoCloseable {
         BindableService dtm = new DtmEndpoints(entrance, guard, config.limits().maxBranches(),
                 config.dtmXaRepeatMillis())
                 .bind(builder);
+        new MigrationEndpoints(entrance, guard).bind(builder);
         backups = new BackupEndpoints(config);
         backups.bind(builder, traffic, metrics);
         NativeApi api = new NativeApi(lifecycle, guard, config.limits().maxBranches(),

@@ -7,12 +7,18 @@ import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.engine.Http;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /** Queries and changes transactions on an engine that speaks dtm's protocol. Thread-safe; each request times out after three seconds. */
 public final class DtmClient {
 
     private static final String ROOT = "/api/dtmsvr/";
+    private static final String MIGRATION = "/api/v1/migration/";
     /** The largest page that every engine accepts. */
     private static final int PAGE_SIZE = 1_000;
 
@@ -22,6 +28,16 @@ public final class DtmClient {
 
     /** A response with the time of the engine's clock, which may differ from ours. */
     public record Timed<T>(T value, long atMillis) {}
+
+    record Values(List<Value> kv) {}
+
+    record Value(String k, String v) {}
+
+    record Subscribers(List<DtmSubscriber> list) {}
+
+    record Rejections(List<Rejection> rejected) {}
+
+    record Rejection(String address, String message) {}
 
     private final Http http;
     private final List<String> flows;
@@ -86,15 +102,67 @@ public final class DtmClient {
         return http.postJson(ROOT + request.endpoint(), JsonCodec.write(request));
     }
 
+    /** Returns the subscribers of all topics, sorted by topic. */
+    public Map<String, List<DtmSubscriber>> topics() throws EngineException {
+        return queryTopics("");
+    }
+
+    /** Returns the subscribers of a topic; empty if it does not exist. */
+    public List<DtmSubscriber> subscribers(String topic) throws EngineException {
+        return queryTopics("&key=" + Http.encoded(topic)).getOrDefault(topic, List.of());
+    }
+
+    private Map<String, List<DtmSubscriber>> queryTopics(String filter) throws EngineException {
+        Map<String, List<DtmSubscriber>> topics = new TreeMap<>();
+        for (Value topic : get("queryKV?cat=topics" + filter, Values.class).value().kv()) {
+            topics.put(topic.k(), parse(ROOT + "queryKV", "{\"list\":" + topic.v() + "}", Subscribers.class).list());
+        }
+        return topics;
+    }
+
+    /** Adds a subscription. Returns the reason if the engine rejects it. */
+    public Optional<String> subscribe(String topic, DtmSubscriber subscriber) throws EngineException {
+        Http.Answer response = http.get(ROOT + "subscribe?topic=" + Http.encoded(topic) + "&url=" + Http.encoded(subscriber.url()) + "&remark=" + Http.encoded(subscriber.remark()));
+        return response.isSuccess() ? Optional.empty() : Optional.of(parse(ROOT + "subscribe", response.text(), Rejection.class).message());
+    }
+
+    /** Returns the participant addresses that a Holdfast server would reject, each with the reason. Requires the token. */
+    public Map<String, String> rejectedAddresses(Collection<String> addresses) throws EngineException {
+        List<String> all = addresses.stream().distinct().toList();
+        Map<String, String> rejected = new LinkedHashMap<>();
+        for (int from = 0; from < all.size(); from += PAGE_SIZE) {
+            migration("addresses", Map.of("addresses", all.subList(from, Math.min(all.size(), from + PAGE_SIZE))), Rejections.class)
+                    .rejected().forEach(one -> rejected.put(one.address(), one.message()));
+        }
+        return rejected;
+    }
+
+    private <T extends Record> T migration(String endpoint, Object request, Class<T> type) throws EngineException {
+        String path = MIGRATION + endpoint;
+        Http.Answer response = http.postJson(path, JsonCodec.write(request));
+        if (response.status() == 404) {
+            throw new EngineException(url() + " does not serve " + path + ": the new engine must be a Holdfast server of this release");
+        }
+        return parse(path, successful(response).text(), type);
+    }
+
     private <T extends Record> Timed<T> get(String path, Class<T> type) throws EngineException {
-        Http.Answer response = http.get(ROOT + path);
+        Http.Answer response = successful(http.get(ROOT + path));
+        return new Timed<>(parse(ROOT + path, response.text(), type), response.atMillis());
+    }
+
+    private Http.Answer successful(Http.Answer response) throws EngineException {
         if (!response.isSuccess()) {
             throw new EngineException(url() + " responded with status " + response.status() + ": " + response.text());
         }
+        return response;
+    }
+
+    private <T extends Record> T parse(String path, String json, Class<T> type) throws EngineException {
         try {
-            return new Timed<>(JsonCodec.read(response.text(), type), response.atMillis());
+            return JsonCodec.read(json, type);
         } catch (IOException e) {
-            throw new EngineException("invalid response from " + url() + ROOT + path + ": " + e.getMessage(), e);
+            throw new EngineException("invalid response from " + url() + path + ": " + e.getMessage(), e);
         }
     }
 }

@@ -1,0 +1,62 @@
+package io.holdfast.server.dtm;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.server.ServerBuilder;
+import io.holdfast.core.BranchSpec;
+import io.holdfast.core.Payload;
+import io.holdfast.server.http.Answers;
+import io.holdfast.server.http.Endpoints;
+import io.holdfast.server.http.Entrance;
+import io.holdfast.server.participant.AddressGuard;
+import io.holdfast.server.participant.AddressRejected;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The operator endpoints that a migration from dtm uses. */
+public final class MigrationEndpoints {
+
+    private static final String PREFIX = "/api/v1/migration/";
+    /** Each address may need a name lookup. */
+    private static final int MAX_ADDRESSES = 1_000;
+
+    private final Entrance entrance;
+    private final AddressGuard guard;
+
+    public MigrationEndpoints(Entrance entrance, AddressGuard guard) {
+        this.entrance = entrance;
+        this.guard = guard;
+    }
+
+    /** Adds the endpoints to a server. */
+    public void bind(ServerBuilder server) {
+        Endpoints endpoints = new Endpoints(server, entrance, "migration_",
+                failure -> failure instanceof DtmProblem problem ? DtmHttp.response(problem.answer()) : null);
+        endpoints.post(PREFIX + "addresses", "addresses", this::checkAddresses);
+    }
+
+    private CompletableFuture<AggregatedHttpResponse> checkAddresses(Endpoints.Request request) throws DtmProblem {
+        Map<String, CompletableFuture<@Nullable AddressRejected>> checks = new LinkedHashMap<>();
+        for (JsonNode node : DtmBody.parse(request.body()).list("addresses", MAX_ADDRESSES)) {
+            String address = DtmBody.text("addresses", node);
+            checks.put(address, guard.check("check", List.of(new BranchSpec("01", DtmGrpcRequests.address(address), "", Payload.EMPTY))));
+        }
+        return CompletableFuture.allOf(checks.values().toArray(CompletableFuture[]::new)).thenApply(done -> {
+            ObjectNode body = Answers.object();
+            ArrayNode rejected = body.putArray("rejected");
+            checks.forEach((address, check) -> {
+                AddressRejected rejection = check.join();
+                if (rejection != null) {
+                    rejected.addObject().put("address", address).put("message", rejection.getMessage());
+                }
+            });
+            return Answers.json(HttpStatus.OK, body);
+        });
+    }
+}
