@@ -26,6 +26,7 @@
     <module>coordinator/store</module>
     <module>coordinator/raft</module>
     <module>coordinator/config</module>
+    <module>coordinator/protocol</module>
     <module>coordinator/server</module>
     <module>tools/simulator</module>
     <module>tools/local-servers</module>
@@ -121,6 +122,7 @@
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-config</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-raft</artifactId><version>${project.version}</version></dependency>

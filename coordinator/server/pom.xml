@@ -14,6 +14,7 @@
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-engine</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-config</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocol</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-log</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-store</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-raft</artifactId></dependency>

@@ -3,7 +3,7 @@ package io.holdfast.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.server.http.Answers;
+import io.holdfast.protocol.Answers;
 import io.holdfast.server.process.Version;
 import io.holdfast.server.testing.FakeServerMain;
 import io.holdfast.server.testing.TestServer;

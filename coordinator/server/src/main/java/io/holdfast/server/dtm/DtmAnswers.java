@@ -7,9 +7,10 @@ import io.holdfast.api.State;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.protocol.CleanText;
+import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.http.ErrorAnswers;
 import io.holdfast.server.participant.AddressRejected;
-import io.holdfast.server.participant.CleanText;
 import java.util.concurrent.CompletionException;
 
 /**
@@ -165,7 +166,7 @@ final class DtmAnswers {
                 ? thrown.getCause()
                 : thrown;
         if (cause instanceof DtmProblem problem) {
-            return problem.answer();
+            return new DtmResult.Refused(problem);
         }
         ApiProblem problem = ApiProblem.from(cause);
         return problem == null

@@ -9,7 +9,7 @@ import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.TransactionView;
-import io.holdfast.server.http.Answers;
+import io.holdfast.protocol.Answers;
 import io.holdfast.server.participant.DtmWords;
 
 /**

@@ -10,7 +10,10 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import io.grpc.BindableService;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.engine.Coordinator;
-import io.holdfast.server.http.Answers;
+import io.holdfast.protocol.Answers;
+import io.holdfast.protocol.dtm.DtmBody;
+import io.holdfast.protocol.dtm.DtmGrpcRequests;
+import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.http.Endpoints;
 import io.holdfast.server.http.Entrance;
 import io.holdfast.server.participant.AddressGuard;
@@ -39,7 +42,7 @@ public final class DtmEndpoints {
     /** @return the service for gRPC, which is bound together with the others of this protocol */
     public BindableService bind(ServerBuilder server) {
         Endpoints endpoints = new Endpoints(server, entrance, "dtm_",
-                failure -> failure instanceof DtmProblem problem ? DtmHttp.response(problem.answer()) : null);
+                failure -> failure instanceof DtmProblem problem ? DtmHttp.response(new DtmResult.Refused(problem)) : null);
         endpoints.bind(HttpMethod.GET, PREFIX + "version", "version", (context, request) -> DtmHttp
                 .ok(Answers.object().put("version", "v" + Version.CURRENT)).toHttpResponse());
         get(endpoints, "newGid", (coordinator, context) -> now(

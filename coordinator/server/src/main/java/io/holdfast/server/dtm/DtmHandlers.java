@@ -1,5 +1,6 @@
 package io.holdfast.server.dtm;
 
+import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.participant.AddressGuard;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;

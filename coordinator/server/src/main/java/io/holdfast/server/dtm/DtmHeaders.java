@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Transaction;
+import io.holdfast.protocol.dtm.DtmBody;
+import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.participant.Traceparent;
 import java.util.ArrayList;
 import java.util.List;

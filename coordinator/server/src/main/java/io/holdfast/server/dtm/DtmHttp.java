@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import io.holdfast.engine.Coordinator.TransactionView;
-import io.holdfast.server.http.Answers;
+import io.holdfast.protocol.Answers;
 
 /** Encodes results as dtm's HTTP responses. */
 final class DtmHttp {

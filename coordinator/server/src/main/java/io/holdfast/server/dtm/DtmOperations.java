@@ -5,6 +5,8 @@ import io.holdfast.core.Command;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
+import io.holdfast.protocol.dtm.DtmIds;
+import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.api.OrderLog;
 import java.util.concurrent.CompletableFuture;
 

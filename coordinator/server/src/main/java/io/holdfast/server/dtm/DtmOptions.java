@@ -7,6 +7,8 @@ import io.holdfast.core.Attributes.Label;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command;
 import io.holdfast.core.Transaction;
+import io.holdfast.protocol.dtm.DtmBody;
+import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.participant.Traceparent;
 import io.holdfast.server.participant.Tracestate;
 import java.util.List;

@@ -5,6 +5,8 @@ import com.linecorp.armeria.common.RequestHeaders;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.protocol.dtm.DtmBody;
+import io.holdfast.protocol.dtm.DtmProblem;
 import java.util.concurrent.Executor;
 
 /**

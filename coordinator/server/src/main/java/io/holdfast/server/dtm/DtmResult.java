@@ -2,6 +2,7 @@ package io.holdfast.server.dtm;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.engine.Coordinator.TransactionView;
+import io.holdfast.protocol.dtm.DtmProblem;
 import org.jspecify.annotations.Nullable;
 
 /** The result of a request of dtm's clients. HTTP, JSON-RPC and gRPC each encode it in their own way. */
@@ -29,6 +30,10 @@ sealed interface DtmResult {
 
     /** An error with one of Holdfast's codes, which {@code status} accompanies over HTTP. */
     record Refused(int status, String code, String message, @Nullable String allowed) implements DtmResult {
+        Refused(DtmProblem problem) {
+            this(problem.code(), String.valueOf(problem.getMessage()), problem.allowed());
+        }
+
         Refused(ErrorCode code, String message, @Nullable String allowed) {
             this(code.httpStatus(), code.wireName(), message, allowed);
         }

@@ -2,7 +2,9 @@ package io.holdfast.server.dtm;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.core.SagaOrder;
-import io.holdfast.server.http.Answers;
+import io.holdfast.protocol.Answers;
+import io.holdfast.protocol.dtm.DtmBody;
+import io.holdfast.protocol.dtm.DtmProblem;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

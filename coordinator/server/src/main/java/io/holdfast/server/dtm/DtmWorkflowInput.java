@@ -6,6 +6,8 @@ import com.google.protobuf.BytesValue;
 import io.holdfast.api.Ids;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Transaction;
+import io.holdfast.protocol.dtm.DtmBody;
+import io.holdfast.protocol.dtm.DtmProblem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 

@@ -1,10 +1,6 @@
 package io.holdfast.server.dtm;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
-import com.linecorp.armeria.common.HttpData;
-import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
@@ -14,7 +10,7 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerErrorHandler;
 import com.linecorp.armeria.server.ServiceConfig;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import io.holdfast.server.http.Answers;
+import io.holdfast.protocol.dtm.DtmErrors;
 import io.holdfast.server.http.ErrorAnswers;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class DtmWorkflowRefusals implements DecoratingHttpServiceFunction, ServerErrorHandler {
 
     public static final String PATH = "/api/dtmsvr/prepareWorkflow";
-    private static final String TRANSACTION = "transaction";
-
     private final ErrorAnswers errors;
 
     /** @param errors answers everything that is answered outside of an endpoint */
@@ -40,13 +34,13 @@ public final class DtmWorkflowRefusals implements DecoratingHttpServiceFunction,
             throws Exception {
         return HttpResponse.of(delegate.serve(context, request).aggregate()
                 .exceptionally(failure -> errors.answer(context.path(), failure))
-                .thenApply(answer -> readable(answer).toHttpResponse()));
+                .thenApply(answer -> DtmErrors.forWorkflow(answer).toHttpResponse()));
     }
 
     @Override
     public HttpResponse onServiceException(ServiceRequestContext context, Throwable cause) {
         AggregatedHttpResponse answer = errors.answer(context.path(), cause);
-        return (context.path().equals(PATH) ? readable(answer) : answer).toHttpResponse();
+        return (context.path().equals(PATH) ? DtmErrors.forWorkflow(answer) : answer).toHttpResponse();
     }
 
     @Override
@@ -54,27 +48,13 @@ public final class DtmWorkflowRefusals implements DecoratingHttpServiceFunction,
             @Nullable RequestHeaders headers, HttpStatus status, @Nullable String description,
             @Nullable Throwable cause) {
         AggregatedHttpResponse answer = errors.renderStatus(context, config, headers, status, description, cause);
-        return headers != null && headers.path().startsWith(PATH) ? readable(answer) : answer;
+        return headers != null && headers.path().startsWith(PATH) ? DtmErrors.forWorkflow(answer) : answer;
     }
 
     @Override
     public AggregatedHttpResponse onProtocolViolation(ServiceConfig config, @Nullable RequestHeaders headers,
             HttpStatus status, @Nullable String description, @Nullable Throwable cause) {
         AggregatedHttpResponse answer = errors.onProtocolViolation(config, headers, status, description, cause);
-        return headers != null && headers.path().startsWith(PATH) ? readable(answer) : answer;
-    }
-
-    /** The answer, with the text if it is a refusal. */
-    private static AggregatedHttpResponse readable(AggregatedHttpResponse answer) {
-        if (answer.status().equals(HttpStatus.OK)) {
-            return answer;
-        }
-        JsonNode said = Answers.body(answer);
-        ObjectNode body = said instanceof ObjectNode object ? object : Answers.object();
-        body.put(TRANSACTION, body.path("message").asText(answer.status().toString()));
-        AggregatedHttpResponse named = Answers.json(answer.status(), body);
-        HttpData content = named.content();
-        return AggregatedHttpResponse.of(
-                answer.headers().toBuilder().setInt(HttpHeaderNames.CONTENT_LENGTH, content.length()).build(), content);
+        return headers != null && headers.path().startsWith(PATH) ? DtmErrors.forWorkflow(answer) : answer;
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.server.http;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.holdfast.config.AccessPolicy;
+import io.holdfast.protocol.Answers;
 import io.holdfast.server.config.ServerConfig;
 import org.jspecify.annotations.Nullable;
 

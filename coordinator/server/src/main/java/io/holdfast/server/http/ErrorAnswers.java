@@ -16,6 +16,7 @@ import com.linecorp.armeria.server.ServiceConfig;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.protocol.Answers;
 import io.netty.channel.unix.Errors.NativeIoException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;

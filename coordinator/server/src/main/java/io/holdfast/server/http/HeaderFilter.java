@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import io.holdfast.protocol.GrpcRefusal;
 import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.Route;
 import com.linecorp.armeria.server.ServerBuilder;
-import io.holdfast.server.http.Answers;
+import io.holdfast.protocol.Answers;
 import io.holdfast.server.http.Lifecycle;
 import io.holdfast.server.http.Lifecycle.Phase;
 import io.holdfast.server.http.ServerMetrics;

@@ -6,6 +6,7 @@ import io.holdfast.core.BranchSpec;
 import io.holdfast.engine.operations.AddressCheck;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.ParsedUrl;
+import io.holdfast.protocol.CleanText;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Collection;

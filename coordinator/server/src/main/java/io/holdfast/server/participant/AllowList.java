@@ -1,6 +1,7 @@
 package io.holdfast.server.participant;
 
 import io.holdfast.engine.operations.HostName;
+import io.holdfast.protocol.CleanText;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashSet;

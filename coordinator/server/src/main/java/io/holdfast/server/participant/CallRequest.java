@@ -10,6 +10,7 @@ import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.RequestHeadersBuilder;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.engine.Participants.Call;
+import io.holdfast.protocol.CleanText;
 import io.holdfast.server.process.Version;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -2,6 +2,7 @@ package io.holdfast.server.participant;
 
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
+import io.holdfast.protocol.CleanText;
 
 /**
  * The meaning of an HTTP answer: 200 is done, 409 a definite failure, 425 still in progress. Every other status, including 201 and 204,

@@ -7,7 +7,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.Route;
 import com.linecorp.armeria.server.ServerBuilder;
-import io.holdfast.server.http.Answers;
+import io.holdfast.protocol.Answers;
 import io.holdfast.server.http.ServerMetrics;
 
 /** Shows the workers that are connected to this node, and their load. Thread-safe. */

@@ -23,7 +23,7 @@ import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.Overloaded;
 import io.holdfast.engine.Coordinator.Page;
 import io.holdfast.engine.Coordinator.TransactionView;
-import io.holdfast.server.http.Answers;
+import io.holdfast.protocol.Answers;
 import io.holdfast.server.process.Version;
 import io.holdfast.server.testing.TestServer;
 import io.holdfast.server.testing.TestServer.Answer;

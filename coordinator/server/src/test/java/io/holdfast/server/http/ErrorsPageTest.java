@@ -3,6 +3,7 @@ package io.holdfast.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.protocol.GrpcCodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

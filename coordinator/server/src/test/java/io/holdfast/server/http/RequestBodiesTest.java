@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.Server;
+import io.holdfast.protocol.Answers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;

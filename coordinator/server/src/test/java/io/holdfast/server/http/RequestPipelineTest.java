@@ -16,6 +16,7 @@ import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.protocol.Answers;
 import io.holdfast.server.testing.RecordingCoordinator;
 import io.holdfast.server.testing.TestServer;
 import io.netty.channel.Channel;

@@ -9,7 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.server.http.Answers;
+import io.holdfast.protocol.Answers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.logging.LogRecord;

@@ -2,7 +2,7 @@ package io.holdfast.tests.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.holdfast.server.http.Answers;
+import io.holdfast.protocol.Answers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

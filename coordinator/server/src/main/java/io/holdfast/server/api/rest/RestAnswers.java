@@ -6,7 +6,7 @@ import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpStatus;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.operations.ApiProblem;
-import io.holdfast.server.http.Answers;
+import io.holdfast.protocol.Answers;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;

@@ -18,10 +18,10 @@ import io.holdfast.core.WorkflowStep;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.operations.Decisions;
+import io.holdfast.protocol.Answers;
 import io.holdfast.server.api.Diagnosis;
 import io.holdfast.server.api.Secrets;
 import io.holdfast.server.api.rest.JsonBody.Names;
-import io.holdfast.server.http.Answers;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.State;
 import io.holdfast.core.Transaction;
-import io.holdfast.server.http.Answers;
+import io.holdfast.protocol.Answers;
 import io.holdfast.server.testing.TestServer;
 import java.io.BufferedReader;
 import java.io.InputStream;

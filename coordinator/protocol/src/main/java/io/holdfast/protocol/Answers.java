@@ -1,4 +1,4 @@
-package io.holdfast.server.http;
+package io.holdfast.protocol;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -127,7 +127,7 @@ public final class Answers {
     }
 
     /** The same answer; the connection is closed after it, because further data on it is not worth reading. */
-    static AggregatedHttpResponse lastOfItsConnection(AggregatedHttpResponse answer) {
+    public static AggregatedHttpResponse lastOfItsConnection(AggregatedHttpResponse answer) {
         return AggregatedHttpResponse.of(
                 answer.headers().toBuilder().set(HttpHeaderNames.CONNECTION, "close").build(), answer.content());
     }

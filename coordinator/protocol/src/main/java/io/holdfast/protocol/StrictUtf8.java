@@ -1,4 +1,4 @@
-package io.holdfast.server.http;
+package io.holdfast.protocol;
 
 import java.io.ByteArrayInputStream;
 import java.io.InputStreamReader;

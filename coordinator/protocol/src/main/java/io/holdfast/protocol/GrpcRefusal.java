@@ -1,4 +1,4 @@
-package io.holdfast.server.http;
+package io.holdfast.protocol;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;

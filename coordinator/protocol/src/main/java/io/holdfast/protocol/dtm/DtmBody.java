@@ -1,11 +1,11 @@
-package io.holdfast.server.dtm;
+package io.holdfast.protocol.dtm;
 
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.ErrorCode;
-import io.holdfast.server.http.Answers;
-import io.holdfast.server.http.StrictUtf8;
+import io.holdfast.protocol.Answers;
+import io.holdfast.protocol.StrictUtf8;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.util.HashMap;
@@ -19,25 +19,25 @@ import org.jspecify.annotations.Nullable;
  * A JSON object read like dtm does: keys in any case, the last of several equal keys counts, unknown keys are ignored, null means absent.
  * Values of a wrong type or out of range are refused.
  */
-final class DtmBody {
+public final class DtmBody {
 
     private final String where;
     private final Map<String, JsonNode> fields = new HashMap<>();
 
     /** @param where the name of the object in error messages: empty for the body itself, else a path that ends with a dot */
-    DtmBody(String where, JsonNode object) {
+    public DtmBody(String where, JsonNode object) {
         this.where = where;
         for (Map.Entry<String, JsonNode> property : object.properties()) {
             fields.put(property.getKey().toLowerCase(Locale.ROOT), property.getValue());
         }
     }
 
-    static DtmBody parse(byte[] bytes) throws DtmProblem {
+    public static DtmBody parse(byte[] bytes) throws DtmProblem {
         return parse("the body", "", bytes);
     }
 
     /** Reads an object that is given as text inside another one, for example {@code custom_data}. */
-    static DtmBody parse(String what, String where, byte[] bytes) throws DtmProblem {
+    public static DtmBody parse(String what, String where, byte[] bytes) throws DtmProblem {
         JsonNode node = json(what, bytes);
         if (!node.isObject()) {
             throw malformed(what + " is not a JSON object but " + (node.isMissingNode() ? "empty" : typeOf(node)));
@@ -45,7 +45,7 @@ final class DtmBody {
         return new DtmBody(where, node);
     }
 
-    static JsonNode json(String what, byte[] bytes) throws DtmProblem {
+    public static JsonNode json(String what, byte[] bytes) throws DtmProblem {
         try {
             return Answers.JSON.readTree(StrictUtf8.reader(bytes));
         } catch (CharacterCodingException e) {
@@ -65,14 +65,13 @@ final class DtmBody {
     }
 
     /** The node of a field; null if it is absent or null. */
-    @Nullable
-    JsonNode node(String name) {
+    public @Nullable JsonNode node(String name) {
         JsonNode node = fields.get(name);
         return node == null || node.isNull() ? null : node;
     }
 
     /** A text of at most {@code maxChars}; empty if absent. */
-    String text(String name, int maxChars) throws DtmProblem {
+    public String text(String name, int maxChars) throws DtmProblem {
         String text = anyText(name);
         if (text.length() > maxChars) {
             throw DtmProblem.field(where + name, "a text of " + text.length() + " characters",
@@ -82,12 +81,12 @@ final class DtmBody {
     }
 
     /** A text of any length; empty if absent. */
-    String anyText(String name) throws DtmProblem {
+    public String anyText(String name) throws DtmProblem {
         JsonNode node = node(name);
         return node == null ? "" : text(where + name, node);
     }
 
-    static String text(String name, JsonNode node) throws DtmProblem {
+    public static String text(String name, JsonNode node) throws DtmProblem {
         if (!node.isTextual()) {
             throw DtmProblem.field(name, typeOf(node), "a string");
         }
@@ -106,13 +105,13 @@ final class DtmBody {
     }
 
     /** A whole number of seconds; {@code defaultValue} if absent or 0. */
-    int seconds(String name, int defaultValue, int most) throws DtmProblem {
+    public int seconds(String name, int defaultValue, int most) throws DtmProblem {
         int value = count(name, most);
         return value == 0 ? defaultValue : value;
     }
 
     /** A whole number from 0 to {@code most}; 0 if absent. */
-    int count(String name, int most) throws DtmProblem {
+    public int count(String name, int most) throws DtmProblem {
         JsonNode node = node(name);
         if (node == null) {
             return 0;
@@ -124,7 +123,7 @@ final class DtmBody {
         return node.intValue();
     }
 
-    boolean flag(String name) throws DtmProblem {
+    public boolean flag(String name) throws DtmProblem {
         JsonNode node = node(name);
         if (node != null && !node.isBoolean()) {
             throw DtmProblem.field(where + name, typeOf(node), "true or false");
@@ -133,7 +132,7 @@ final class DtmBody {
     }
 
     /** The elements of a list; empty if absent. */
-    List<JsonNode> list(String name, int mostElements) throws DtmProblem {
+    public List<JsonNode> list(String name, int mostElements) throws DtmProblem {
         JsonNode node = node(name);
         if (node == null) {
             return List.of();
@@ -149,17 +148,17 @@ final class DtmBody {
     }
 
     /** An object whose fields are read like those of the body; empty if absent. */
-    DtmBody object(String name) throws DtmProblem {
+    public DtmBody object(String name) throws DtmProblem {
         return new DtmBody("", objectNode(name));
     }
 
     /** An object that belongs to the body: its name stands before those of its fields. Empty if absent. */
-    DtmBody part(String name) throws DtmProblem {
+    public DtmBody part(String name) throws DtmProblem {
         return new DtmBody(where + name + ".", objectNode(name));
     }
 
     /** The entries of an object, keys as they are; empty if absent. */
-    List<Map.Entry<String, JsonNode>> entries(String name) throws DtmProblem {
+    public List<Map.Entry<String, JsonNode>> entries(String name) throws DtmProblem {
         return List.copyOf(objectNode(name).properties());
     }
 
@@ -175,7 +174,7 @@ final class DtmBody {
     }
 
     /** Refuses values that are not strings: dtm reads some requests as a flat map of strings. A payload from gRPC is bytes. */
-    void requireOnlyTexts() throws DtmProblem {
+    public void requireOnlyTexts() throws DtmProblem {
         for (Map.Entry<String, JsonNode> field : fields.entrySet()) {
             if (!field.getValue().isNull() && !field.getValue().isTextual() && !field.getValue().isBinary()) {
                 throw DtmProblem.field(where + field.getKey(), typeOf(field.getValue()), "a string");
@@ -183,7 +182,7 @@ final class DtmBody {
         }
     }
 
-    static String typeOf(JsonNode node) {
+    public static String typeOf(JsonNode node) {
         return switch (node.getNodeType()) {
             case ARRAY -> "a list";
             case OBJECT, POJO -> "an object";

@@ -1,4 +1,4 @@
-package io.holdfast.server.http;
+package io.holdfast.protocol;
 
 import io.grpc.Status;
 import io.holdfast.api.ErrorCode;

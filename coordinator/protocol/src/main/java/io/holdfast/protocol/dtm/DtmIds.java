@@ -1,12 +1,12 @@
-package io.holdfast.server.dtm;
+package io.holdfast.protocol.dtm;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Ids;
-import io.holdfast.server.participant.CleanText;
+import io.holdfast.protocol.CleanText;
 import java.util.regex.Pattern;
 
 /** The ids of dtm: any text that is valid in all places where ids are used. */
-final class DtmIds {
+public final class DtmIds {
 
     private static final Pattern STRIPPED = Pattern.compile("[\n\r;]");
 
@@ -16,25 +16,25 @@ final class DtmIds {
     }
 
     /** The gid of a new transaction, without the characters that dtm strips. */
-    static String newGid(DtmBody body) throws DtmProblem {
+    public static String newGid(DtmBody body) throws DtmProblem {
         String gid = stripped(body.anyText("gid"));
         return checked("gid", gid, Ids.gidProblem(gid));
     }
 
     /** The gid of an existing transaction, which may have begun under another rule. */
-    static String gid(DtmBody body) throws DtmProblem {
+    public static String gid(DtmBody body) throws DtmProblem {
         String gid = stripped(body.anyText("gid"));
         boolean fits = !gid.isEmpty() && gid.length() <= Ids.MAX_CHARS
                 && gid.chars().noneMatch(Character::isISOControl);
         return checked("gid", gid, fits ? "" : Ids.problem(gid));
     }
 
-    static String branchId(DtmBody body) throws DtmProblem {
+    public static String branchId(DtmBody body) throws DtmProblem {
         String id = body.anyText("branch_id");
         return checked("branch_id", id, Ids.problem(id));
     }
 
-    static String topic(DtmBody body) throws DtmProblem {
+    public static String topic(DtmBody body) throws DtmProblem {
         String name = body.anyText("topic");
         if (name.isEmpty()) {
             throw new DtmProblem(ErrorCode.INVALID, "empty topic", "the name of a topic");
@@ -46,14 +46,14 @@ final class DtmIds {
      * Refuses a gid that HTTP would shorten. Clients do not shorten it, so a barrier that both they and the coordinator reach would
      * know the transaction by two gids.
      */
-    static void requireWhole(DtmBody body) throws DtmProblem {
+    public static void requireWhole(DtmBody body) throws DtmProblem {
         String gid = body.anyText("gid");
         if (!stripped(gid).equals(gid)) {
             throw DtmProblem.field("gid", gid, "a text without line ends and semicolons");
         }
     }
 
-    static String stripped(String gid) {
+    public static String stripped(String gid) {
         return gid.indexOf('\n') < 0 && gid.indexOf('\r') < 0 && gid.indexOf(';') < 0
                 ? gid
                 : STRIPPED.matcher(gid).replaceAll("");

@@ -1,23 +1,23 @@
-package io.holdfast.server.dtm;
+package io.holdfast.protocol.dtm;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.protocol.Answers;
 import io.holdfast.rpc.dtm.DtmProto;
 import io.holdfast.rpc.dtm.DtmProto.DtmTransOptions;
-import io.holdfast.server.http.Answers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Translates the messages of dtm's gRPC service into the JSON that the handlers read. Payloads stay bytes. */
-final class DtmGrpcRequests {
+public final class DtmGrpcRequests {
 
     private DtmGrpcRequests() {
     }
 
-    static DtmBody of(DtmProto.DtmRequest request) throws DtmProblem {
+    public static DtmBody of(DtmProto.DtmRequest request) throws DtmProblem {
         DtmTransOptions options = request.getTransOptions();
         ObjectNode body = Answers.object().put("gid", request.getGid()).put("trans_type", request.getTransType())
                 .put("custom_data", request.getCustomedData())
@@ -39,7 +39,7 @@ final class DtmGrpcRequests {
         return whole(body);
     }
 
-    static DtmBody of(DtmProto.DtmBranchRequest request) throws DtmProblem {
+    public static DtmBody of(DtmProto.DtmBranchRequest request) throws DtmProblem {
         ObjectNode body = Answers.object().put("gid", request.getGid()).put("trans_type", request.getTransType())
                 .put("branch_id", request.getBranchID()).put("data", request.getBusiPayload().toByteArray());
         for (String name : List.of("confirm", "cancel", "url")) {
@@ -51,12 +51,12 @@ final class DtmGrpcRequests {
         return whole(body);
     }
 
-    static DtmBody of(DtmProto.DtmTopicRequest request) {
+    public static DtmBody of(DtmProto.DtmTopicRequest request) {
         return topic(request.getTopic(), request.getURL(), request.getRemark());
     }
 
     /** The fields of a request for a topic, as all protocols have them. */
-    static DtmBody topic(String topic, String url, String remark) {
+    public static DtmBody topic(String topic, String url, String remark) {
         return new DtmBody("", Answers.object().put("topic", topic).put("url", url).put("remark", remark));
     }
 
@@ -79,7 +79,7 @@ final class DtmGrpcRequests {
     }
 
     /** These clients name a method of gRPC without a scheme: {@code host:port/package.Service/Method}. */
-    static String address(String text) {
+    public static String address(String text) {
         return text.isEmpty() || text.contains("://") || BranchAddress.hasScheme(text) ? text : "grpc://" + text;
     }
 }

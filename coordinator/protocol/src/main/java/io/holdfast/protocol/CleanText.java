@@ -1,4 +1,4 @@
-package io.holdfast.server.participant;
+package io.holdfast.protocol;
 
 /** Makes external text safe for the state, logs and terminals. */
 public final class CleanText {
