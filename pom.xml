@@ -26,6 +26,7 @@
     <module>coordinator/store</module>
     <module>coordinator/raft</module>
     <module>coordinator/config</module>
+    <module>coordinator/etcd</module>
     <module>coordinator/protocol</module>
     <module>coordinator/server</module>
     <module>tools/simulator</module>
@@ -68,6 +69,7 @@
     <jackson.version>2.22.4</jackson.version>
     <jackson3.version>3.0.4</jackson3.version>
     <jctools.version>4.0.7</jctools.version>
+    <jetcd.version>0.8.7</jetcd.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
@@ -122,6 +124,7 @@
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-config</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-etcd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-store</artifactId><version>${project.version}</version></dependency>

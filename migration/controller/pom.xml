@@ -12,6 +12,7 @@
   <properties><tests.forks>2</tests.forks></properties>
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-router</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-etcd</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-config</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocol</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId></dependency>

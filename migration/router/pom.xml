@@ -12,6 +12,7 @@
   <properties><maven.compiler.release>${sdk.release}</maven.compiler.release></properties>
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-api</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-etcd</artifactId><optional>true</optional></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>jakarta.servlet</groupId><artifactId>jakarta.servlet-api</artifactId><version>6.0.0</version><scope>provided</scope></dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-api</artifactId><version>1.55.0</version><scope>provided</scope></dependency>
