@@ -6,14 +6,14 @@ import io.holdfast.config.ConfigException;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.Records;
 import io.holdfast.move.dtm.DtmClient;
+import io.holdfast.move.settings.EngineAccess;
 import io.holdfast.move.settings.MoveFile;
 import io.holdfast.move.settings.Settings;
+import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.router.engine.Engine;
-import io.holdfast.router.engine.Http;
 import io.holdfast.router.journal.Database;
 import io.holdfast.router.journal.RulesTable;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -29,7 +29,7 @@ final class Context implements AutoCloseable {
     private static final long CONNECT_MILLIS = 5_000;
 
     private final Settings settings;
-    private final String token;
+    private final List<EngineAccess> engines;
     private final HikariDataSource pool;
     private final Database database;
     private final History history = new History(this);
@@ -42,7 +42,7 @@ final class Context implements AutoCloseable {
      */
     Context(Settings settings, Function<String, @Nullable String> environment) {
         this.settings = settings;
-        this.token = Objects.requireNonNullElse(environment.apply("HOLDFAST_TOKEN"), "");
+        this.engines = settings.all().stream().map(upstream -> new EngineAccess(upstream, environment)).toList();
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl(settings.journal());
         config.setUsername(environment.apply("HOLDFAST_JOURNAL_USER"));
@@ -73,7 +73,7 @@ final class Context implements AutoCloseable {
             return settings;
         }
         try {
-            return MoveFile.parse("the settings of the last advance", stored);
+            return settings.withPolicyOf(MoveFile.parse("the settings of the last advance", stored));
         } catch (ConfigException e) {
             // Of another version. A guard that judges by its file is better than none.
             if (!isWarned.getAndSet(true)) {
@@ -111,22 +111,35 @@ final class Context implements AutoCloseable {
         return new Records(database, settings.service());
     }
 
+    /** Returns all upstreams: the old engine, the new engine, then any others. */
+    List<EngineAccess> engines() {
+        return engines;
+    }
+
+    EngineAccess access(UpstreamSettings upstream) {
+        return engines.get(settings.upstreams().indexOf(upstream.name()));
+    }
+
+    DtmClient transactions(UpstreamSettings upstream) {
+        return new DtmClient(access(upstream).http(), upstream.flows());
+    }
+
     Engine old() {
-        return settings.old().open();
+        return access(settings.old()).engine();
     }
 
     Engine fresh() {
-        return settings.fresh().open(token);
+        return access(settings.fresh()).engine();
     }
 
     /** Single transactions of the old engine. */
     DtmClient oldTransactions() {
-        return new DtmClient(new Http(settings.old().engine(), ""), settings.old().flows());
+        return transactions(settings.old());
     }
 
     /** Single transactions of the new engine: the journal knows all that belong to this service. */
     DtmClient freshTransactions() {
-        return new DtmClient(new Http(settings.fresh().engine(), token), List.of());
+        return new DtmClient(access(settings.fresh()).http(), List.of());
     }
 
     @Override

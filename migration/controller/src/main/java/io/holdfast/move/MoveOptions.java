@@ -1,15 +1,16 @@
 package io.holdfast.move;
 
 import io.holdfast.config.ConfigException;
-import io.holdfast.config.YamlText;
 import io.holdfast.move.json.JsonCodec;
 import io.holdfast.move.settings.MoveFile;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.Step;
+import io.holdfast.move.settings.TimeText;
 import io.holdfast.router.journal.JournalException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +94,7 @@ final class MoveOptions {
     /** A time that was typed for an option. */
     long millis(String option, String text) {
         try {
-            return YamlText.millis(text);
+            return TimeText.parse(text, Duration.ZERO).toMillis();
         } catch (IllegalArgumentException e) {
             throw usage(option + ": " + e.getMessage());
         }

@@ -1,15 +1,17 @@
 package io.holdfast.move.settings;
 
+import static io.holdfast.move.settings.Section.ordered;
+
 import io.holdfast.api.Mode;
 import io.holdfast.config.ConfigException;
 import io.holdfast.config.YamlText;
-import io.holdfast.move.settings.Settings.Fresh;
 import io.holdfast.move.settings.Settings.Gates;
-import io.holdfast.move.settings.Settings.Old;
+import io.holdfast.move.settings.UpstreamSettings.Kind;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,92 +20,66 @@ import java.util.Set;
 public final class MoveFile {
 
     private static final Set<String> KEYS = ordered("service", "journal", "old", "new", "steps", "hold", "forward",
-            "keep", "gates");
-    private static final Set<String> OLD = ordered("name", "type", "engine", "reading", "flows");
-    private static final Set<String> NEW = ordered("name", "engine", "flows");
+            "keep", "gates", "upstreams", "rules", "keys");
+    private static final Set<String> OLD = ordered("name", "type", "engine", "reading", "flows", "grpc", "ca", "tokenEnv");
+    private static final Set<String> NEW = ordered("name", "engine", "flows", "grpc", "ca", "tokenEnv");
+    private static final Set<String> OTHER = ordered("name", "kind", "type", "engine", "flows", "grpc", "ca", "tokenEnv");
     private static final Set<String> GATES = ordered("window", "least", "mismatches", "failed", "slow", "changedOver",
             "differs", "contested", "sql", "ask");
     /** As wide as the columns of the journal. */
     private static final int MAX_SERVICE = 64;
-    private static final int MAX_UPSTREAM = 32;
     private static final List<String> STEPS = List.of("0%", "1%", "5%", "20%", "50%", "100%", "drain");
     private static final Map<String, Duration> HOLD = Map.of("0%", Duration.ofMinutes(10), "20%", Duration.ofHours(24));
 
     private MoveFile() {
     }
 
-    private static Set<String> ordered(String... keys) {
-        return new LinkedHashSet<>(List.of(keys));
-    }
-
     /** @throws ConfigException if something is wrong; the message names file, line, key and what is allowed */
     public static Settings read(Path file) {
-        return settings(YamlText.read(file));
+        return settings(YamlText.read(file), file.resolveSibling(""));
     }
 
     /** Reads {@link Settings#toJson}, or a file's text. */
     public static Settings parse(String name, String text) {
-        return settings(YamlText.of(name, text));
+        return settings(YamlText.of(name, text), Path.of(""));
     }
 
-    private static Settings settings(YamlText text) {
+    private static Settings settings(YamlText text, Path directory) {
         Section all = new Section(text, text.root(), "", KEYS);
-        String service = all.required("service", "order-service");
+        String service = all.identifier("service", all.required("service", "order-service"), MAX_SERVICE);
         String journal = all.required("journal", "jdbc:mariadb://10.0.0.6/mall_order");
-        if (service.length() > MAX_SERVICE) {
-            throw all.wrong("service", "has " + service.length() + " characters; allowed: " + MAX_SERVICE);
-        }
         if (!journal.startsWith("jdbc:")) {
             throw all.wrong("journal", "is not a JDBC URL; allowed: for example jdbc:postgresql://10.0.0.6/mall_order");
         }
-        Section old = all.section("old", OLD);
-        Section fresh = all.section("new", NEW);
-        Settings settings = new Settings(service, journal,
-                new Old(name(old, "dtm"), mode(old), engine(old, "http://10.0.0.7:36789"),
-                        choice(old, "reading", "false", "true"), old.list("flows", List.of())),
-                new Fresh(name(fresh, "holdfast"), engine(fresh, "http://10.0.0.9:36789"),
-                        fresh.list("flows", List.of())),
-                steps(all), hold(all), choice(all, "forward", "by hand", "auto"), all.time("keep", "2d"), gates(all));
-        if (settings.old().name().equals(settings.fresh().name())) {
-            throw fresh.wrong("name", "is the same as old.name; allowed: distinct names");
+        List<UpstreamSettings> upstreams = upstreams(all, directory);
+        String rules = all.text("rules", "");
+        if (!rules.isEmpty() && !rules.matches("etcds?://.+")) {
+            throw all.wrong("rules", "is not an etcd address; allowed: for example etcd://10.0.0.5:2379. To apply a rules file: holdfast migrate rules FILE");
         }
-        for (Runnable check : List.<Runnable>of(settings.old()::open, () -> settings.fresh().open(""))) {
-            try {
-                check.run();
-            } catch (IllegalArgumentException e) {
-                throw new ConfigException(String.valueOf(e.getMessage()));
+        return new Settings(service, journal, upstreams, rules.isEmpty() ? null : rules, Keys.read(all), steps(all), hold(all),
+                all.choice("forward", false, List.of(Map.entry("by hand", false), Map.entry("auto", true), Map.entry("manual", false))),
+                all.time("keep", "2d", Duration.ofHours(1)), gates(all));
+    }
+
+    private static List<UpstreamSettings> upstreams(Section all, Path directory) {
+        Section oldSection = all.section("old", OLD);
+        Section newSection = all.section("new", NEW);
+        Kind oldKind = oldSection.choice("reading", Kind.DTM, List.of(Map.entry("false", Kind.DTM), Map.entry("true", Kind.READING)));
+        UpstreamSettings old = new UpstreamSection(oldSection, directory).read("dtm", oldKind, Mode.SAGA);
+        UpstreamSettings fresh = new UpstreamSection(newSection, directory).read("holdfast", Kind.HOLDFAST, old.mode());
+        if (old.name().equals(fresh.name())) {
+            throw newSection.wrong("name", "is the same as old.name; allowed: distinct names");
+        }
+        List<UpstreamSettings> upstreams = new ArrayList<>(List.of(old, fresh));
+        for (Section other : all.sections("upstreams", OTHER)) {
+            String name = other.required("name", "dtm-east");
+            if (upstreams.stream().anyMatch(upstream -> upstream.name().equals(name))) {
+                throw other.wrong("name", "repeats \"" + name + "\"; allowed: distinct names");
             }
+            Kind kind = other.choice("kind", Kind.DTM, List.of(Map.entry("dtm", Kind.DTM), Map.entry("holdfast", Kind.HOLDFAST), Map.entry("reading", Kind.READING)));
+            upstreams.add(new UpstreamSection(other, directory).read(name, kind, old.mode()));
         }
-        return settings;
-    }
-
-    private static String name(Section side, String usual) {
-        String name = side.text("name", usual);
-        if (name.length() > MAX_UPSTREAM) {
-            throw side.wrong("name", "has " + name.length() + " characters; allowed: " + MAX_UPSTREAM);
-        }
-        return name;
-    }
-
-    /** Clients of dtm are configured with its address and this path. */
-    private static String engine(Section side, String example) {
-        return side.required("engine", example).replaceFirst("/api/dtmsvr/?$", "");
-    }
-
-    private static Mode mode(Section old) {
-        return switch (old.text("type", "saga")) {
-            case "saga" -> Mode.SAGA;
-            case "tcc" -> Mode.TCC;
-            default -> throw old.wrong("type", "is \"" + old.text("type", "") + "\"; allowed: saga, tcc");
-        };
-    }
-
-    private static boolean choice(Section section, String key, String no, String yes) {
-        String value = section.text(key, no);
-        if (!value.equals(no) && !value.equals(yes)) {
-            throw section.wrong(key, "is \"" + value + "\"; allowed: " + no + ", " + yes);
-        }
-        return value.equals(yes);
+        return upstreams;
     }
 
     private static List<Step> steps(Section all) {
@@ -122,6 +98,10 @@ public final class MoveFile {
                         + "; allowed: increasing percentages, shadow after 0%, drain at the end");
             }
         }
+        List<String> numbers = all.list("steps", STEPS).stream().filter(step -> Step.parse(step).kind() == Step.Kind.SHARE).toList();
+        if (numbers.stream().allMatch(step -> step.matches("0|0?\\.\\d+|1(\\.0*)?")) && numbers.stream().anyMatch(step -> step.contains("."))) {
+            throw all.wrong("steps", "looks like a list of fractions; allowed: percentages, such as [0%, 5%, 100%, drain]");
+        }
         return steps;
     }
 
@@ -133,7 +113,9 @@ public final class MoveFile {
         Map<String, Duration> hold = new LinkedHashMap<>();
         for (String step : given.keys()) {
             try {
-                hold.put(Step.parse(step).toString(), Duration.ofMillis(YamlText.millis(given.text(step, ""))));
+                if (hold.put(Step.parse(step).toString(), TimeText.parse(given.text(step, ""), Duration.ZERO)) != null) {
+                    throw given.wrong(step, "is defined twice; allowed: once");
+                }
             } catch (IllegalArgumentException e) {
                 throw given.wrong(step, "is invalid: " + e.getMessage());
             }
@@ -143,9 +125,28 @@ public final class MoveFile {
 
     private static Gates gates(Section all) {
         Section gates = all.section("gates", GATES);
-        return new Gates(gates.time("window", "60s"), gates.count("least", 200), gates.count("mismatches", 0),
+        return new Gates(gates.time("window", "60s", Duration.ZERO), gates.count("least", 200), gates.count("mismatches", 0),
                 gates.share("failed", "0.1%"), gates.share("slow", "10%"), gates.share("changedOver", "1%"),
                 gates.share("differs", "1%"), gates.list("contested", List.of()), gates.list("sql", List.of()),
-                gates.list("ask", List.of()));
+                healthChecks(gates));
+    }
+
+    /** A malformed URL would fail its gate and roll the migration back. */
+    private static List<String> healthChecks(Section gates) {
+        List<String> urls = gates.list("ask", List.of());
+        for (int i = 0; i < urls.size(); i++) {
+            if (!isHttpUrl(urls.get(i))) {
+                throw gates.wrong("ask", "has an invalid URL in item " + (i + 1) + "; allowed: for example http://10.0.0.8/health");
+            }
+        }
+        return urls;
+    }
+
+    private static boolean isHttpUrl(String url) {
+        try {
+            return url.matches("(?i)https?://.+") && URI.create(url).getHost() != null;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 }

@@ -6,9 +6,13 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
@@ -20,6 +24,7 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 final class Section {
 
     private static final BigDecimal ALL = BigDecimal.valueOf(100);
+    private static final Pattern PASTED = Pattern.compile("[\\p{Cf}\\xA0\\x{2010}-\\x{201F}\\x{202F}]");
 
     private final YamlText text;
     private final @Nullable Node place;
@@ -39,7 +44,7 @@ final class Section {
             return;
         }
         if (!(place instanceof MappingNode map)) {
-            throw text.at(place, (prefix.isEmpty() ? "the file" : prefix) + " must be a mapping of KEY: VALUE pairs");
+            throw text.at(place, (prefix.isEmpty() ? "the file" : prefix.substring(0, prefix.length() - 1)) + " must be a mapping of KEY: VALUE pairs");
         }
         for (NodeTuple entry : map.getValue()) {
             String key = entry.getKeyNode() instanceof ScalarNode name ? name.getValue().strip() : "";
@@ -53,12 +58,26 @@ final class Section {
         }
     }
 
+    static Set<String> ordered(String... keys) {
+        return new LinkedHashSet<>(List.of(keys));
+    }
+
     Set<String> keys() {
         return values.keySet();
     }
 
     Section section(String key, Set<String> keys) {
         return new Section(text, values.get(key), prefix + key + ".", keys);
+    }
+
+    /** Reads one mapping or a list of them. */
+    List<Section> sections(String key, Set<String> keys) {
+        Node node = values.get(key);
+        if (node == null || YamlText.isEmpty(node)) {
+            return List.of();
+        }
+        List<Node> items = node instanceof SequenceNode list ? list.getValue() : List.of(node);
+        return items.stream().map(item -> new Section(text, item, prefix + key + ".", keys)).toList();
     }
 
     /** What is wrong with a value. */
@@ -111,11 +130,47 @@ final class Section {
         return texts;
     }
 
-    Duration time(String key, String usual) {
+    /** Reads a list whose items may also be separated by commas or spaces. */
+    List<String> words(String key) {
+        return list(key, List.of()).stream().flatMap(item -> Stream.of(visible(key, item).split("[,\\s]+"))).filter(word -> !word.isEmpty()).toList();
+    }
+
+    String matching(String key, String regex, String example) {
+        String value = visible(key, required(key, example));
+        if (!value.matches(regex)) {
+            throw wrong(key, "is \"" + value + "\"; allowed: for example " + example);
+        }
+        return value;
+    }
+
+    /** Reads a name that must equal the one in the application's code. */
+    String identifier(String key, String usual, int maxLength) {
+        String value = visible(key, text(key, usual));
+        if (value.length() > maxLength) {
+            throw wrong(key, "has " + value.length() + " characters; allowed: " + maxLength);
+        }
+        return value;
+    }
+
+    private String visible(String key, String value) {
+        Matcher pasted = PASTED.matcher(value);
+        if (pasted.find()) {
+            throw wrong(key, "contains an invisible or typographic character (U+%04X); allowed: plain text".formatted(pasted.group().codePointAt(0)));
+        }
+        return value;
+    }
+
+    <T> T choice(String key, T usual, List<Map.Entry<String, T>> choices) {
+        String value = text(key, "");
+        return value.isEmpty() ? usual : choices.stream().filter(choice -> choice.getKey().equalsIgnoreCase(value)).map(Map.Entry::getValue).findFirst()
+                .orElseThrow(() -> wrong(key, "is \"" + value + "\"; allowed: " + String.join(", ", choices.stream().map(Map.Entry::getKey).toList())));
+    }
+
+    Duration time(String key, String usual, Duration minimumWithoutUnit) {
         try {
-            long millis = YamlText.millis(text(key, usual));
-            if (millis > 0) {
-                return Duration.ofMillis(millis);
+            Duration time = TimeText.parse(text(key, usual), minimumWithoutUnit);
+            if (time.isPositive()) {
+                return time;
             }
         } catch (IllegalArgumentException e) {
             throw wrong(key, String.valueOf(e.getMessage()));
@@ -139,7 +194,11 @@ final class Section {
     double share(String key, String usual) {
         String value = text(key, usual);
         try {
-            BigDecimal percent = new BigDecimal(value.endsWith("%") ? value.substring(0, value.length() - 1) : value);
+            BigDecimal percent = percent(value);
+            // 0.1 for a gate whose default is 10% is probably a fraction.
+            if (!value.endsWith("%") && percent.signum() > 0 && percent.compareTo(percent(usual).min(BigDecimal.ONE)) < 0) {
+                throw wrong(key, "is \"" + value + "\", which is ambiguous; allowed: " + value + "% or " + percent.movePointRight(2) + "%");
+            }
             if (percent.signum() >= 0 && percent.compareTo(ALL) <= 0) {
                 return percent.movePointLeft(2).doubleValue();
             }
@@ -147,5 +206,9 @@ final class Section {
             // Told below.
         }
         throw wrong(key, "is \"" + value + "\"; allowed: 0% to 100%");
+    }
+
+    private static BigDecimal percent(String value) {
+        return new BigDecimal(value.replaceFirst("\\h*%$", ""));
     }
 }

@@ -1,8 +1,6 @@
 package io.holdfast.move.settings;
 
-import io.holdfast.api.Mode;
 import io.holdfast.move.json.JsonCodec;
-import io.holdfast.router.engine.Engine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -13,42 +11,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param service as the router names it
  * @param journal JDBC URL
+ * @param all     the upstreams: the old engine, the new engine, then any others
+ * @param rules   the address of the etcd that supplies rules, which may contain credentials; null for none
  * @param hold    for how long the gates have to be good, from a step on
  * @param isAuto  whether the guard advances by itself
  * @param keep    how long closed rows stay
  */
-public record Settings(String service, String journal, Old old, Fresh fresh, List<Step> steps,
+public record Settings(String service, String journal, List<UpstreamSettings> all, @Nullable String rules, Keys keys, List<Step> steps,
         Map<String, Duration> hold, boolean isAuto, Duration keep, Gates gates) {
-
-    /**
-     * The old side.
-     *
-     * @param name      of the upstream
-     * @param mode      of its transactions
-     * @param engine    where it is
-     * @param isReading whether only dtm's reading requests are answered there
-     * @param flows     paths of the first steps that belong to this service
-     */
-    public record Old(String name, Mode mode, String engine, boolean isReading, List<String> flows) {
-
-        /** Asks it. */
-        public Engine open() {
-            return isReading ? Engine.reading(engine) : Engine.dtm(engine);
-        }
-    }
-
-    /**
-     * The new side.
-     *
-     * @param flows paths of the first steps that belong to this service
-     */
-    public record Fresh(String name, String engine, List<String> flows) {
-
-        /** @param token empty for none */
-        public Engine open(String token) {
-            return Engine.holdfast(engine, token);
-        }
-    }
 
     /**
      * Where the gates are.
@@ -65,13 +35,30 @@ public record Settings(String service, String journal, Old old, Fresh fresh, Lis
             double differs, List<String> contested, List<String> sql, List<String> ask) {}
 
     public Settings {
+        all = List.copyOf(all);
         steps = List.copyOf(steps);
         hold = Map.copyOf(hold);
     }
 
-    /** The names of both sides, the old one first. */
+    /** Returns the engine that receives all traffic after a rollback. */
+    public UpstreamSettings old() {
+        return all.getFirst();
+    }
+
+    /** Returns the engine to which the steps move traffic. */
+    public UpstreamSettings fresh() {
+        return all.get(1);
+    }
+
+    /** Returns the names of all upstreams, the old engine first. */
     public List<String> upstreams() {
-        return List.of(old.name(), fresh.name());
+        return all.stream().map(UpstreamSettings::name).toList();
+    }
+
+    /** Returns these settings with the steps and gates of others, and the longer of the two retention periods. */
+    public Settings withPolicyOf(Settings other) {
+        return new Settings(service, journal, all, rules, keys, other.steps, other.hold, other.isAuto,
+                keep.compareTo(other.keep) > 0 ? keep : other.keep, other.gates);
     }
 
     /** The journal without what may be a password. */
@@ -101,5 +88,11 @@ public record Settings(String service, String journal, Old old, Fresh fresh, Lis
     /** The text that {@link MoveFile#parse} reads. It is kept with the rules, so that every guard uses the same. */
     public String toJson() {
         return JsonCodec.write(StoredSettings.of(this));
+    }
+
+    /** Omits credentials. */
+    @Override
+    public String toString() {
+        return toJson();
     }
 }

@@ -21,8 +21,8 @@ record StoredSettings(String service, String journal, OldEngine old, @JsonProper
             String differs, List<String> contested, List<String> sql, List<String> ask) {}
 
     static StoredSettings of(Settings settings) {
-        Settings.Old old = settings.old();
-        Settings.Fresh fresh = settings.fresh();
+        UpstreamSettings old = settings.old();
+        UpstreamSettings fresh = settings.fresh();
         Settings.Gates gates = settings.gates();
         Map<String, String> hold = new TreeMap<>();
         settings.hold().forEach((step, time) -> hold.put(step, millis(time)));

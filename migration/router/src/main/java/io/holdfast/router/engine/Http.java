@@ -2,9 +2,11 @@ package io.holdfast.router.engine;
 
 import io.holdfast.router.json.Json;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -14,15 +16,19 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Requests to an engine. Thread-safe; the methods wait three seconds at most.
+ * Requests to an engine or to any node of a cluster. Thread-safe; the methods wait at most three seconds per node.
  *
  * @deprecated Not intended for applications. Use {@link Engine} to query an engine.
  */
@@ -32,8 +38,7 @@ public final class Http {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
     private static final Pattern ADDRESS = Pattern.compile("https?://[^/?#@\\s]+(/[^?#\\s]*)?");
-    private static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT_LIMIT).build();
+    private static final HttpClient CLIENT = clientBuilder().build();
 
     /**
      * An answer with its status.
@@ -63,30 +68,53 @@ public final class Http {
         }
     }
 
-    private final String url;
+    private final List<String> urls;
+    private final AtomicInteger preferred = new AtomicInteger();
+    private final HttpClient client;
     private final String token;
 
     /**
+     * @param url one address, or the comma-separated addresses of a cluster
      * @param token empty for none
      * @throws IllegalArgumentException if it is no address of an HTTP server
      */
     public Http(String url, String token) {
+        this(List.of(url.split(",(?=\\s*https?://)", -1)), token, null);
+    }
+
+    /** @param tls verifies the engine's certificate; null for the JVM's trust store */
+    public Http(List<String> urls, String token, @Nullable SSLContext tls) {
+        if (urls.isEmpty()) {
+            throw new IllegalArgumentException("no engine address; allowed: for example http://10.0.0.7:36789");
+        }
+        this.urls = urls.stream().map(Http::normalize).toList();
+        this.token = token;
+        this.client = tls == null ? CLIENT : clientBuilder().sslContext(tls).build();
+    }
+
+    private static HttpClient.Builder clientBuilder() {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_LIMIT);
+    }
+
+    private static String normalize(String url) {
         String address = url.strip();
         if (!ADDRESS.matcher(address).matches()) {
-            throw new IllegalArgumentException("invalid engine address \"" + url
+            throw new IllegalArgumentException("invalid engine address \"" + url.replaceFirst("(^|//)[^/]*:[^/].*@|(?<=//).*@", "$1***@")
                     + "\"; allowed: for example http://10.0.0.7:36789");
         }
         if (URI.create(address).getHost() == null) {
             throw new IllegalArgumentException("invalid host name in the address \"" + url
                     + "\"; allowed: letters, digits, - and . (no underscores)");
         }
-        this.url = address.endsWith("/") ? address.substring(0, address.length() - 1) : address;
-        this.token = token;
+        if (URI.create(address).getPort() > 65_535) {
+            throw new IllegalArgumentException("invalid port in the address \"" + url + "\"; allowed: 1 to 65535");
+        }
+        return address.endsWith("/") ? address.substring(0, address.length() - 1) : address;
     }
 
-    /** The address, without a slash at its end. */
+    /** Returns the address of the node that receives the next request, without a trailing slash. */
     public String url() {
-        return url;
+        return urls.get(preferred.get());
     }
 
     /** A value of a query. */
@@ -96,7 +124,7 @@ public final class Http {
 
     /** @param path with the query */
     public Answer get(String path) throws EngineException {
-        return send(request(path).GET());
+        return send(path, request().GET(), true);
     }
 
     /** Sends JSON. */
@@ -106,12 +134,11 @@ public final class Http {
 
     /** Sends a body that is already serialized. */
     public Answer postJson(String path, String json) throws EngineException {
-        return send(request(path).header("Content-Type", "application/json")
-                .POST(BodyPublishers.ofString(json)));
+        return send(path, request().header("Content-Type", "application/json").POST(BodyPublishers.ofString(json)), false);
     }
 
-    private HttpRequest.Builder request(String path) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + path));
+    private HttpRequest.Builder request() {
+        HttpRequest.Builder request = HttpRequest.newBuilder();
         return token.isEmpty() ? request : request.header("Authorization", "Bearer " + token);
     }
 
@@ -124,9 +151,38 @@ public final class Http {
         }
     }
 
-    private Answer send(HttpRequest.Builder request) throws EngineException {
+    /** Fails over to the other nodes. A write does so only if it cannot have reached the previous one. */
+    private Answer send(String path, HttpRequest.Builder request, boolean isRead) throws EngineException {
+        int node = preferred.get();
+        for (int remaining = urls.size() - 1;; remaining--) {
+            int next = (node + 1) % urls.size();
+            try {
+                Answer answer = sendTo(urls.get(node), request.uri(URI.create(urls.get(node) + path)));
+                if (answer.status() < 502) {
+                    return answer;
+                }
+                preferred.compareAndSet(node, next);
+                if (remaining == 0 || !isRead) {
+                    return answer;
+                }
+            } catch (EngineException e) {
+                preferred.compareAndSet(node, next);
+                if (remaining == 0 || Thread.currentThread().isInterrupted() || !(isRead || wasNotSent(e))) {
+                    throw e;
+                }
+            }
+            node = next;
+        }
+    }
+
+    private static boolean wasNotSent(EngineException failure) {
+        return failure.getCause() instanceof ExecutionException call
+                && (call.getCause() instanceof ConnectException || call.getCause() instanceof HttpConnectTimeoutException);
+    }
+
+    private Answer sendTo(String url, HttpRequest.Builder request) throws EngineException {
         // The limit of a request ends with the headers of its answer. This one holds for the body too.
-        CompletableFuture<HttpResponse<String>> call = CLIENT.sendAsync(request.build(), BodyHandlers.ofString());
+        CompletableFuture<HttpResponse<String>> call = client.sendAsync(request.build(), BodyHandlers.ofString());
         try {
             HttpResponse<String> answer = call.get(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
             if (answer.statusCode() == 401 || answer.statusCode() == 403) {

@@ -1,0 +1,47 @@
+package io.holdfast.move.settings;
+
+import io.holdfast.api.Mode;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An engine to which the rules can send traffic.
+ *
+ * @param name     identifies it in the rules and the journal
+ * @param mode     the mode of the flows that use the Java router or the routing API
+ * @param engines  the base URLs of its nodes, at least one
+ * @param grpc     the configured gRPC addresses as {@code HOST:PORT}; empty if they have to be detected
+ * @param ca       additional certificate authorities
+ * @param tokenEnv the environment variable that holds its token; empty for none
+ * @param flows    the paths of the first steps that belong to this service
+ */
+public record UpstreamSettings(String name, Kind kind, Mode mode, List<String> engines, List<String> grpc,
+        @Nullable Path ca, String tokenEnv, List<String> flows) {
+
+    /** The API through which an engine is queried. */
+    public enum Kind {
+        /** dtm's protocol, which Holdfast also serves. */
+        DTM,
+        /** Holdfast's native API. */
+        HOLDFAST,
+        /** Only dtm's {@code query} and {@code all} endpoints. */
+        READING
+    }
+
+    public UpstreamSettings {
+        engines = List.copyOf(engines);
+        grpc = List.copyOf(grpc);
+        flows = List.copyOf(flows);
+    }
+
+    /** Returns the base URL of the first node. */
+    public String engine() {
+        return engines.getFirst();
+    }
+
+    /** Returns whether the engine is behind a read-only adapter. */
+    public boolean isReading() {
+        return kind == Kind.READING;
+    }
+}
