@@ -2,64 +2,136 @@ package io.holdfast.config;
 
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.common.RequestHeadersBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import io.holdfast.api.ErrorCode;
-import java.net.InetAddress;
-import java.util.regex.Pattern;
+import io.netty.util.AsciiString;
+import io.netty.util.NetUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether an HTTP request is admitted. Denies cross-origin requests, DNS rebinding against a loopback listener, and requests
- * without a valid token. With a token any host name is accepted, because proxies forward the client's and a web page cannot know the
- * token. Thread-safe.
+ * Identifies the {@link Caller} of a request and checks that it is granted the operation. Also denies cross-origin requests and DNS
+ * rebinding. With a token any host name is accepted, because proxies forward the client's and a web page cannot know the token.
+ * Thread-safe.
  */
 public final class AccessPolicy {
 
     /** The reason for denying a request, with what would be allowed if that can be stated. */
     public record Denial(ErrorCode code, String message, @Nullable String allowed) {}
 
-    private static final String BEARER = "bearer ";
-    private static final Pattern LOOPBACK_HOST = Pattern
-            .compile("(localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|\\[::1\\])(:\\d{1,5})?",
-                    Pattern.CASE_INSENSITIVE);
+    /** Names the node that forwarded a request. The socket's address is then not the caller's, and grants nothing. */
+    public static final AsciiString FORWARDED_BY = AsciiString.cached("holdfast-forwarded-by");
+    /** Accompanies a token that a node sends on behalf of a trusted peer. It can only reduce access. */
+    private static final AsciiString TRUSTED_PEER = AsciiString.cached("holdfast-trusted-peer");
+
+    private static final String TOKEN_REQUIRED = "a valid token is required";
+    private static final String TOKEN_HEADER = "Authorization: Bearer TOKEN";
 
     private final @Nullable AccessToken token;
-    private final boolean loopbackNamesOnly;
+    private final TrustedNetworks trusted;
+    private final boolean hasTls;
+    private final OperationTable operations;
 
     /**
-     * @param token  the token that callers must send; null if none is required
-     * @param listen the address that the process binds
+     * @param token  the token that callers must send; null if none is required, which {@link ListenAddress} allows only on loopback
+     * @param hasTls whether the listener has a certificate, in which case the token is accepted only over TLS
      */
-    public AccessPolicy(@Nullable AccessToken token, InetAddress listen) {
+    public AccessPolicy(@Nullable AccessToken token, TrustedNetworks trusted, boolean hasTls,
+            OperationTable operations) {
         this.token = token;
-        this.loopbackNamesOnly = token == null && listen.isLoopbackAddress();
+        this.trusted = trusted;
+        this.hasTls = hasTls;
+        this.operations = operations;
     }
 
-    /** Returns why the request is denied, or null if it is admitted. */
-    public @Nullable Denial check(String path, RequestHeaders headers) {
-        String authority = headers.authority();
-        if (loopbackNamesOnly && (authority == null || !LOOPBACK_HOST.matcher(authority).matches())) {
+    /**
+     * Returns why the request is denied, or null if it is admitted.
+     *
+     * @param path the normalized path by which the request is routed
+     */
+    public @Nullable Denial check(Peer peer, String path, RequestHeaders headers) {
+        if (token == null && !BrowserRequests.namesLoopback(headers)) {
             return new Denial(ErrorCode.FORBIDDEN, "this server listens on loopback, but the request names another"
                     + " host", "Host: localhost, 127.0.0.0/8 or [::1]; any once the server has a token");
         }
-        if (headers.contains(HttpHeaderNames.ORIGIN) && !isSameOrigin(headers, authority)) {
+        if (BrowserRequests.isCrossOrigin(headers)) {
             return new Denial(ErrorCode.FORBIDDEN, "the request comes from a web page of another origin", null);
         }
-        if (token != null && !path.startsWith("/health/") && !showsToken(headers, token)) {
-            return new Denial(ErrorCode.UNAUTHENTICATED, "a valid token is required", "Authorization: Bearer TOKEN");
+        Caller caller = identify(peer, headers);
+        if (caller instanceof Caller.Administrator) {
+            return null;
         }
-        return null;
+        OperationClass operation = operations.classify(headers.method(), path);
+        if (!caller.may(operation)) {
+            return new Denial(ErrorCode.UNAUTHENTICATED, TOKEN_REQUIRED + explanation(caller, peer, headers),
+                    TOKEN_HEADER);
+        }
+        AsciiString browser = operation == OperationClass.HEALTH || hasCredentials(headers)
+                ? null
+                : BrowserRequests.identifyingHeader(headers);
+        return browser == null
+                ? null
+                : new Denial(ErrorCode.FORBIDDEN,
+                        "the " + browser
+                                + " header indicates a web browser, which needs a token even in a trusted network",
+                        TOKEN_HEADER);
     }
 
-    /** Ignores the scheme, because a proxy in front of this server may have ended TLS. */
-    private static boolean isSameOrigin(RequestHeaders headers, @Nullable String authority) {
-        return headers.getAll(HttpHeaderNames.ORIGIN).stream().allMatch(
-                origin -> origin.equalsIgnoreCase("http://" + authority)
-                        || origin.equalsIgnoreCase("https://" + authority));
+    /** Invalid credentials never fall back to the address: that would hide a revoked or mistyped token. */
+    private Caller identify(Peer peer, RequestHeaders headers) {
+        if (token == null) {
+            return new Caller.Administrator();
+        }
+        if (!hasCredentials(headers)) {
+            return trusted.contains(peer.address()) && !headers.contains(FORWARDED_BY)
+                    ? new Caller.TrustedPeer()
+                    : new Caller.Anonymous();
+        }
+        if (bypassesTls(peer) || !token.matches(Credentials.token(headers))) {
+            return new Caller.Anonymous();
+        }
+        return headers.contains(TRUSTED_PEER) ? new Caller.TrustedPeer() : new Caller.Administrator();
     }
 
-    private static boolean showsToken(RequestHeaders headers, AccessToken token) {
-        String given = headers.get(HttpHeaderNames.AUTHORIZATION, "");
-        return given.regionMatches(true, 0, BEARER, 0, BEARER.length())
-                && token.matches(given.substring(BEARER.length()).strip());
+    private String explanation(Caller caller, Peer peer, RequestHeaders headers) {
+        if (caller instanceof Caller.TrustedPeer) {
+            return ": a trusted network may only run transactions";
+        }
+        if (hasCredentials(headers)) {
+            return bypassesTls(peer) ? ": tokens are accepted only over TLS" : "";
+        }
+        return trusted.blocks().isEmpty() || headers.contains(FORWARDED_BY)
+                ? ""
+                : ": " + NetUtil.toAddressString(peer.address()) + " is not in a trusted network";
+    }
+
+    private boolean bypassesTls(Peer peer) {
+        return hasTls && !peer.usesTls();
+    }
+
+    private static boolean hasCredentials(RequestHeaders headers) {
+        return !headers.get(HttpHeaderNames.AUTHORIZATION, "").isBlank();
+    }
+
+    /**
+     * Returns the headers with which another node grants the caller the same access. Earlier versions know only bearer tokens. So Basic
+     * credentials are converted, and this node vouches for a trusted peer with its own token, but only for a request that it admits.
+     */
+    public RequestHeadersBuilder forwarded(ServiceRequestContext context, RequestHeaders headers) {
+        RequestHeadersBuilder sent = headers.toBuilder();
+        Peer peer = Peer.of(context);
+        if (token == null || check(peer, context.path(), headers) != null) {
+            return sent;
+        }
+        return switch (identify(peer, headers)) {
+            case Caller.Anonymous anonymous -> sent;
+            case Caller.Administrator administrator ->
+                sent.set(HttpHeaderNames.AUTHORIZATION, Credentials.BEARER + Credentials.token(headers));
+            // Sends the path that was classified, so that the receiver cannot read another operation from the raw one.
+            case Caller.TrustedPeer trustedPeer ->
+                sent.path(context.query() == null ? context.path() : context.path() + "?" + context.query())
+                        .set(HttpHeaderNames.AUTHORIZATION, token.bearer())
+                        .set(TRUSTED_PEER, NetUtil.toAddressString(peer.address()));
+        };
     }
 }

@@ -1,9 +1,12 @@
 package io.holdfast.server;
 
 import com.linecorp.armeria.common.util.BlockingTaskExecutor;
+import com.linecorp.armeria.server.Route;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceConfig;
 import io.grpc.BindableService;
+import io.holdfast.config.AccessPolicy;
 import io.holdfast.config.ConfigException;
 import io.holdfast.config.tls.ServerCertificate;
 import io.holdfast.engine.Coordinator;
@@ -20,8 +23,8 @@ import io.holdfast.server.cluster.MemberEndpoints;
 import io.holdfast.server.config.ClusterConfig;
 import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.dtm.DtmEndpoints;
-import io.holdfast.server.dtm.MigrationEndpoints;
 import io.holdfast.server.dtm.DtmWorkflowRefusals;
+import io.holdfast.server.dtm.MigrationEndpoints;
 import io.holdfast.server.http.AccessFilter;
 import io.holdfast.server.http.Connections;
 import io.holdfast.server.http.ContentEncodingFilter;
@@ -36,6 +39,7 @@ import io.holdfast.server.http.RequestBodies;
 import io.holdfast.server.http.RequestFilter;
 import io.holdfast.server.http.RequestPipeline;
 import io.holdfast.server.http.ServerMetrics;
+import io.holdfast.server.http.ServerOperations;
 import io.holdfast.server.ops.OpsEndpoints;
 import io.holdfast.server.participant.AddressGuard;
 import io.holdfast.server.process.OpenFiles;
@@ -127,11 +131,7 @@ public final class HttpServer implements AutoCloseable {
         }
         for (int port : ports(config)) {
             InetSocketAddress address = new InetSocketAddress(config.listenAddress(), port);
-            if (tls == null) {
-                builder.http(address);
-            } else {
-                builder.https(address);
-            }
+            builder.port(address, config.trusted().protocols(tls != null));
         }
         new OpsEndpoints(lifecycle, metrics).bind(builder);
         RequestBodies bodies = new RequestBodies(RequestBodies.boundFor(config.maxRequestBytes()), BODY_MILLIS);
@@ -154,11 +154,12 @@ public final class HttpServer implements AutoCloseable {
         X509TrustManager trust = group == null ? null : group.trust();
         members = new MemberEndpoints(config.token(), trust);
         members.bind(builder, traffic, bodies, metrics);
-        forward = new ForwardToLeader(traffic, bodies, LEADER_WAIT_MILLIS, trust);
+        AccessPolicy access = new AccessPolicy(config.token(), config.trusted(), tls != null, ServerOperations.TABLE);
+        forward = new ForwardToLeader(traffic, bodies, LEADER_WAIT_MILLIS, trust, access);
         DirectRequests direct = new RequestPipeline(List.of(
                 // First, so that it also formats the rejections of the other filters.
                 RequestFilter.forPath(DtmWorkflowRefusals.PATH, refusals),
-                new AccessFilter(config),
+                new AccessFilter(access),
                 connections,
                 new ContentEncodingFilter(),
                 forward)).install(builder, entrance, readers, IDLE_TIMEOUT);
@@ -276,6 +277,11 @@ public final class HttpServer implements AutoCloseable {
     public int port() {
         // Not the framework's "local" port, which is missing for an address that is neither loopback nor the wildcard.
         return Objects.requireNonNull(server.activePort(), "not started").localAddress().getPort();
+    }
+
+    /** The routes of all endpoints. */
+    List<Route> routes() {
+        return server.serviceConfigs().stream().map(ServiceConfig::route).toList();
     }
 
     /** The URL for clients, for example {@code http://127.0.0.1:36789}. */

@@ -74,6 +74,12 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(names = "--token-file", paramLabel = "FILE", description = "File containing the token that clients must send. Alternatively, set HOLDFAST_TOKEN.")
     private @Nullable String tokenFile;
 
+    @Option(names = "--trust", paramLabel = "CIDR", split = ",", description = "Client networks that may run transactions without a token (default: none).")
+    private @Nullable List<String> trust;
+
+    @Option(names = "--trust-plaintext", description = "Lets trusted networks connect to a TLS port without TLS.")
+    private boolean trustPlaintext;
+
     @Option(names = "--tls-cert", paramLabel = "FILE", description = "Server certificate chain in PEM format.")
     private @Nullable String tlsCertificate;
 
@@ -145,6 +151,10 @@ public final class ServerCommand implements Callable<Integer> {
             put(options, Setting.TOKEN, System.getenv("HOLDFAST_TOKEN"));
         } else {
             put(options, Setting.TOKEN_FILE, tokenFile);
+        }
+        put(options, Setting.TRUSTED_PLAINTEXT, trustPlaintext ? "true" : null);
+        if (trust != null) {
+            options.put(Setting.TRUSTED_NETWORKS, trust);
         }
         if (allow != null) {
             options.put(Setting.ALLOW, allow);

@@ -3,7 +3,7 @@ package io.holdfast.move;
 import io.holdfast.config.ConfigException;
 import io.holdfast.move.route.RouteServer;
 import io.holdfast.move.settings.Settings;
-import io.holdfast.move.web.ListenOptions;
+import io.holdfast.move.web.RouteListenOptions;
 import io.holdfast.router.Flow;
 import io.holdfast.router.Router;
 import java.io.IOException;
@@ -28,7 +28,7 @@ public final class RouteCommand implements Callable<Integer> {
     private final MoveOptions options = new MoveOptions();
 
     @Mixin
-    private final ListenOptions listen = new ListenOptions();
+    private final RouteListenOptions listen = new RouteListenOptions();
 
     @Option(names = "--port", defaultValue = "36801", paramLabel = "PORT", description = "Port to listen on (default: ${DEFAULT-VALUE}).")
     private int port;

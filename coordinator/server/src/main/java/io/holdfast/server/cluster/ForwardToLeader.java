@@ -18,6 +18,7 @@ import com.linecorp.armeria.common.stream.StreamMessage;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.config.AccessPolicy;
 import io.holdfast.engine.group.GroupId;
 import io.holdfast.protocol.Answers;
 import io.holdfast.protocol.GrpcRefusal;
@@ -51,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 public final class ForwardToLeader implements RequestFilter {
 
     /** Names the node that forwarded a request: the receiver answers it itself and never forwards it again. */
-    static final AsciiString FORWARDED_BY = AsciiString.cached("holdfast-forwarded-by");
+    static final AsciiString FORWARDED_BY = AccessPolicy.FORWARDED_BY;
 
     private static final String API = "/api/";
     private static final String GRPC = "/holdfast.";
@@ -77,6 +78,7 @@ public final class ForwardToLeader implements RequestFilter {
     private final InFlightRequests traffic;
     private final RequestBodies bodies;
     private final long waitMillis;
+    private final AccessPolicy access;
     private final ClientFactory factory;
     private final Map<URI, WebClient> clients = new ConcurrentHashMap<>();
     private final Set<Exchange> underWay = ConcurrentHashMap.newKeySet();
@@ -103,9 +105,11 @@ public final class ForwardToLeader implements RequestFilter {
      * @param bodies     limits the memory for their bodies
      * @param waitMillis how long a request waits for a leader
      * @param trust      the authorities to trust for the certificates of other nodes; null for Java's defaults
+     * @param access     supplies the credentials of forwarded requests
      */
     public ForwardToLeader(InFlightRequests traffic, RequestBodies bodies, long waitMillis,
-            @Nullable X509TrustManager trust) {
+            @Nullable X509TrustManager trust, AccessPolicy access) {
+        this.access = access;
         this.traffic = traffic;
         this.bodies = bodies;
         this.waitMillis = waitMillis;
@@ -178,7 +182,7 @@ public final class ForwardToLeader implements RequestFilter {
         context.clearRequestTimeout();
         context.setMaxRequestLength(0);
         HttpResponse response = following(watched, to, clients.computeIfAbsent(to.api(), api -> client(api))
-                .execute(request.withHeaders(headers(request.headers(), to))));
+                .execute(request.withHeaders(headers(context, request.headers(), to))));
         String why = "node " + to.node() + " is unreachable or no longer the leader";
         return HttpResponse.of(response.recover(failure -> noLeader(request.headers(), why))
                 .recoverAndResume(failure -> StreamMessage.of(HttpHeaders.of(GRPC_STATUS, GRPC_UNAVAILABLE,
@@ -263,7 +267,7 @@ public final class ForwardToLeader implements RequestFilter {
             // The leader limits the time, and this node gives up when the receiver no longer leads.
             context.clearRequestTimeout();
             HttpResponse response = clients.computeIfAbsent(to.api(), api -> client(api))
-                    .execute(AggregatedHttpRequest.of(headers(request.headers(), to), request.content()));
+                    .execute(AggregatedHttpRequest.of(headers(context, request.headers(), to), request.content()));
             // A leader that is to be removed hands over the leadership first, and still answers the request.
             if (!context.path().startsWith(MemberEndpoints.PATH)) {
                 response = following(watched, to, response);
@@ -324,8 +328,8 @@ public final class ForwardToLeader implements RequestFilter {
                 .maxResponseLength(0).build();
     }
 
-    private RequestHeaders headers(RequestHeaders came, Leadership.Place.There to) {
-        RequestHeadersBuilder sent = came.toBuilder();
+    private RequestHeaders headers(ServiceRequestContext context, RequestHeaders came, Leadership.Place.There to) {
+        RequestHeadersBuilder sent = access.forwarded(context, came);
         // The gate of this node has compared the origin with its own name.
         sent.removeAndThen(HttpHeaderNames.CONNECTION).removeAndThen(HttpHeaderNames.ORIGIN)
                 .authority(to.api().getRawAuthority());

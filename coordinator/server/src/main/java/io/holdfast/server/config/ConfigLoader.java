@@ -2,6 +2,7 @@ package io.holdfast.server.config;
 
 import io.holdfast.config.AccessToken;
 import io.holdfast.config.ConfigException;
+import io.holdfast.config.TrustedNetworks;
 import io.holdfast.core.Limits;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.engine.Retention;
@@ -77,12 +78,18 @@ public final class ConfigLoader {
                 (int) number(Setting.DRAIN_MILLIS),
                 settings.containsKey(Setting.BACKUP_DIRECTORY) ? path(Setting.BACKUP_DIRECTORY) : null, cluster(),
                 workers(), flag(Setting.MUST_EXIST), (int) number(Setting.DTM_GRPC_PORT),
-                (int) number(Setting.DTM_XA_REPEAT_MILLIS));
+                (int) number(Setting.DTM_XA_REPEAT_MILLIS), trusted());
     }
 
     private List<String> allow() {
         Given given = settings.get(Setting.ALLOW);
         return given == null ? AllowList.LOOPBACK : given.values();
+    }
+
+    private TrustedNetworks trusted() {
+        Given given = settings.get(Setting.TRUSTED_NETWORKS);
+        return TrustedNetworks.parse(Setting.TRUSTED_NETWORKS, given == null ? List.of() : given.values(),
+                flag(Setting.TRUSTED_PLAINTEXT));
     }
 
     private @Nullable ClusterConfig cluster() {

@@ -3,6 +3,7 @@ package io.holdfast.server.config;
 import io.holdfast.config.AccessToken;
 import io.holdfast.config.ConfigException;
 import io.holdfast.config.ListenAddress;
+import io.holdfast.config.TrustedNetworks;
 import io.holdfast.core.Limits;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.engine.operations.Bounds;
@@ -33,12 +34,13 @@ import org.jspecify.annotations.Nullable;
  * @param mustExist       whether the store has to exist already
  * @param dtmGrpcPort     a second port; 0 for none
  * @param dtmXaRepeatMillis the delay before a successful XA call is repeated; 0 for no repetition
+ * @param trusted         the networks that may run transactions without the token
  */
 public record ServerConfig(Path data, String listen, int port, List<String> allow, @Nullable AccessToken token,
         @Nullable Tls tls, boolean insecure, Limits limits, SnapshotOptions snapshots, int maxRequestBytes,
         int drainMillis,
         @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers, boolean mustExist,
-        int dtmGrpcPort, int dtmXaRepeatMillis) {
+        int dtmGrpcPort, int dtmXaRepeatMillis, TrustedNetworks trusted) {
 
     public static final int DEFAULT_PORT = 36_789;
     public static final int DEFAULT_MAX_REQUEST_BYTES = Bounds.DEFAULT_MAX_REQUEST_BYTES;
@@ -66,6 +68,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
             throw ConfigException.of(Setting.WORKERS_LOCAL_MAX, workers.mostLocal(),
                     "0 when tls.certificate is set, because local workers connect without TLS");
         }
+        trusted.requireToken(Setting.TRUSTED_NETWORKS, token);
         ListenAddress.requireProtected(Setting.LISTEN, listen, token, tls != null || insecure);
     }
 
@@ -76,7 +79,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
             @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers) {
         this(data, listen, port, allow, token, tls, insecure, limits, snapshots, maxRequestBytes, drainMillis, backups,
                 cluster,
-                workers, false, 0, 0);
+                workers, false, 0, 0, TrustedNetworks.NONE);
     }
 
     private static void requireFit(ClusterConfig cluster, String listen, int port, @Nullable Tls tls,
@@ -116,7 +119,8 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         return (token == null) == (other.token == null) && (tls == null) == (other.tls == null)
                 && new ServerConfig(other.data, other.listen, other.port, other.allow, token, tls, other.insecure,
                         other.limits, other.snapshots, other.maxRequestBytes, other.drainMillis, other.backups,
-                        other.cluster, other.workers, other.mustExist, other.dtmGrpcPort, other.dtmXaRepeatMillis)
+                        other.cluster, other.workers, other.mustExist, other.dtmGrpcPort, other.dtmXaRepeatMillis,
+                        other.trusted)
                         .equals(this);
     }
 

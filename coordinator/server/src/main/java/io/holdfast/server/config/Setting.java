@@ -36,6 +36,13 @@ public enum Setting implements ConfigKey {
             "HOLDFAST_TOKEN"),
     TOKEN_FILE("tokenFile", new Form.Place(""),
             "File containing the tokens, one per line. Alternative to `token`.", "--token-file"),
+    TRUSTED_NETWORKS("trustedNetworks", new Form.Texts(""),
+            "IP addresses and CIDR blocks of clients that may run transactions without a token. All other operations"
+                    + " still require the token.",
+            "--trust"),
+    TRUSTED_PLAINTEXT("trustedPlaintext", new Form.Flag(),
+            "Lets clients in `trustedNetworks` connect to a TLS port without TLS, as dtm's Go gRPC client does.",
+            "--trust-plaintext"),
     TLS_CERTIFICATE("tls.certificate", new Form.Place(""),
             "Server certificate chain. Setting it enables TLS for the API.", "--tls-cert"),
     TLS_KEY("tls.key", new Form.Place(""), "Private key for `tls.certificate`.", "--tls-key"),

@@ -1,24 +1,36 @@
 package io.holdfast.server.http;
 
-import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import io.holdfast.config.AccessPolicy;
+import io.holdfast.config.Peer;
 import io.holdfast.protocol.Answers;
-import io.holdfast.server.config.ServerConfig;
-import org.jspecify.annotations.Nullable;
+import io.holdfast.protocol.GrpcRefusal;
+import io.netty.channel.Channel;
 
-/** Applies the server's {@link AccessPolicy}: the token, the origin of browser requests, and the host name. Thread-safe. */
-public final class AccessFilter implements HeaderFilter {
+/** Applies the server's {@link AccessPolicy} to every protocol and to the fast path. Thread-safe. */
+public final class AccessFilter implements RequestFilter {
 
     private final AccessPolicy policy;
 
-    public AccessFilter(ServerConfig config) {
-        this.policy = new AccessPolicy(config.token(), config.listenAddress());
+    public AccessFilter(AccessPolicy policy) {
+        this.policy = policy;
     }
 
     @Override
-    public @Nullable AggregatedHttpResponse rejection(String path, RequestHeaders headers) {
-        AccessPolicy.Denial denial = policy.check(path, headers);
-        return denial == null ? null : Answers.error(denial.code(), denial.message(), denial.allowed());
+    public HttpResponse serve(HttpService delegate, ServiceRequestContext context, HttpRequest request)
+            throws Exception {
+        AccessPolicy.Denial denial = policy.check(Peer.of(context), context.path(), request.headers());
+        return denial == null
+                ? delegate.serve(context, request)
+                : GrpcRefusal.of(request.headers(), Answers.error(denial.code(), denial.message(), denial.allowed()));
+    }
+
+    @Override
+    public boolean tryEnter(Channel connection, RequestHeaders request) {
+        return policy.check(Peer.of(connection), request.path(), request) == null;
     }
 }

@@ -144,7 +144,12 @@ final class Http1CompatibilityHandler extends ChannelDuplexHandler {
                 return;
             }
             context.fireChannelRead(bytes.readRetainedSlice(missing));
-            insert(context.pipeline(), direct);
+            // On a port that accepts both, the same bytes also select TLS or plaintext.
+            if (context.pipeline().get(SniHandler.class) == null) {
+                insert(context.pipeline(), direct);
+            } else {
+                context.pipeline().addLast(new AfterHandshake(direct));
+            }
             context.fireChannelRead(bytes);
             context.pipeline().remove(this);
         }

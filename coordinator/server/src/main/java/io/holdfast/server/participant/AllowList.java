@@ -1,5 +1,6 @@
 package io.holdfast.server.participant;
 
+import io.holdfast.config.AddressBlock;
 import io.holdfast.engine.operations.HostName;
 import io.holdfast.protocol.CleanText;
 import java.net.InetAddress;
@@ -8,7 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The addresses that participants may have. A client that can register a branch makes this server send requests; the list keeps them away
@@ -20,7 +20,7 @@ public final class AllowList {
     public static final List<String> LOOPBACK = List.of("127.0.0.0/8", "::1/128");
 
     private final Set<String> hosts = new HashSet<>();
-    private final List<Block> blocks = new ArrayList<>();
+    private final List<AddressBlock> blocks = new ArrayList<>();
 
     private AllowList(List<String> entries) {
         for (String entry : entries) {
@@ -41,7 +41,11 @@ public final class AllowList {
         String base = slash < 0 ? entry : entry.substring(0, slash);
         InetAddress address = IpLiteral.of(unbracketed(base));
         if (address != null) {
-            blocks.add(Block.of(entry, address, slash < 0 ? null : entry.substring(slash + 1)));
+            try {
+                blocks.add(AddressBlock.of(address, slash < 0 ? null : entry.substring(slash + 1)));
+            } catch (IllegalArgumentException e) {
+                throw problem(entry, String.valueOf(e.getMessage()));
+            }
         } else if (slash < 0 && HostName.isValid(entry)) {
             hosts.add(spelledAsOne(entry));
         } else {
@@ -61,8 +65,7 @@ public final class AllowList {
 
     /** Whether an address may be called regardless of the name. */
     public boolean allowsAddress(InetAddress address) {
-        byte[] bytes = address.getAddress();
-        return blocks.stream().anyMatch(block -> block.contains(bytes));
+        return blocks.stream().anyMatch(block -> block.contains(address));
     }
 
     private static String unbracketed(String text) {
@@ -72,43 +75,5 @@ public final class AllowList {
     private static IllegalArgumentException problem(String entry, String allowed) {
         return new IllegalArgumentException(
                 "allow=" + CleanText.of(entry, 200) + " is not allowed; allowed: " + allowed);
-    }
-
-    private record Block(byte[] base, int prefixBits) {
-
-        static Block of(String entry, InetAddress address, @Nullable String prefix) {
-            byte[] base = address.getAddress();
-            int bits = prefix == null ? base.length * 8 : parseBits(entry, prefix, base.length * 8);
-            for (int i = bits; i < base.length * 8; i++) {
-                if ((base[i / 8] & 0x80 >> i % 8) != 0) {
-                    throw problem(entry, "a CIDR block with no address bits set after the first " + bits + " bits");
-                }
-            }
-            return new Block(base, bits);
-        }
-
-        private static int parseBits(String entry, String prefix, int most) {
-            try {
-                int bits = Integer.parseInt(prefix);
-                if (bits >= 0 && bits <= most) {
-                    return bits;
-                }
-            } catch (NumberFormatException e) {
-                // Reported below, like a number out of range.
-            }
-            throw problem(entry, "a prefix length from 0 to " + most);
-        }
-
-        boolean contains(byte[] address) {
-            if (address.length != base.length) {
-                return false;
-            }
-            for (int i = 0; i < prefixBits; i++) {
-                if (((base[i / 8] ^ address[i / 8]) & 0x80 >> i % 8) != 0) {
-                    return false;
-                }
-            }
-            return true;
-        }
     }
 }

@@ -1,18 +1,23 @@
 package io.holdfast.move.web;
 
+import com.linecorp.armeria.server.ServerBuilder;
+import io.holdfast.config.AccessPolicy;
 import io.holdfast.config.AccessToken;
 import io.holdfast.config.ConfigException;
 import io.holdfast.config.ListenAddress;
+import io.holdfast.config.OperationTable;
+import io.holdfast.config.TrustedNetworks;
 import io.holdfast.config.tls.ServerCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Where a process listens. Elsewhere than on loopback it needs a token and TLS, as the server does. */
-public final class ListenOptions {
+public sealed class ListenOptions permits RouteListenOptions {
 
     @Option(names = "--listen", paramLabel = "ADDRESS", defaultValue = "127.0.0.1", description = "Address to bind (default: ${DEFAULT-VALUE}). A non-loopback address requires a token and TLS.")
     private String listen = "127.0.0.1";
@@ -34,15 +39,24 @@ public final class ListenOptions {
     }
 
     /** @throws ConfigException if they do not fit together; the message is for the user */
-    Place place() {
+    public Place place() {
         AccessToken token = token();
         if ((certificate == null) != (key == null)) {
             throw new ConfigException((certificate == null ? "--tls-cert" : "--tls-key")
                     + " is missing; allowed: both --tls-cert and --tls-key, or neither");
         }
         ServerCertificate tls = certificate == null || key == null ? null : readCertificate(certificate, key);
+        TrustedNetworks trusted = trusted(token);
         return new Place(ListenAddress.requireProtected(() -> "--listen", listen, token, tls != null || isInsecure),
-                token, tls);
+                token, tls, trusted, operations());
+    }
+
+    TrustedNetworks trusted(@Nullable AccessToken token) {
+        return TrustedNetworks.NONE;
+    }
+
+    OperationTable operations() {
+        return OperationTable.EMPTY;
     }
 
     private static ServerCertificate readCertificate(Path certificate, Path key) {
@@ -66,5 +80,20 @@ public final class ListenOptions {
     }
 
     /** Where to listen, and what callers need. */
-    record Place(InetAddress address, @Nullable AccessToken token, @Nullable ServerCertificate tls) {}
+    public record Place(InetAddress address, @Nullable AccessToken token, @Nullable ServerCertificate tls,
+            TrustedNetworks trusted, OperationTable operations) {
+
+        /** Adds a port to the server. */
+        public void bind(ServerBuilder server, int port) {
+            server.port(new InetSocketAddress(address, port), trusted.protocols(tls != null));
+        }
+
+        /** Installs the certificate and access control for all ports and services. */
+        public void protect(ServerBuilder server) {
+            if (tls != null) {
+                server.tlsProvider(tls, ServerCertificate.CONFIG);
+            }
+            server.decorator(new AccessDecorator(new AccessPolicy(token, trusted, tls != null, operations)));
+        }
+    }
 }

@@ -7,11 +7,8 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
-import io.holdfast.config.AccessPolicy;
-import io.holdfast.config.tls.ServerCertificate;
 import io.holdfast.move.web.ListenOptions.Place;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -52,16 +49,11 @@ public final class WebServer implements AutoCloseable {
         ServerBuilder builder = Server.builder().maxRequestLength(mostBytes).requestTimeout(ANSWER_LIMIT)
                 .gracefulShutdownTimeout(Duration.ZERO, Duration.ofSeconds(1))
                 .service("glob:/**", (context, request) -> HttpResponse.of(request.aggregate()
-                        .thenApplyAsync(whole -> answer(handler, whole), threads)))
-                .decorator(new AccessDecorator(new AccessPolicy(place.token(), place.address())));
+                        .thenApplyAsync(whole -> answer(handler, whole), threads)));
         boolean isTls = place.tls() != null;
         try {
-            InetSocketAddress address = new InetSocketAddress(place.address(), port);
-            if (place.tls() == null) {
-                builder.http(address);
-            } else {
-                builder.https(address).tlsProvider(place.tls(), ServerCertificate.CONFIG);
-            }
+            place.bind(builder, port);
+            place.protect(builder);
             server = builder.build();
             server.start().join();
         } catch (CompletionException | IllegalArgumentException e) {

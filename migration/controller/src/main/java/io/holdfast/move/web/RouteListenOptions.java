@@ -1,0 +1,44 @@
+package io.holdfast.move.web;
+
+import com.linecorp.armeria.common.HttpMethod;
+import io.holdfast.config.AccessToken;
+import io.holdfast.config.DtmOperationClasses;
+import io.holdfast.config.OperationClass;
+import io.holdfast.config.OperationTable;
+import io.holdfast.config.TrustedNetworks;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The listen options of the migration proxy, which can also admit trusted networks. */
+public final class RouteListenOptions extends ListenOptions {
+
+    /** The proxy sends its own token to the engines, so this table is all that restricts a trusted peer. */
+    private static final OperationTable OPERATIONS = DtmOperationClasses.TABLE
+            .with(OperationClass.TRANSACTION, HttpMethod.POST, "/v1/", "requests", "requests/:gid/told")
+            .with(OperationClass.TRANSACTION, Set.of(HttpMethod.GET, HttpMethod.HEAD), "/", "health");
+
+    @Option(names = "--trust", paramLabel = "CIDR", split = ",", description = "Client networks that may run transactions without a token (default: none).")
+    private @Nullable List<String> trust;
+
+    @Option(names = "--trust-plaintext", description = "Lets trusted networks connect to a TLS port without TLS.")
+    private boolean trustPlaintext;
+
+    /** For the command line. */
+    public RouteListenOptions() {
+    }
+
+    @Override
+    TrustedNetworks trusted(@Nullable AccessToken token) {
+        TrustedNetworks trusted = TrustedNetworks.parse(() -> "--trust", trust == null ? List.of() : trust,
+                trustPlaintext);
+        trusted.requireToken(() -> "--trust", token);
+        return trusted;
+    }
+
+    @Override
+    OperationTable operations() {
+        return OPERATIONS;
+    }
+}
