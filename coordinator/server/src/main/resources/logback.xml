@@ -11,6 +11,8 @@
   <logger name="com.linecorp.armeria.common.CommonPools" level="ERROR"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="org.apache.ratis" level="WARN"/>
+  <!-- jetcd warns about every failed attempt. Its callers report an outage once. -->
+  <logger name="io.etcd.jetcd" level="ERROR"/>
   <!-- Its pools are short-lived in commands, and it reports each of their steps. -->
   <logger name="com.zaxxer.hikari" level="WARN" />
   <root level="${HOLDFAST_LOG_LEVEL:-INFO}">
