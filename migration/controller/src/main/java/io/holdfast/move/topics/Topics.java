@@ -23,15 +23,11 @@ public final class Topics {
 
         /** Describes the difference for an operator. */
         public String text() {
-            return "topic " + topic + ":" + only("old", missing) + (missing.isEmpty() || extra.isEmpty() ? "" : ";")
-                    + only("new", extra);
+            return "topic " + topic + ":" + only("old", missing) + (missing.isEmpty() || extra.isEmpty() ? "" : ";") + only("new", extra);
         }
 
         private static String only(String engine, List<DtmSubscriber> subscribers) {
-            return subscribers.isEmpty()
-                    ? ""
-                    : " only the " + engine + " engine has "
-                            + subscribers.stream().map(DtmSubscriber::url).collect(Collectors.joining(", "));
+            return subscribers.isEmpty() ? "" : " only the " + engine + " engine has " + subscribers.stream().map(DtmSubscriber::url).collect(Collectors.joining(", "));
         }
     }
 
@@ -71,8 +67,7 @@ public final class Topics {
         List<String> problems = new ArrayList<>();
         for (Difference difference : differences()) {
             // With only some of its subscribers, a topic would accept messages that the others never receive.
-            Map<String, String> rejected = target
-                    .rejectedAddresses(difference.missing().stream().map(DtmSubscriber::url).toList());
+            Map<String, String> rejected = target.rejectedAddresses(difference.missing().stream().map(DtmSubscriber::url).toList());
             rejected.forEach((url, reason) -> problems.add(problem(difference, url, reason)));
             if (!rejected.isEmpty()) {
                 continue;
