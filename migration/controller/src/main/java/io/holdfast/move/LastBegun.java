@@ -1,10 +1,10 @@
 package io.holdfast.move;
 
+import io.holdfast.move.check.RecentTransactions;
 import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.router.engine.EngineException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -20,34 +20,19 @@ final class LastBegun {
         this.engine = engine;
     }
 
-    /**
-     * The flows that have begun within this time. dtm on SQL lists the newest first, so that the first page is enough. Other stores list in no
-     * order of time, and there every page is read.
-     */
+    /** Returns the flows that began within this time. */
     Set<String> flowsWithin(Duration silence) throws EngineException {
         Set<String> flows = new TreeSet<>();
-        String position = "";
-        long before = Long.MAX_VALUE;
-        boolean isSorted = true;
-        do {
-            DtmClient.Timed<DtmClient.Page> page = engine.page(position);
-            List<DtmTransaction> transactions = page.value().transactions();
-            boolean isOld = true;
-            for (DtmTransaction one : transactions) {
-                long created = created(one);
-                isSorted &= created <= before;
-                before = created;
-                if (page.atMillis() - created < silence.toMillis()) {
-                    isOld = false;
+        RecentTransactions recent = new RecentTransactions(engine, silence.toMillis());
+        // One page with findings is enough to block the caller.
+        while (flows.isEmpty() && recent.hasNext()) {
+            for (DtmTransaction one : recent.next()) {
+                requireCreationTime(one);
+                if (flows.size() < NAMED) {
                     flows.add(flow(one.gid()));
-                    if (flows.size() >= NAMED) {
-                        return flows;
-                    }
                 }
             }
-            String next = page.value().nextPosition();
-            position = next.equals(position) || isSorted && isOld && !transactions.isEmpty() ? "" : next;
-        } while (!position.isEmpty());
+        }
         return flows;
     }
 
@@ -56,9 +41,11 @@ final class LastBegun {
         return steps.isEmpty() ? "transaction " + gid : steps;
     }
 
-    private static long created(DtmTransaction transaction) {
-        return DtmTransaction.epochMillis(transaction.createTime()).orElseThrow(() -> new MoveException(
+    private static void requireCreationTime(DtmTransaction transaction) {
+        if (DtmTransaction.epochMillis(transaction.createTime()).isEmpty()) {
+ throw new MoveException(
                 "cannot determine when " + transaction.gid() + " began on the old engine: create_time is \""
-                        + transaction.createTime() + "\"; allowed: a timestamp such as 2026-01-31T12:00:00Z"));
+                        + transaction.createTime() + "\"; allowed: a timestamp such as 2026-01-31T12:00:00Z");
+}
     }
 }

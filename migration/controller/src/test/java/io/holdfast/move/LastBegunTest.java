@@ -54,7 +54,7 @@ class LastBegunTest {
 
     @Test
     void theFirstPageIsEnoughWhereTheNewestComeFirst() throws Exception {
-        page("", "2", transaction("a", 25), transaction("b", 50));
+        page("", "2", transaction("c", 25), transaction("b", 50));
         assertThat(lately()).isEmpty();
         assertThat(engine.requests).hasSize(1);
     }

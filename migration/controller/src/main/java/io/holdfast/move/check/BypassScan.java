@@ -7,6 +7,7 @@ import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.journal.JournalId;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +27,7 @@ public final class BypassScan {
     private final Records records;
     private final Duration window;
     private Set<String> unrelated = Set.of();
+    private Set<String> deferred = Set.of();
     private long coveredNanos;
     private volatile long completedNanos = System.nanoTime();
     private volatile String failure = "";
@@ -44,7 +46,9 @@ public final class BypassScan {
     public void scan() {
         long started = System.nanoTime();
         try {
-            adopt(RecentTransactions.within(engine, TimeUnit.NANOSECONDS.toMillis(started - coveredNanos)));
+            Set<String> gids = new LinkedHashSet<>(deferred);
+            gids.addAll(RecentTransactions.within(engine, TimeUnit.NANOSECONDS.toMillis(started - coveredNanos)));
+            adopt(List.copyOf(gids));
             coveredNanos = started;
             completedNanos = System.nanoTime();
             failure = "";
@@ -71,6 +75,8 @@ public final class BypassScan {
                 }
             }
         }
+        deferred = watched.missing().takeDeferred();
+        stillUnrelated.removeAll(deferred);
         unrelated = stillUnrelated;
     }
 

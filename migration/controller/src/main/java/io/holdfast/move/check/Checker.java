@@ -19,11 +19,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +66,11 @@ public final class Checker implements AutoCloseable {
 
         /** Whether it belongs to this service, and is so young that its row cannot have been deleted. */
         boolean needsRow(String gid) throws EngineException;
+
+        /** Returns and forgets the gids that have to be judged again, because they had no branch yet. */
+        default Set<String> takeDeferred() {
+            return Set.of();
+        }
     }
 
     /** One gid can be at both engines: a takeover keeps it. */
@@ -87,6 +95,8 @@ public final class Checker implements AutoCloseable {
     private final Map<String, Recent> known = new HashMap<>();
     private final ExecutorService questions = Executors.newFixedThreadPool(QUESTIONS, Thread.ofPlatform().daemon()
             .name("holdfast-check-", 0).factory());
+    /** The upstreams that could not be listed in this round, each with whether a query has failed too. */
+    private final Map<String, Boolean> unlisted = new ConcurrentHashMap<>();
     private String trouble = "";
 
     public Checker(Evidence evidence, Records records, List<Watched> engines) {
@@ -99,6 +109,7 @@ public final class Checker implements AutoCloseable {
     public void round() {
         Map<Place, Finding> recent = new HashMap<>();
         String problem = "";
+        unlisted.clear();
         for (Watched engine : engines.values()) {
             try {
                 List<Finding> newest = newest(engine);
@@ -106,6 +117,7 @@ public final class Checker implements AutoCloseable {
                 adopt(engine, newest);
             } catch (EngineException e) {
                 problem = String.valueOf(e.getMessage());
+                unlisted.put(engine.upstream(), false);
             }
         }
         if (!problem.equals(trouble)) {
@@ -142,6 +154,7 @@ public final class Checker implements AutoCloseable {
     /** Makes rows for what came without the library, and for rows that the database has lost. Compares rows that are closed. */
     private void adopt(Watched engine, List<Finding> newest) throws EngineException {
         Recent ours = known.computeIfAbsent(engine.upstream(), name -> new Recent());
+        engine.missing().takeDeferred().forEach(ours::remove);
         Map<String, Finding> findings = new LinkedHashMap<>();
         newest.forEach(finding -> findings.put(JournalId.ofGid(finding.gid()), finding));
         List<String> ids = new ArrayList<>(findings.keySet());
@@ -232,8 +245,10 @@ public final class Checker implements AutoCloseable {
     private @Nullable Finding find(OpenRow row) {
         Watched engine = engines.get(row.upstream());
         try {
-            return engine == null ? null : engine.engine().find(row.gid());
+            // The timeouts of one engine must not delay the requests of the others.
+            return engine == null || unlisted.getOrDefault(row.upstream(), false) ? null : engine.engine().find(row.gid());
         } catch (EngineException e) {
+            unlisted.replace(row.upstream(), true);
             return null;
         }
     }
@@ -264,6 +279,9 @@ public final class Checker implements AutoCloseable {
             case COMPARE -> {
                 boolean isCommitted = row.state() == RowState.COMMITTED;
                 if (Objects.requireNonNull(finding).status().isCommit() != isCommitted) {
+ if (before != null) {
+ doubts.put(row.id(), before);
+ }
                     doubt(row, "the journal state is " + row.state() + ", but the engine reports " + finding.status());
                 } else {
                     agree(row);
@@ -293,7 +311,9 @@ public final class Checker implements AutoCloseable {
     private void take(OpenRow row, Finding finding) {
         if (finding.status().isCommit() && row.leftUpstream() != null) {
             Watched left = engines.get(row.leftUpstream());
-            String gid = row.gid().replaceFirst(row.upstream() + "-", row.leftUpstream() + "-");
+            // Only a gid that the router generated contains the upstream's name.
+            String renamed = row.gid().replaceFirst(Pattern.quote(row.upstream() + "-"), Matcher.quoteReplacement(row.leftUpstream() + "-"));
+            String gid = JournalId.ofGid(renamed).equals(row.id()) ? renamed : row.gid();
             try {
                 if (left != null && left.engine().find(gid).status().isCommit()) {
                     doubt(row, "committed on both engines");

@@ -1,6 +1,7 @@
 package io.holdfast.move.check;
 
 import io.holdfast.move.data.OpenRow;
+import io.holdfast.move.data.Side;
 import io.holdfast.router.engine.Finding;
 import io.holdfast.router.engine.Status;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +31,7 @@ final class Contradictions {
             return "reported to the client as rejected, but the engine has committed it";
         }
         String facts = row.facts();
-        if (status.isCommit() && facts != null && !found.facts().isEmpty() && !facts.equals(found.facts())) {
+        if (status.isCommit() && facts != null && !facts.startsWith(Side.CLASS_PREFIX) && !found.facts().isEmpty() && !facts.equals(found.facts())) {
             return "the facts differ: the journal has " + facts + ", the engine has " + found.facts();
         }
         return null;

@@ -3,12 +3,15 @@ package io.holdfast.move.check;
 import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.dtm.DtmDetails;
 import io.holdfast.move.dtm.DtmTransaction;
+import io.holdfast.move.dtm.Flows;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.journal.JournalId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Finds out which transactions without a row need one. Several services share an engine, and old rows are deleted. For one thread. */
@@ -31,6 +34,7 @@ public final class Origins implements Checker.Missing {
     private final long keepMillis;
     private final Strangers strangers;
     private final Map<String, Long> seenNanos = new HashMap<>();
+    private final Set<String> deferred = new HashSet<>();
     private long sampledNanos = System.nanoTime() - SAMPLE_NANOS;
 
     /**
@@ -64,10 +68,20 @@ public final class Origins implements Checker.Missing {
             return false;
         }
         String flow = found.flow();
+        if (!isOwn && flow.isEmpty() && found.transaction().status().equals("prepared")) {
+            deferred.add(gid);
+        }
         if (!isOwn && !flow.isEmpty()) {
             see(flow, agoMillis);
         }
-        return isOwn || flows.contains(flow);
+        return isOwn || Flows.match(found, flows);
+    }
+
+    @Override
+    public Set<String> takeDeferred() {
+        Set<String> gids = Set.copyOf(deferred);
+        deferred.clear();
+        return gids;
     }
 
     /** Without a list of flows each transaction of other services would cost a question. */

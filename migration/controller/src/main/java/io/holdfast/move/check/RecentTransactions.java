@@ -3,49 +3,102 @@ package io.holdfast.move.check;
 import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.router.engine.EngineException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Lists recent transactions in any of dtm's stores: SQL lists the newest first, BoltDB by gid, and Redis in no order. */
-final class RecentTransactions {
+/**
+ * Reads the transactions up to a given age, page by page, from any of dtm's stores: SQL lists the newest first, BoltDB by gid, and Redis in
+ * no order. It reads every page unless the list is evidently newest first. Not thread-safe.
+ */
+public final class RecentTransactions {
 
     /** How far concurrent inserts and the clocks of dtm's nodes may disturb the order of creation times. */
     private static final long SKEW_MILLIS = 10_000;
+    private static final int PAGE_SIZE = 1_000;
+    private static final int OVERLAP = 4;
+    /** dtm truncates only pages that have used up much of their limit. */
+    private static final int MIN_TRUNCATED_SIZE = 10;
 
-    private RecentTransactions() {
+    private final DtmClient engine;
+    private final long ageMillis;
+    private long startMillis;
+    private String position = "";
+    private boolean hasNext = true;
+    private final Deque<Set<String>> lastPages = new ArrayDeque<>();
+    private long oldest = Long.MAX_VALUE;
+    private long newest;
+    private boolean isByTime = true;
+    private boolean isByGid = true;
+    private String previousGid = "";
+
+    public RecentTransactions(DtmClient engine, long ageMillis) {
+        this.engine = engine;
+        this.ageMillis = ageMillis;
     }
 
-    /** Returns the gids up to this age or without a creation time. Reads every page unless the list is evidently newest first. */
+    /** Returns the gids up to this age, with a margin for clock skew. */
     static List<String> within(DtmClient engine, long ageMillis) throws EngineException {
         List<String> gids = new ArrayList<>();
-        DtmClient.Timed<DtmClient.Page> page = engine.page("");
-        long now = page.atMillis();
-        long since = now - ageMillis - SKEW_MILLIS;
-        long oldest = Long.MAX_VALUE;
-        long newest = 0;
-        boolean isByTime = true;
-        boolean isByGid = true;
-        String previousGid = "";
-        String position = "";
-        while (true) {
-            for (DtmTransaction one : page.value().transactions()) {
-                long created = DtmTransaction.epochMillis(one.createTime()).orElse(now);
-                isByTime &= created - SKEW_MILLIS <= oldest;
-                isByGid &= previousGid.compareTo(one.gid()) <= 0;
-                previousGid = one.gid();
-                oldest = Math.min(oldest, created);
-                newest = Math.max(newest, created);
-                if (created >= since && !one.gid().isEmpty()) {
-                    gids.add(one.gid());
-                }
-            }
-            String next = page.value().nextPosition();
-            boolean isNewestFirst = isByTime && !isByGid && newest - oldest > 2 * SKEW_MILLIS;
-            if (next.isEmpty() || next.equals(position) || (isNewestFirst && oldest < since)) {
-                return gids;
-            }
-            position = next;
-            page = engine.page(position);
+        RecentTransactions recent = new RecentTransactions(engine, ageMillis + SKEW_MILLIS);
+        while (recent.hasNext()) {
+            recent.next().forEach(one -> gids.add(one.gid()));
         }
+        return gids;
+    }
+
+    /** Returns whether there is another page. */
+    public boolean hasNext() {
+        return hasNext;
+    }
+
+    /** Returns the transactions of the next page that are recent or have no creation time. */
+    public List<DtmTransaction> next() throws EngineException {
+        DtmClient.Timed<DtmClient.Page> page = engine.page(position, PAGE_SIZE);
+        if (position.isEmpty()) {
+            startMillis = page.atMillis();
+        }
+        List<DtmTransaction> recent = new ArrayList<>();
+        for (DtmTransaction one : withoutRepeats(page.value().transactions())) {
+            long created = DtmTransaction.epochMillis(one.createTime()).orElse(startMillis);
+            observeOrder(one.gid(), created);
+            if (startMillis - created < ageMillis) {
+                recent.add(one);
+            }
+        }
+        boolean isNewestFirst = isByTime && !isByGid && newest - oldest > 2 * SKEW_MILLIS;
+        String next = isNewestFirst && startMillis - oldest - SKEW_MILLIS > ageMillis ? "" : positionAfter(page.value());
+        hasNext = !next.isEmpty() && !next.equals(position);
+        position = next;
+        return recent;
+    }
+
+    private void observeOrder(String gid, long created) {
+        isByTime &= created - SKEW_MILLIS <= oldest;
+        isByGid &= previousGid.compareTo(gid) <= 0;
+        previousGid = gid;
+        oldest = Math.min(oldest, created);
+        newest = Math.max(newest, created);
+    }
+
+    /**
+     * On Redis, dtm returns a short page and skips up to half of the range that its cursor has passed. The cursor of a page a quarter the
+     * size lies within the part that was returned in full, so continuing there misses nothing.
+     */
+    private String positionAfter(DtmClient.Page page) throws EngineException {
+        int size = page.transactions().size();
+        return size < MIN_TRUNCATED_SIZE || size >= PAGE_SIZE ? page.nextPosition() : engine.page(position, PAGE_SIZE / OVERLAP).value().nextPosition();
+    }
+
+    private List<DtmTransaction> withoutRepeats(List<DtmTransaction> page) {
+        List<DtmTransaction> unseen = page.stream().filter(one -> !one.gid().isEmpty() && lastPages.stream().noneMatch(gids -> gids.contains(one.gid()))).toList();
+        lastPages.addLast(page.stream().map(DtmTransaction::gid).collect(Collectors.toSet()));
+        if (lastPages.size() > OVERLAP) {
+            lastPages.removeFirst();
+        }
+        return unseen;
     }
 }

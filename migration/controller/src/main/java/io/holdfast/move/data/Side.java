@@ -10,8 +10,37 @@ import java.util.TreeMap;
  * @param undecided those without an answer for over ten seconds
  * @param left      requests that its engine did not take, so that they went to the other side
  * @param times     how many took how long, by {@link Times#bucket}
+ * @param classes   the same requests by class; empty if they are not classified
  */
-public record Side(String name, long requests, long failed, long undecided, long left, TreeMap<Integer, Long> times) {
+public record Side(String name, long requests, long failed, long undecided, long left, TreeMap<Integer, Long> times, Map<String, Side> classes) {
+
+    /** Marks the facts in which the proxy records a request's class: its mode, and whether the client waited for the result. */
+    public static final String CLASS_PREFIX = "@";
+
+    /** Creates unclassified requests. */
+    public Side(String name, long requests, long failed, long undecided, long left, TreeMap<Integer, Long> times) {
+        this(name, requests, failed, undecided, left, times, Map.of());
+    }
+
+    /** Returns these requests as members of one class. */
+    public Side inClass(String requestClass) {
+        return new Side(name, requests, failed, undecided, left, times, Map.of(requestClass, this));
+    }
+
+    /** Returns the requests by class. Unclassified requests have the empty name. */
+    public Map<String, Side> byClass() {
+        return classes.isEmpty() ? Map.of("", this) : classes;
+    }
+
+    /** Returns the requests of one class. */
+    public Side ofClass(String requestClass) {
+        return byClass().getOrDefault(requestClass, empty(name));
+    }
+
+    /** Returns the number of requests whose latency is known. */
+    public long timed() {
+        return times.values().stream().mapToLong(Long::longValue).sum();
+    }
 
     /** One without requests. */
     public static Side empty(String name) {
@@ -19,11 +48,13 @@ public record Side(String name, long requests, long failed, long undecided, long
     }
 
     /** Both together, under the name of this one. */
-    Side plus(Side other) {
+    public Side plus(Side other) {
+        Map<String, Side> merged = new TreeMap<>(classes);
+        other.classes.forEach((requestClass, side) -> merged.merge(requestClass, side, Side::plus));
         TreeMap<Integer, Long> all = new TreeMap<>(times);
         other.times.forEach((bucket, rows) -> all.merge(bucket, rows, Long::sum));
         return new Side(name, requests + other.requests, failed + other.failed, undecided + other.undecided,
-                left + other.left, all);
+                left + other.left, all, merged);
     }
 
     /** The share of failed requests. */
@@ -33,7 +64,7 @@ public record Side(String name, long requests, long failed, long undecided, long
 
     /** The time within which this share of the requests was answered, in milliseconds; 0 if there is none. */
     public long percentile(double share) {
-        long all = times.values().stream().mapToLong(Long::longValue).sum();
+        long all = timed();
         long seen = 0;
         for (Map.Entry<Integer, Long> bucket : times.entrySet()) {
             seen += bucket.getValue();
@@ -46,7 +77,7 @@ public record Side(String name, long requests, long failed, long undecided, long
 
     /** The share of the requests that took longer than this. */
     public double slowerThan(long millis) {
-        long all = times.values().stream().mapToLong(Long::longValue).sum();
+        long all = timed();
         long slower = times.tailMap(Times.bucket(millis), false).values().stream().mapToLong(Long::longValue).sum();
         return all == 0 ? 0 : (double) slower / all;
     }

@@ -70,16 +70,16 @@ public final class DtmClient {
 
     /** Returns whether a transaction belongs to one of the service's flows. */
     public boolean belongsToService(String gid) throws EngineException {
-        return !flows.isEmpty() && flows.contains(query(gid).flow());
+        return !flows.isEmpty() && Flows.match(query(gid), flows);
     }
 
     /** Returns a page of all transactions; an empty position selects the first. */
-    public Timed<Page> page(String position) throws EngineException {
-        return page("", position);
+    public Timed<Page> page(String position, int limit) throws EngineException {
+        return page("", position, limit);
     }
 
-    private Timed<Page> page(String filter, String position) throws EngineException {
-        return get("all?limit=" + PAGE_SIZE + filter + "&position=" + Http.encoded(position), Page.class);
+    private Timed<Page> page(String filter, String position, int limit) throws EngineException {
+        return get("all?limit=" + limit + filter + "&position=" + Http.encoded(position), Page.class);
     }
 
     /** Returns the unfinished transactions of all services. */
@@ -88,7 +88,7 @@ public final class DtmClient {
         for (String status : DtmTransaction.OPEN_STATUSES) {
             String position = "";
             do {
-                Page page = page("&status=" + status, position).value();
+                Page page = page("&status=" + status, position, PAGE_SIZE).value();
                 // Some of dtm's stores ignore the filter.
                 page.transactions().stream().filter(one -> one.status().equals(status)).forEach(unfinished::add);
                 position = page.nextPosition();

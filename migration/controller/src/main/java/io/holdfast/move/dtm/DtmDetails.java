@@ -2,7 +2,6 @@ package io.holdfast.move.dtm;
 
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
-import java.net.URI;
 import java.util.List;
 import java.util.Objects;
 
@@ -22,11 +21,9 @@ public record DtmDetails(DtmTransaction transaction, List<Branch> branches) {
         return !transaction.gid().isEmpty();
     }
 
-    /** Returns the URL paths of the actions or, if dtm reports no steps, of all branch operations. */
+    /** Returns the paths of the forward steps, or the name of a workflow. */
     public List<String> paths() {
-        return transaction.steps().isEmpty()
-                ? branches.stream().map(branch -> path(branch.url())).distinct().toList()
-                : transaction.steps().stream().map(step -> path(step.action())).toList();
+        return Flows.steps(this);
     }
 
     /** Returns the first path, which identifies the business flow; empty if there is none. */
@@ -34,11 +31,5 @@ public record DtmDetails(DtmTransaction transaction, List<Branch> branches) {
         return paths().stream().findFirst().orElse("");
     }
 
-    private static String path(String url) {
-        try {
-            return Objects.requireNonNullElse(URI.create(url).getPath(), "");
-        } catch (IllegalArgumentException e) {
-            return url;
-        }
-    }
+    
 }

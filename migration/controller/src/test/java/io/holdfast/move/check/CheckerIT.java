@@ -33,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The journal on a real database, beside an engine whose records the test writes. */
@@ -324,5 +325,16 @@ class CheckerIT {
             assertThat(evidence.findAll(List.of(JournalId.ofGid("z-bypass"), JournalId.ofGid("z-unrelated"))))
                     .extracting(OpenRow::gid).containsExactly("z-bypass");
         }
+    }
+
+    @Test
+    @Tag("extended")
+    void oppositeDecisionIsReportedWhileCallsArePending() {
+        old.enter("g", Status.COMMITTING, "");
+        row("g", "old", "", "", 1_000);
+        records.update("update holdfast_journal set state = 'ROLLED_BACK'");
+
+        awaitProblems(1);
+        assertThat(evidence.problems(1).getFirst().problem()).contains("COMMITTING");
     }
 }

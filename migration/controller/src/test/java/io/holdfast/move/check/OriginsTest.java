@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.move.EngineMock;
 import io.holdfast.move.dtm.DtmClient;
+import io.holdfast.move.dtm.DtmDetails;
+import io.holdfast.move.dtm.Flows;
 import io.holdfast.move.settings.MoveFile;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.router.engine.EngineException;
@@ -18,6 +20,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OriginsTest {
 
@@ -73,5 +77,28 @@ class OriginsTest {
     void anErrorIsNoAnswer() {
         engine.status = 500;
         assertThatThrownBy(() -> origins.needsRow("any")).isInstanceOf(EngineException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"action, http://shop/sell?id=1, /sell", "confirm, 10.0.0.1:80/shop.Shop/Sell, /shop.Shop/Sell",
+            "commit, grpc://shop:80/shop.Shop/Sell, /shop.Shop/Sell", "action, 'etcd://a:1,b:1/shop.rpc/shop.Shop/Sell', /shop.Shop/Sell",
+            "action, discovery:///shop/v1.Shop/Sell, /v1.Shop/Sell", "action, discovery://shop/api/v1/sell, /api/v1/sell",
+            "action, http://shop/rpc?method=sell, /rpc?method=sell"})
+    void flowIsTheFirstForwardBranch(String op, String url, String flow) throws Exception {
+        engine.answers.put("query?gid=g", Map.of("transaction", Map.of("gid", "g"), "branches",
+                List.of(Map.of("op", "compensate", "url", url + "Back"), Map.of("op", op, "url", url))));
+        DtmDetails found = new DtmClient(new Http(engine.url(), ""), List.of()).query("g");
+
+        assertThat(found.flow()).isEqualTo(flow);
+        assertThat(List.of(flow, url, flow.substring(1))).allMatch(entry -> Flows.match(found, List.of(entry)));
+        assertThat(Flows.match(found, List.of("/other"))).isFalse();
+    }
+
+    @Test
+    void tccWithoutBranchesIsJudgedAgain() throws Exception {
+        engine.answers.put("query?gid=g", Map.of("transaction", Map.of("gid", "g", "status", "prepared")));
+
+        assertThat(origins.needsRow("g")).isFalse();
+        assertThat(origins.takeDeferred()).containsExactly("g");
     }
 }

@@ -8,6 +8,8 @@ import io.holdfast.router.engine.Http;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,5 +32,17 @@ class RecentTransactionsTest {
 
     private static Map<String, String> begun(String gid, int ageSeconds) {
         return Map.of("gid", gid, "create_time", Instant.now().minusSeconds(ageSeconds).toString());
+    }
+
+    @Test
+    void findsWhatATruncatedRedisPageSkips() throws Exception {
+        List<Map<String, String>> all = IntStream.range(0, 600).mapToObj(i -> begun("g" + i, 0)).toList();
+        try (EngineMock dtm = new EngineMock()) {
+            dtm.answers.put("all?limit=1000&position=", Map.of("transactions", all.subList(0, 500)));
+            dtm.answers.put("all?limit=250&position=", Map.of("next_position", "7"));
+            dtm.answers.put("all?limit=1000&position=7", Map.of("transactions", all.subList(190, 600)));
+
+            assertThat(RecentTransactions.within(new DtmClient(new Http(dtm.url(), ""), List.of()), 60_000)).hasSize(600).doesNotHaveDuplicates();
+        }
     }
 }

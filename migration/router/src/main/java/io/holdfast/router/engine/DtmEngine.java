@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** A dtm, or what speaks its interface. */
 final class DtmEngine implements Engine {
@@ -15,6 +16,9 @@ final class DtmEngine implements Engine {
     private static final String DONE = "succeed";
     private static final String OPEN = "prepared";
     private static final String VOID = "nobody began it in time";
+    private static final String STOPPED = "it failed without a rollback reason, which suggests forceStop";
+    /** A submitted Saga can still roll back; these modes cannot. */
+    private static final Set<String> DECIDED_BY_SUBMIT = Set.of("tcc", "xa", "msg");
 
     private final Http http;
     private final boolean isDtm;
@@ -27,11 +31,7 @@ final class DtmEngine implements Engine {
 
     @Override
     public Finding find(String gid) throws EngineException {
-        Http.Answer answer = http.get(ROOT + "/query?gid=" + Http.encoded(gid));
-        if (!answer.isSuccess()) {
-            throw unexpected(answer);
-        }
-        Map<String, Object> found = answer.json();
+        Map<String, Object> found = query(gid);
         Map<String, Object> transaction = Json.object(found.get("transaction"));
         if (transaction.isEmpty()) {
             return Finding.unknown(gid);
@@ -41,16 +41,24 @@ final class DtmEngine implements Engine {
         return broken.isEmpty() ? finding : new Finding(gid, Status.BROKEN, broken, finding.facts());
     }
 
+    private Map<String, Object> query(String gid) throws EngineException {
+        Http.Answer answer = http.get(ROOT + "/query?gid=" + Http.encoded(gid));
+        if (!answer.isSuccess()) {
+            throw unexpected(answer);
+        }
+        return answer.json();
+    }
+
     private EngineException unexpected(Http.Answer answer) {
         return new EngineException(http.url() + " responded with status " + answer.status() + ": " + answer.text());
     }
 
     private static Finding finding(Map<String, Object> transaction) throws EngineException {
-        boolean isTcc = Json.text(transaction, "trans_type").equals("tcc");
+        boolean isSubmitFinal = DECIDED_BY_SUBMIT.contains(Json.text(transaction, "trans_type"));
         String said = Json.text(transaction, "status");
         Status status = switch (said) {
             case "prepared" -> Status.UNDECIDED;
-            case "submitted" -> isTcc ? Status.COMMITTING : Status.UNDECIDED;
+            case "submitted" -> isSubmitFinal ? Status.COMMITTING : Status.UNDECIDED;
             case "aborting" -> Status.ROLLING_BACK;
             case "succeed" -> Status.COMMITTED;
             case "failed" -> Status.ROLLED_BACK;
@@ -75,25 +83,38 @@ final class DtmEngine implements Engine {
      * nothing does.
      */
     private static String brokenIn(Status status, Map<String, Object> transaction, List<Map<String, Object>> branches) {
+        boolean hasFailed = status == Status.ROLLED_BACK;
+        boolean lacksReason = hasFailed && Json.text(transaction, "rollback_reason").isEmpty();
+        return switch (Json.text(transaction, "trans_type")) {
+            case "tcc", "xa" -> missingCall(status, branches);
+            // An aborted message has no rollback reason either, but none of it was delivered.
+            case "msg" -> hasFailed && hasCompleted(branches, "action") ? "the message was stopped after a partial delivery" : "";
+            // The client runs a workflow, so dtm does not know which calls are required.
+            case "workflow" -> lacksReason && hasCompleted(branches, "action") && !hasCompleted(branches, "rollback") ? STOPPED : "";
+            default -> lacksReason ? STOPPED : missingCall(status, branches);
+        };
+    }
+
+    private static boolean hasCompleted(List<Map<String, Object>> branches, String op) {
+        return branches.stream().anyMatch(branch -> Json.text(branch, "op").equals(op) && Json.text(branch, "status").equals(DONE));
+    }
+
+    private static String missingCall(Status status, List<Map<String, Object>> branches) {
         Map<String, String> forward = new HashMap<>();
         for (Map<String, Object> branch : branches) {
             forward.put(Json.text(branch, "branch_id") + " " + Json.text(branch, "op"), Json.text(branch, "status"));
-        }
-        boolean isTcc = Json.text(transaction, "trans_type").equals("tcc");
-        if (status == Status.ROLLED_BACK && !isTcc && Json.text(transaction, "rollback_reason").isEmpty()) {
-            return "it failed without a rollback reason, which suggests forceStop";
         }
         for (Map<String, Object> branch : branches) {
             String id = Json.text(branch, "branch_id");
             String state = Json.text(branch, "status");
             switch (Json.text(branch, "op")) {
-                case "confirm" -> {
-                    if (status == Status.COMMITTED && isTcc && !state.equals(DONE)) {
+                case "confirm", "commit" -> {
+                    if (status == Status.COMMITTED && !state.equals(DONE)) {
                         return "branch " + id + " was never confirmed";
                     }
                 }
-                case "cancel" -> {
-                    if (status == Status.ROLLED_BACK && isTcc && !state.equals(DONE)) {
+                case "cancel", "rollback" -> {
+                    if (status == Status.ROLLED_BACK && !state.equals(DONE)) {
                         return "branch " + id + " was never cancelled";
                     }
                 }
@@ -138,14 +159,21 @@ final class DtmEngine implements Engine {
                             List.of(Map.of("action", http.url() + ROOT + "/abort", "compensate", "")), "payloads",
                             List.of(Json.write(Map.of("gid", gid, "trans_type", "saga")))));
             if (prepared.status() != 400) {
-                return prepared.isSuccess() && abort(gid);
+                return prepared.isSuccess() && abort(gid, "saga");
             }
             // A Holdfast behind dtm's interface prepares no Saga. It refuses one under the gid of a TCC.
         }
-        return http.post(ROOT + "/prepare", Map.of("gid", gid, "trans_type", "tcc")).isSuccess() && abort(gid);
+        return http.post(ROOT + "/prepare", Map.of("gid", gid, "trans_type", "tcc")).isSuccess() && abort(gid, "tcc");
     }
 
-    private boolean abort(String gid) throws EngineException {
+    /**
+     * dtm also acknowledges the prepare if a late attempt has just prepared the gid. Aborting that attempt's message or workflow would
+     * discard work that its client goes on to commit.
+     */
+    private boolean abort(String gid, String preparedType) throws EngineException {
+        if (!Json.text(Json.object(query(gid).get("transaction")), "trans_type").equals(preparedType)) {
+            return false;
+        }
         return http.post(ROOT + "/abort", Map.of("gid", gid, "trans_type", "tcc", "rollback_reason", VOID)).isSuccess();
     }
 

@@ -6,17 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.holdfast.api.Mode;
+import io.holdfast.router.json.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Engines behind proxies, and engines that are interrupted in the middle of an answer. */
 class EngineTest {
@@ -103,5 +108,31 @@ class EngineTest {
         assertThatThrownBy(() -> Engine.holdfast(url).find("g1")).isInstanceOf(EngineException.class)
                 .hasMessageContaining("3000 ms");
         assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(10));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"saga,submitted,action,prepared,UNDECIDED", "saga,failed,action,prepared,BROKEN",
+            "msg,submitted,action,prepared,COMMITTING", "msg,failed,action,prepared,ROLLED_BACK", "msg,failed,action,succeed,BROKEN",
+            "xa,submitted,commit,prepared,COMMITTING", "xa,failed,rollback,succeed,ROLLED_BACK", "xa,failed,rollback,prepared,BROKEN",
+            "xa,succeed,commit,prepared,BROKEN", "workflow,failed,action,failed,ROLLED_BACK", "workflow,failed,action,succeed,BROKEN"})
+    void statusDependsOnTheMode(String type, String status, String op, String branch, Status expected) throws EngineException {
+        answer("/", 200, Json.write(Map.of("transaction", Map.of("gid", "g", "trans_type", type, "status", status),
+                "branches", List.of(Map.of("branch_id", "01", "op", op, "status", branch)))));
+        assertThat(Engine.dtm(url).find("g").status()).isEqualTo(expected);
+    }
+
+    @Test
+    void messageOfALateAttemptIsNotAborted() throws EngineException {
+        answer("/", 200, Json.write(Map.of("transaction", Map.of("trans_type", "msg", "status", "prepared"))));
+        assertThat(Engine.dtm(url).forbid("g", Mode.TCC)).isFalse();
+    }
+
+    @Test
+    void readsFailOverButDeliveredWritesAreNotRepeated() throws EngineException {
+        answer("/down", 503, "{}");
+        answer("/up", 200, "{}");
+        String cluster = url + "/down," + url + "/up";
+        assertThat(Engine.dtm(cluster).find("g").status()).isEqualTo(Status.UNKNOWN);
+        assertThat(new Http(cluster, "").postJson("/", "{}").status()).isEqualTo(503);
     }
 }
