@@ -1,5 +1,6 @@
 package io.holdfast.move;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.holdfast.move.settings.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ final class AdvanceCommand implements Callable<Integer> {
 
     record Blocked(boolean changed, List<String> obstacles) {}
 
-    record Advanced(boolean changed, String step, long revision, long switchMillis) {}
+    record Advanced(boolean changed, String step, long revision, long switchMillis, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {}
 
     @Mixin
     private final MoveOptions options = new MoveOptions();
@@ -42,7 +43,11 @@ final class AdvanceCommand implements Callable<Integer> {
                                         ? "finish --key FILE"
                                         : "advance drain"));
             }
-            List<String> obstacles = now.obstacles(to);
+            List<String> obstacles = new ArrayList<>(now.obstacles(to));
+            List<String> uncopied = obstacles.isEmpty() || reason != null ? Subscriptions.copy(context) : List.of();
+            if (to.weight() > 0 && !to.equals(now.step())) {
+                obstacles.addAll(uncopied);
+            }
             if (!obstacles.isEmpty() && reason == null) {
                 List<String> lines = new ArrayList<>(obstacles);
                 if (now.step() != null && !context.settings().judgesAs(now.settings())) {
@@ -57,11 +62,13 @@ final class AdvanceCommand implements Callable<Integer> {
             long revision = Changes.go(context, now.row().revision(), context.settings(), to, true, MoveOptions.user(),
                     reason == null ? "advance" : reason);
             long switched = Changes.awaitSwitch(context, revision);
-            options.print(List.of(context.settings().service() + " is at " + to + " (revision " + revision + "). "
+            List<String> lines = new ArrayList<>();
+ lines.add(context.settings().service() + " is at " + to + " (revision " + revision + "). "
                     + (switched < 0
                             ? "No request has used the new rules yet."
-                            : "The previous rules were last used " + switched + " ms after the change.")),
-                    new Advanced(true, to.toString(), revision, switched));
+                            : "The previous rules were last used " + switched + " ms after the change."));
+            uncopied.forEach(problem -> lines.add("warning: " + problem));
+            options.print(lines, new Advanced(true, to.toString(), revision, switched, uncopied));
             return ExitCode.OK;
         }
     }

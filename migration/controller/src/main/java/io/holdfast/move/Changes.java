@@ -2,6 +2,7 @@ package io.holdfast.move;
 
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.Step;
+import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.router.journal.RulesRow;
 import io.holdfast.router.rules.Rule;
 import io.holdfast.router.rules.Rules;
@@ -34,17 +35,26 @@ final class Changes {
     static long go(Context context, long after, Settings settings, Step to, boolean goesOn, String by, String reason) {
         Rules base = context.history().beforeTheWayBack();
         if (to.weight() == Share.ALL) {
-            requireNothingStays(base, settings.fresh().name());
+            requireNothingStays(base, settings);
         }
-        Rules next = to.applyTo(base, settings.service() + "-" + (after + 1), settings.old().name(),
+        Share catchAll = base.forAll();
+        if (catchAll != null && catchAll.weight() > 0 && settings.others().stream().anyMatch(other -> other.name().equals(catchAll.upstream()))) {
+            throw new MoveException("step " + to + " would replace the catch-all rule for " + catchAll.upstream() + ". Change it first: holdfast migrate rules FILE");
+        }
+        Rules next = to.applyTo(base, settings.service() + "-" + (after + 1), remainder(settings, base).name(),
                 settings.fresh().name());
         return enter(context, after, next.toJson(), goesOn ? settings.toJson() : null, by, reason);
     }
 
+    /** Returns the upstream for the traffic that a step does not move: an additional one if it is the default, else the old engine. */
+    static UpstreamSettings remainder(Settings settings, Rules rules) {
+        return settings.others().stream().filter(other -> other.name().equals(rules.fallback())).findFirst().orElse(settings.old());
+    }
+
     /** At 100 % a rule that keeps requests on the old side would move them with the next step, unseen. */
-    private static void requireNothingStays(Rules rules, String fresh) {
+    private static void requireNothingStays(Rules rules, Settings settings) {
         for (Rule rule : rules.rules()) {
-            if (!rule.isForAll() && (!rule.share().upstream().equals(fresh) || rule.share().weight() < Share.ALL)) {
+            if (!rule.isForAll() && (settings.isSource(rule.share().upstream()) || rule.share().weight() < Share.ALL)) {
                 throw new MoveException(
                         "cannot advance to 100% while a rule keeps traffic on the old engine: merchants "
                                 + rule.merchants()

@@ -1,10 +1,12 @@
 package io.holdfast.move;
 
 import io.holdfast.move.data.Evidence;
+import io.holdfast.move.gate.Verdict;
 import io.holdfast.move.report.Report;
 import io.holdfast.move.report.Signature;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.Step;
+import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.rules.Share;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.security.PrivateKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -62,12 +65,15 @@ final class FinishCommand implements Callable<Integer> {
         try (Context context = options.open()) {
             step(context);
             journal(context);
-            try {
-                oldEngine(context, pause, silence);
-            } catch (EngineException e) {
-                missing.add("cannot query the old engine: " + e.getMessage());
-            } catch (MoveException e) {
-                missing.add(String.valueOf(e.getMessage()));
+            for (UpstreamSettings source : context.settings().sources()) {
+                try {
+                    requireIdle(context, source, pause, silence);
+                    Subscriptions.missing(context, source).forEach(topic -> missing.add(topic.text() + ". To copy the subscriptions: holdfast migrate advance drain"));
+                } catch (EngineException e) {
+                    missing.add("cannot query " + context.settings().describe(source) + ": " + e.getMessage());
+                } catch (MoveException e) {
+                    missing.add(String.valueOf(e.getMessage()));
+                }
             }
             if (missing.isEmpty()) {
                 // The looks take minutes, in which anything can have begun.
@@ -83,18 +89,19 @@ final class FinishCommand implements Callable<Integer> {
             byte[] report = Report.write(context.evidence(), context.settings().service())
                     .getBytes(StandardCharsets.UTF_8);
             Path signature = out.resolveSibling(out.getFileName() + ".sig");
-            Files.write(out, report);
+            String sources = context.settings().sources().stream().map(UpstreamSettings::name).collect(Collectors.joining(", "));
+Files.write(out, report);
             Files.write(signature, Signature.of(report, signer));
             options.print(List.of(
-                    "The migration from " + context.settings().old().name() + " is complete. The report is in " + out
+                    "The migration from " + sources + " is complete. The report is in " + out
                             + ". To verify it:",
                     "  openssl pkeyutl -verify -pubin -inkey PUBLIC_KEY -rawin -in " + out
                             + " -sigfile " + signature,
                     "Remove the following, in this order:",
-                    "  1. the router, from every service instance (it requires the tables)",
+                    "  1. the controllers, the router library and holdfast route (point its clients at Holdfast first)",
                     "  2. the rules key in etcd, if used",
                     "  3. the tables holdfast_rules, holdfast_journal, holdfast_sums, holdfast_guard, holdfast_flows",
-                    "  4. " + context.settings().old().name()),
+                    "  4. " + sources),
                     new Finished(out.toString(), signature.toString()));
             return ExitCode.OK;
         }
@@ -125,6 +132,9 @@ final class FinishCommand implements Callable<Integer> {
                     + " advance" + (step != null && step.weight() == Share.ALL ? " drain" : ""));
             return;
         }
+        settings.sources().forEach(source -> require(!Step.sendsTo(now.rules(), source.name()), "a rule still routes traffic to " + source.name() + ": holdfast migrate rules"));
+        missing.addAll(now.outages().values());
+        now.verdicts().stream().filter(verdict -> verdict.level().compareTo(Verdict.Level.BAD) >= 0).forEach(verdict -> missing.add("a gate calls for a rollback: " + verdict.text()));
         long hold = settings.holdAt(step).toMillis();
         require(now.sinceMillis() >= hold, "drain has lasted for " + Text.time(now.sinceMillis()) + " of the required "
                 + Text.time(hold));
@@ -136,10 +146,14 @@ final class FinishCommand implements Callable<Integer> {
 
     private void journal(Context context) {
         String name = context.settings().old().name();
-        long old = context.evidence().openByUpstream().getOrDefault(name, 0L);
-        require(old == 0, old + " requests on the old engine are still open in the journal");
-        int taken = context.evidence().taken(name).size();
-        require(taken == 0, taken + " requests have an incomplete takeover. Resume it: holdfast migrate takeover --do");
+        Map<String, Long> openByUpstream = context.evidence().openByUpstream();
+        for (UpstreamSettings source : context.settings().sources()) {
+            long open = openByUpstream.getOrDefault(source.name(), 0L);
+            require(open == 0, open + " requests on " + context.settings().describe(source) + " are still open in the journal");
+            int taken = context.evidence().taken(source.name()).size();
+            require(taken == 0, taken + " requests have an incomplete takeover. Resume it: holdfast migrate takeover --do");
+        }
+        openByUpstream.forEach((upstream, open) -> require(context.settings().upstreams().contains(upstream), open + " requests are open on " + upstream + ", which the settings do not list. Add it to upstreams"));
         long mismatches = context.evidence().mismatches(name).all();
         require(mismatches == 0, mismatches + " requests need manual review: holdfast migrate status");
         // A monthly job is silent for long.
@@ -152,20 +166,20 @@ final class FinishCommand implements Callable<Integer> {
     }
 
     /** Nothing unfinished in three looks, and nothing begun for long. */
-    private void oldEngine(Context context, Duration pause, Duration silence)
-            throws EngineException, InterruptedException {
+    private void requireIdle(Context context, UpstreamSettings source, Duration pause, Duration silence) throws EngineException, InterruptedException {
+ String engine = context.settings().describe(source);
         for (int i = 0; i < LOOKS; i++) {
             if (i > 0) {
                 Thread.sleep(pause);
             }
-            int left = context.oldTransactions().unfinished().size();
+            int left = context.transactions(source).unfinished().size();
             if (left > 0) {
-                missing.add("the old engine has " + left + " unfinished transactions: holdfast migrate takeover");
+                missing.add(engine + " has " + left + " unfinished transactions: holdfast migrate takeover");
                 return;
             }
         }
-        Set<String> flows = new LastBegun(context.oldTransactions()).flowsWithin(silence);
-        require(flows.isEmpty(), "these flows started transactions on the old engine in the last " + quiet + ": "
+        Set<String> flows = new LastBegun(context.transactions(source)).flowsWithin(silence);
+        require(flows.isEmpty(), "these flows started transactions on " + engine + " in the last " + quiet + ": "
                 + String.join("; ", flows));
     }
 }

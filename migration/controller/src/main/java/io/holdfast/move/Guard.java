@@ -1,19 +1,21 @@
 package io.holdfast.move;
 
-import io.holdfast.api.Mode;
 import io.holdfast.move.check.BypassScan;
 import io.holdfast.move.check.Checker;
 import io.holdfast.move.check.Checker.Watched;
 import io.holdfast.move.check.Origins;
 import io.holdfast.move.data.GuardMark;
 import io.holdfast.move.data.Records;
+import io.holdfast.move.gate.Verdict;
 import io.holdfast.move.gate.Verdict.Level;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.Step;
+import io.holdfast.move.settings.UpstreamSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -38,12 +40,13 @@ final class Guard implements AutoCloseable {
 
     private final Context context;
     private final Checker checker;
-    /** Null if no flows identify the transactions of the service. */
-    private final @Nullable BypassScan bypassScan;
+    /** One for each retired engine whose flows are configured. */
+    private final List<BypassScan> bypassScans;
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(4, Thread.ofPlatform().daemon()
             .name("holdfast-guard-", 0).factory());
     private final Map<String, String> problems = new ConcurrentHashMap<>();
     private long badSinceNanos;
+    private @Nullable Step judgedStep;
     private long judgedNanos = System.nanoTime() - GAP_NANOS;
     private volatile @Nullable Judged latest;
 
@@ -52,23 +55,20 @@ final class Guard implements AutoCloseable {
     Guard(Context context) {
         this.context = context;
         Settings settings = context.settings();
-        checker = new Checker(context.evidence(), context.records(), List.of(
-                oldEngine(context),
-                new Watched(settings.fresh().name(), Mode.TCC, context.fresh(),
-                        new Origins(context.freshTransactions(), settings, settings.fresh().name(),
-                                settings.fresh().flows(), (flow, ago) -> {
-                                }))));
-        bypassScan = settings.old().flows().isEmpty()
-                ? null
-                : new BypassScan(context.oldTransactions(), oldEngine(context), context.evidence(), context.records(),
-                        Duration.ofNanos(Math.max(GAP_NANOS, settings.gates().window().toNanos())));
+        checker = new Checker(context.evidence(), context.records(), settings.all().stream().map(upstream -> watch(context, upstream)).toList());
+        Duration window = Duration.ofNanos(Math.max(GAP_NANOS, settings.gates().window().toNanos()));
+        bypassScans = settings.sources().stream().filter(source -> !source.flows().isEmpty())
+                .map(source -> new BypassScan(context.transactions(source), watch(context, source), context.evidence(), context.records(), window)).toList();
     }
 
-    private static Watched oldEngine(Context context) {
-        Settings settings = context.settings();
-        return new Watched(settings.old().name(), settings.old().mode(), context.old(),
-                new Origins(context.oldTransactions(), settings, settings.old().name(), settings.old().flows(),
-                        context.records()::flow));
+    private static Watched watch(Context context, UpstreamSettings upstream) {
+        Origins.Strangers bypassing = (flow, agoMillis) -> {
+            if (context.settings().isSource(upstream.name())) {
+                context.records().flow(flow, agoMillis);
+            }
+        };
+        return new Watched(upstream.name(), upstream.mode(), context.access(upstream).engine(),
+                new Origins(context.transactions(upstream), context.settings(), upstream.name(), upstream.flows(), bypassing));
     }
 
     void start() {
@@ -78,11 +78,7 @@ final class Guard implements AutoCloseable {
                 JUDGE_MILLIS, TimeUnit.MILLISECONDS);
         unused = threads.scheduleWithFixedDelay(() -> safely("journal cleanup failed", this::forget), JUDGE_MILLIS,
                 JUDGE_MILLIS, TimeUnit.MILLISECONDS);
-        if (bypassScan != null) {
-            Runnable scan = bypassScan::scan;
-            unused = threads.scheduleWithFixedDelay(() -> safely("bypass scan failed", scan), 0, JUDGE_MILLIS,
-                    TimeUnit.MILLISECONDS);
-        }
+        unused = threads.scheduleWithFixedDelay(() -> safely("bypass scan failed", () -> bypassScans.forEach(BypassScan::scan)), 0, JUDGE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** What was judged last; null before the first time, and if that is long ago. */
@@ -116,53 +112,63 @@ final class Guard implements AutoCloseable {
         }
     }
 
-    private void judge() {
+    /** Evaluates the gates once and acts on the result. */
+    void judge() {
         Situation now = Situation.of(context);
         if (now.row().revision() > 0 && now.row().changedAt() == 0) {
             context.records().date(now.row().revision());
         }
         latest = new Judged(now, System.nanoTime());
         List<String> troubles = new ArrayList<>(now.troubles());
-        if (bypassScan != null) {
-            Optional<String> obstacle = bypassScan.obstacle();
-            obstacle.ifPresent(troubles::add);
-            say("bypass scan overdue", obstacle.orElse(""));
-        }
+        List<String> overdue = bypassScans.stream().flatMap(scan -> scan.obstacle().stream()).toList();
+        troubles.addAll(overdue);
+        say("bypass scan overdue", String.join("; ", overdue));
         context.records().guard(String.join("; ", troubles));
-        boolean isTimeToGoBack = isTimeToGoBack(now);
-        Step step = now.step();
-        if (step == null) {
-            return;
-        }
-        long judged = now.row().revision();
-        if (now.sendsToNew() && isTimeToGoBack) {
-            String why = now.verdicts().stream().filter(verdict -> verdict.level() == now.level())
-                    .map(verdict -> verdict.text()).findFirst().orElse("");
-            safely("rollback deferred to the next evaluation", () -> {
-                long revision = Changes.back(context, judged, Changes.GUARD, why);
-                LOG.warn("rolled back all traffic to {} (revision {}): {}", now.settings().old().name(), revision, why);
-            });
-            return;
-        }
-        Step next = now.settings().after(step);
-        if (now.settings().isAuto() && now.row().isStep() && next != null && now.obstacles(next).isEmpty()) {
-            safely("cannot advance to " + next, () -> {
-                long revision = Changes.go(context, judged, now.settings(), next, true, Changes.GUARD,
-                        "all gates passed");
-                LOG.info("{} is at {} (revision {})", now.settings().service(), next, revision);
-            });
-        }
+        boolean isRollbackDue = isTimeToGoBack(now) && now.sendsToNew();
+        Optional<String> obstacle = isRollbackDue ? now.rollbackObstacle() : Optional.empty();
+        say("rollback withheld", obstacle.map(reason -> "rollback withheld: " + reason).orElse(""));
+        safely("rollback deferred to the next evaluation", () -> {
+            if (isRollbackDue && obstacle.isEmpty()) {
+                rollBack(now);
+            }
+        });
+        safely("cannot advance", () -> {
+            if (troubles.isEmpty()) {
+                advanceIfDue(now);
+            }
+        });
     }
 
-    /** At once, or after two bad windows. */
+    private void rollBack(Situation now) {
+        String why = now.verdicts().stream().filter(verdict -> verdict.level() == now.level()).map(Verdict::text).findFirst().orElse("");
+        long revision = Changes.back(context, now.row().revision(), Changes.GUARD, why);
+        LOG.warn("rolled back all traffic to {} (revision {}): {}", now.settings().old().name(), revision, why);
+    }
+
+    /** Continues only from a revision that an advance wrote, and only if it is still the latest. A rollback therefore stays in effect. */
+    private void advanceIfDue(Situation now) {
+        Step next = now.step() == null ? null : now.settings().after(now.step());
+        if (!now.settings().isAuto() || !now.row().isStep() || next == null || !now.obstacles(next).isEmpty()) {
+            return;
+        }
+        List<String> uncopied = Subscriptions.copy(context);
+        if (!uncopied.isEmpty()) {
+            throw new MoveException(String.join("; ", uncopied));
+        }
+        long revision = Changes.go(context, now.row().revision(), now.settings(), next, true, Changes.GUARD, "all gates passed");
+        LOG.info("{} is at {} (revision {})", now.settings().service(), next, revision);
+    }
+
+    /** A short disturbance, such as a leader election, stays in the window for its whole length. A delayed rollback waits longer. */
     private boolean isTimeToGoBack(Situation now) {
         long at = System.nanoTime();
-        if (now.level() != Level.BAD || at - judgedNanos > GAP_NANOS) {
+        if (now.level() != Level.BAD || !Objects.equals(now.step(), judgedStep) || at - judgedNanos > GAP_NANOS) {
             badSinceNanos = at;
         }
         judgedNanos = at;
+        judgedStep = now.step();
         return now.level() == Level.BAD_AT_ONCE || now.level() == Level.BAD
-                && at - badSinceNanos >= now.settings().gates().window().toNanos();
+                && at - badSinceNanos >= now.settings().gates().window().toNanos() / 2 * 3;
     }
 
     private void forget() {

@@ -1,7 +1,9 @@
 package io.holdfast.move;
 
 import io.holdfast.move.settings.Step;
+import io.holdfast.move.settings.UpstreamSettings;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -10,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The way back. It asks no engine, and needs the journal's database only. */
+/** Routes traffic back, provided that the receiving engine is available. */
 @Command(name = "rollback", aliases = "back", description = "Immediately routes all new requests to the old engine, or returns to an earlier step.", mixinStandardHelpOptions = true)
 final class RollbackCommand implements Callable<Integer> {
 
@@ -25,10 +27,16 @@ final class RollbackCommand implements Callable<Integer> {
     @Option(names = "--reason", paramLabel = "TEXT", defaultValue = "back", description = "Reason to record in the rule history.")
     private String reason = "back";
 
+    @Option(names = "--force", description = "Rolls back without checking that the old engine is available.")
+    private boolean isForced;
+
     @Override
     public Integer call() {
         Step to = options.step(step);
         try (Context context = options.openWithoutTables()) {
+            if (to == null) {
+                requireAvailable(context, context.settings().old());
+            }
             long revision = to == null ? Changes.back(context, MoveOptions.user(), reason) : back(context, to);
             String where = step == null
                     ? "All new requests are routed to " + context.settings().old().name()
@@ -53,6 +61,14 @@ final class RollbackCommand implements Callable<Integer> {
                     + (from == null ? "all traffic is on the old engine" : "the current step is " + from)
                     + ". To move forward: holdfast migrate advance " + to);
         }
+        requireAvailable(context, Changes.remainder(context.settings(), now.rules()));
         return Changes.go(context, now.newest().revision(), context.settings(), to, false, MoveOptions.user(), reason);
+    }
+
+    private void requireAvailable(Context context, UpstreamSettings receiver) {
+        Optional<String> outage = isForced ? Optional.empty() : Outages.of(context.access(receiver));
+        if (outage.isPresent()) {
+            throw new MoveException("cannot roll back because " + outage.get() + ". Nothing was changed. To roll back anyway, add --force");
+        }
     }
 }

@@ -25,6 +25,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,21 +40,25 @@ import org.jspecify.annotations.Nullable;
  * @param switchMillis from the last change to the last request that older rules have decided; -1 while none has come by the new ones
  * @param verdicts     of the gates; after the way back only of those that need no step
  * @param silentMillis for how long the side that counts gets no requests, if that is unusual; 0 if it is not
+ * @param others       the traffic of additional upstreams
+ * @param outages      the reason for each unavailable upstream, by name
  */
 record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step step, boolean sendsToNew,
         long sinceMillis, long switchMillis, Side old, Side fresh, long mismatches, List<Instance> instances,
-        List<Verdict> verdicts, long silentMillis, GuardMark guard) {
+        List<Verdict> verdicts, long silentMillis, GuardMark guard, List<Side> others, Map<String, String> outages) {
 
     private static final Duration ASK_LIMIT = Duration.ofSeconds(3);
     /** So many times the usual pause between two requests is silence, but no shorter time than this one. */
     private static final int SILENCE = 10;
     private static final long SILENT_MILLIS = 60_000;
+    private static final int MIN_FAILURES = 10;
     private static final HttpClient HTTP = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
 
     static Situation of(Context context) {
+        Map<String, String> outages = Outages.find(context.engines());
+        History.Present present = context.history().read();
         Settings settings = context.stored();
         Evidence evidence = context.evidence();
-        History.Present present = context.history().read();
         RulesRow row = present.newest();
         Step step = present.step();
         long now = evidence.now();
@@ -76,7 +82,11 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
             verdicts.add(new Verdict("rules", Level.WAIT, "rules revision " + row.revision()
                     + " is invalid, so the previous rules remain active: " + present.problem()));
         }
+        verdicts.add(engines(settings, outages));
+        List<Side> others = settings.others().stream().map(other -> side(sides, other.name())).toList();
+        others.forEach(other -> verdicts.add(GateRules.otherUpstream(settings.gates(), inputs.old(), other)));
         if (step != null) {
+            verdicts.add(GateRules.stalled(settings.gates(), side(ofStep, settings.old().name()), side(ofStep, settings.fresh().name())));
             settings.gates().sql().forEach(sql -> verdicts.add(sql(evidence, sql)));
             settings.gates().ask().forEach(url -> verdicts.add(new Verdict("ask", isFine(url) ? Level.GOOD : Level.BAD,
                     "health check " + url + " must respond with status 200")));
@@ -86,7 +96,13 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
                 side(sides, settings.old().name()), side(sides, settings.fresh().name()), inputs.mismatches(),
                 instances, List.copyOf(verdicts),
                 step == null ? 0 : silence(evidence, sides, counted, settings.gates(), since, now),
-                evidence.guard());
+                evidence.guard(), others, outages);
+    }
+
+    private static Verdict engines(Settings settings, Map<String, String> outages) {
+        return outages.isEmpty() ? new Verdict("engines", Level.GOOD, "all engines are available")
+                : new Verdict("engines", Level.WAIT, String.join("; ", outages.values())
+                        + (outages.containsKey(settings.old().name()) ? ". Automatic rollback is suspended" : ""));
     }
 
     private static Side side(Map<String, Side> sides, String name) {
@@ -112,7 +128,7 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
             return side;
         }
         Side more = evidence.sides(last.getLast() - 1, now).getOrDefault(side.name(), side);
-        return new Side(side.name(), more.requests(), more.failed(), more.undecided(), side.left(), more.times());
+        return new Side(side.name(), more.requests(), more.failed(), more.undecided(), side.left(), more.times(), more.classes());
     }
 
     /** As {@link #fresh}. Once it gets nothing more, its last requests count, and at the end those whose rows are deleted. */
@@ -163,6 +179,18 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
         }
     }
 
+    /** Returns the traffic of every upstream. */
+    List<Side> sides() {
+        return Stream.concat(Stream.of(old, fresh), others.stream()).toList();
+    }
+
+    /** Returns why the old engine cannot take the traffic back. It may serve queries and still fail writes, as on a full disk. */
+    Optional<String> rollbackObstacle() {
+        boolean isFailing = old.failed() >= MIN_FAILURES && old.failureRate() > Math.max(0.5, fresh.failureRate());
+        return isFailing ? Optional.of(old.failed() + " of " + old.requests() + " recent requests failed on " + old.name())
+                : Optional.ofNullable(outages.get(old.name()));
+    }
+
     /** The worst that the gates say. */
     Level level() {
         return verdicts.stream().map(Verdict::level).max(Level::compareTo).orElse(Level.GOOD);
@@ -182,6 +210,10 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
     List<String> obstacles(Step to) {
         Step now = step;
         if (now == null) {
+            String outage = outages.get(fresh.name());
+            if (outage != null && to.weight() > 0) {
+                return List.of(outage);
+            }
             return to.weight() == 0
                     ? List.of()
                     : verdicts.stream().filter(verdict -> verdict.level() == Level.BAD_AT_ONCE).map(Verdict::text)

@@ -1,5 +1,6 @@
 package io.holdfast.move;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.data.Side;
@@ -12,7 +13,7 @@ import java.util.Locale;
 record StatusDocument(String service, String step, long revision, String changedBy, String reason, long sinceMillis,
         long switchMillis, Traffic old, @JsonProperty("new") Traffic fresh, long mismatches, boolean guard,
         long goodMillis, List<Gate> gates, List<String> obstacles, List<RouterInstance> instances,
-        List<Problem> problems) {
+        List<Problem> problems, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Traffic> upstreams) {
 
     record Traffic(String name, long requests, long failed, long undecided, long notTaken, long p50Millis,
             long p95Millis) {
@@ -42,6 +43,6 @@ record StatusDocument(String service, String step, long revision, String changed
                 next == null ? List.of() : now.obstacles(next),
                 now.instances().stream().map(one -> new RouterInstance(one.name(), one.rules(), one.requests()))
                         .toList(),
-                problems.stream().map(row -> new Problem(row.gid(), String.valueOf(row.problem()))).toList());
+                problems.stream().map(row -> new Problem(row.gid(), String.valueOf(row.problem()))).toList(), now.others().stream().map(Traffic::of).toList());
     }
 }

@@ -22,7 +22,7 @@ final class StatusText {
     static List<String> lines(Situation now, List<OpenRow> problems) {
         List<String> lines = new ArrayList<>();
         Step step = now.step();
-        lines.add(now.settings().service() + "   " + (step == null ? "all traffic on the old engine" : step) + "   "
+        lines.add(now.settings().service() + "   " + (step == null ? withoutStep(now) : step) + "   "
                 + now.settings().old().name() + " -> " + now.settings().fresh().name()
                 + (now.row().revision() == 0
                         ? "   no rules yet"
@@ -33,7 +33,7 @@ final class StatusText {
         lines.add(String.format(Locale.ROOT, ROW, "", "requests/min", "failed", "p50", "p95", "undecided > 10 s",
                 "failed over"));
         double minutes = now.settings().gates().window().toMillis() / 60_000.0;
-        for (Side side : List.of(now.old(), now.fresh())) {
+        for (Side side : now.sides()) {
             lines.add(String.format(Locale.ROOT, ROW, side.name(), Text.count(Math.round(side.requests() / minutes)),
                     Text.percent(side.failureRate()), side.percentile(0.5) + " ms", side.percentile(0.95) + " ms",
                     side.undecided(), side.left()));
@@ -55,6 +55,10 @@ final class StatusText {
         }
         lines.add(next(now));
         return lines;
+    }
+
+    private static String withoutStep(Situation now) {
+        return now.others().stream().anyMatch(other -> Step.sendsTo(now.rules(), other.name())) ? "no traffic on the new engine" : "all traffic on the old engine";
     }
 
     /** A statement may name no one. */

@@ -3,14 +3,17 @@ package io.holdfast.move;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.move.TestJournal.Kind;
+import io.holdfast.move.settings.Step;
 import io.holdfast.move.web.ListenOptions;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -56,6 +59,39 @@ class GuardIT {
             assertThat(answer(HttpRequest.newBuilder(address).HEAD())).isEqualTo("200 ");
             assertThat(answer(HttpRequest.newBuilder(address.resolve("/other")))).startsWith("404 allowed: /");
             assertThat(answer(HttpRequest.newBuilder(address).POST(BodyPublishers.noBody()))).startsWith("405 ");
+        }
+    }
+
+    @Test
+    void rollbackWaitsUntilTheOldEngineIsAvailable() {
+        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "withheld", ""); Guard guard = new Guard(journal.context)) {
+            journal.go("100%");
+            journal.requests("holdfast", 30, "unknown", 10, 0);
+            TestJournal.ENGINE.status = 500;
+            guard.judge();
+            assertThat(guard.problem()).contains("rollback withheld");
+            assertThat(journal.context.rules().latest().revision()).isEqualTo(1);
+
+            TestJournal.ENGINE.status = 200;
+            guard.judge();
+            assertThat(guard.problem()).isEmpty();
+            assertThat(journal.context.rules().latest().document()).isEqualTo("{}");
+        }
+    }
+
+    @Test
+    void noControllerAdvancesAfterARollback() {
+        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "sticky", "forward: auto\nhold: {0%: 0s}\ngates: {least: 0}");
+                Guard first = new Guard(journal.context); Guard second = new Guard(journal.context)) {
+            journal.go("5%");
+            first.judge();
+            assertThat(journal.context.history().read().step()).hasToString("20%");
+
+            Changes.go(journal.context, 2, journal.context.settings(), Step.parse("1%"), false, "test", "rollback");
+            List.of(first, second).forEach(Guard::judge);
+            assertThat(Changes.back(journal.context, "test", "rollback")).isEqualTo(4);
+            List.of(first, second).forEach(Guard::judge);
+            assertThat(journal.context.rules().latest().revision()).isEqualTo(4);
         }
     }
 }

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,11 +86,9 @@ class MoveCommandsIT {
             journal.go("drain");
             journal.requests("dtm", 1, "yes", 10, 0);
             journal.context.records().update("update holdfast_journal set taken = 'submitted' where service = 'early'");
-            Path key = directory.resolve("key.pem");
-            Files.writeString(key, "-----BEGIN PRIVATE KEY-----\n" + Base64.getEncoder().encodeToString(KeyPairGenerator
-                    .getInstance("Ed25519").generateKeyPair().getPrivate().getEncoded())
-                    + "\n-----END PRIVATE KEY-----\n");
-            Path report = directory.resolve("report.json");
+            TestJournal.ENGINE.status = 500;
+ Path key = signingKey();
+ Path report = directory.resolve("report.json");
 
             Ended ended = move("early", GATES, "finish", "--key", key.toString(), "--out", report.toString());
 
@@ -121,6 +121,39 @@ class MoveCommandsIT {
             assertThat(move(command, GATES, command, "--json"))
                     .isEqualTo(new Ended(0, "{\"changed\":true,\"revision\":2}\n"));
             assertThat(journal.context.rules().latest().document()).isEqualTo("{}");
+        }
+    }
+
+    private Path signingKey() throws Exception {
+        return Files.writeString(directory.resolve("key.pem"), "-----BEGIN PRIVATE KEY-----\n" + Base64.getEncoder().encodeToString(KeyPairGenerator
+                .getInstance("Ed25519").generateKeyPair().getPrivate().getEncoded()) + "\n-----END PRIVATE KEY-----\n");
+    }
+
+    @Test
+    void rollbackOntoAnUnavailableEngineNeedsForce() throws Exception {
+        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "dead", GATES)) {
+            journal.go("20%");
+            TestJournal.ENGINE.status = 500;
+
+            assertThat(move("dead", GATES, "rollback").out()).contains("dtm is unavailable", "--force");
+            assertThat(move("dead", GATES, "rollback", "5%").code()).isEqualTo(1);
+            assertThat(move("dead", GATES, "advance", "5%").code()).isEqualTo(1);
+            assertThat(move("dead", GATES, "status").out()).contains("revision 1", "rollback is suspended");
+            assertThat(move("dead", GATES, "rollback", "--force").code()).isZero();
+        }
+    }
+
+    @Test
+    void finishChecksTheRulesAndTopicsOfEverySource() throws Exception {
+        try (EngineMock east = new EngineMock(); TestJournal journal = new TestJournal(Kind.POSTGRESQL, "east", GATES)) {
+            String more = GATES + "upstreams: [{name: east, engine: '" + east.url() + "'}]";
+            east.answers.put("queryKV?cat=topics", Map.of("kv", List.of(Map.of("k", "paid", "v", "[{\"url\": \"http://shop/points\"}]"))));
+            Changes.enter(journal.context, 0, """
+                    {"default": "holdfast", "rules": [{"merchant_id": "m", "upstream": "east", "weight": 100}]}""", null, "test", "test");
+
+            assertThat(move("east", more, "status", "--json").out()).contains("\"upstreams\":[{\"name\":\"east\"");
+            assertThat(move("east", more, "finish", "--key", signingKey().toString(), "--look", "1ms").out())
+                    .contains("a rule still routes traffic to east", "topic paid", "No report was written");
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.move.TestJournal.Kind;
+import io.holdfast.move.data.Side;
 import io.holdfast.move.settings.Step;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -196,5 +197,21 @@ class SituationIT {
 
     private static long number(TestJournal journal, String sql) {
         return journal.context.evidence().rows(sql, row -> row.getLong(1)).getFirst();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Kind.class)
+    void callersDoNotCauseEngineFailures(Kind kind) {
+        try (TestJournal journal = new TestJournal(kind, "callers", GATES)) {
+            journal.go("20%");
+            journal.age(HOUR);
+            journal.requests("holdfast", 20, "later", 10, 15_000);
+            journal.requests("holdfast", 20, "unknown", 10, 0);
+            journal.context.records().update("update holdfast_journal set state = 'WRITING', facts = '@tcc', reason = 'refused_invalid_request' where service = 'callers'");
+
+            Side tcc = Situation.of(journal.context).fresh().ofClass("@tcc");
+            assertThat(tcc.undecided()).isEqualTo(20);
+            assertThat(tcc.failed()).isZero();
+        }
     }
 }

@@ -24,7 +24,7 @@ class StatusFormatsTest {
             true, 7, -1, Side.empty("dtm"), new Side("holdfast", 9, 3, 2, 1, new TreeMap<>(Map.of(40, 9L))), 4,
             List.of(new Instance("a", 5, 6)),
             List.of(new Verdict("sql", Verdict.Level.GOOD, "x"), new Verdict("sql", Verdict.Level.BAD_AT_ONCE, "y")), 0,
-            GuardMark.NONE);
+            GuardMark.NONE, List.of(), Map.of("dtm", "down"));
 
     @Test
     void jsonKeepsItsFields() {
@@ -45,6 +45,8 @@ class StatusFormatsTest {
                 .containsExactlyInAnyOrderElementsOf("""
                         holdfast_move_weight_percent 0.5
                         holdfast_move_mismatches 4.0
+                        holdfast_move_engine_up{upstream="dtm"} 0.0
+                        holdfast_move_engine_up{upstream="holdfast"} 1.0
                         holdfast_move_switch_millis -1.0
                         holdfast_move_requests{upstream="dtm"} 0.0
                         holdfast_move_failed{upstream="dtm"} 0.0

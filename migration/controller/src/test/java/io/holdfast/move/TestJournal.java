@@ -46,6 +46,17 @@ public final class TestJournal implements AutoCloseable {
         }
     }
 
+    /** Serves as both engines. A test that changes it must restore it. */
+    static final EngineMock ENGINE = startEngine();
+
+    private static EngineMock startEngine() {
+        try {
+            return new EngineMock();
+        } catch (IOException e) {
+            throw new IllegalStateException("the engine mock does not start", e);
+        }
+    }
+
     private static String withTables(String url) {
         try (Context context = new Context(MoveFile.parse("test", settings("s", url, "")), name -> null)) {
             context.database().createTableSql().forEach(sql -> context.records().update(sql.replace(";", "")));
@@ -58,9 +69,9 @@ public final class TestJournal implements AutoCloseable {
         return """
                 service: %s
                 journal: "%s"
-                old: {engine: "http://127.0.0.1:1"}
-                new: {engine: "http://127.0.0.1:1"}
-                """.formatted(service, url) + more;
+                old: {engine: "%3$s"}
+                new: {engine: "%3$s"}
+                """.formatted(service, url, ENGINE.url()) + more;
     }
 
     final Context context;
@@ -109,6 +120,8 @@ public final class TestJournal implements AutoCloseable {
 
     @Override
     public void close() {
+        ENGINE.status = 200;
+        ENGINE.answers.clear();
         context.close();
     }
 }

@@ -8,6 +8,7 @@ import io.holdfast.move.settings.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** Evaluates the gates as a pure function of their inputs. */
 public final class GateRules {
@@ -16,6 +17,13 @@ public final class GateRules {
     private static final double DEVIATIONS = 5;
     private static final double SMALL = 3;
     private static final double OLD_P95 = 0.95;
+    /** A request is slow only beyond both margins, which absorb jitter and the cost of a replicated write. */
+    private static final double SLOW_FACTOR = 1.5;
+    private static final long SLOW_MARGIN_MILLIS = 20;
+    private static final double SLOW_DEVIATIONS = 3;
+    /** Fewer requests have no p95. */
+    private static final int MIN_BASELINE = 20;
+    private static final String ASYNC_SAGA = Side.CLASS_PREFIX + "saga";
 
     private GateRules() {
     }
@@ -58,22 +66,75 @@ public final class GateRules {
     }
 
     /** Both numbers vary by chance: the fewer requests the old side had, the less is known about its rate. */
+    private static boolean failsMoreOften(Gates gates, Side old, Side fresh) {
+        double expected = 0;
+        double variance = 0;
+        for (Map.Entry<String, Side> entry : fresh.byClass().entrySet()) {
+            Side before = old.ofClass(entry.getKey());
+            boolean isFragile = before.failed() > SMALL && before.failureRate() > old.failureRate();
+            double ofClass = entry.getValue().requests() * ((isFragile ? before : old).failureRate() + gates.failed());
+            expected += ofClass;
+            variance += isFragile ? variance(ofClass, before, entry.getValue()) : variance(ofClass, old, fresh);
+        }
+        return isSignificant(fresh.failed(), expected, variance);
+    }
+
+    private static double variance(double expected, Side old, Side fresh) {
+        return old.requests() == 0 ? expected : expected * (1 + (double) fresh.requests() / old.requests());
+    }
+
+    private static boolean isSignificant(long observed, double expected, double variance) {
+        return observed > expected + DEVIATIONS * Math.sqrt(variance) + SMALL;
+    }
+
+    /** Evaluates an additional upstream. The steps do not control its traffic, so it only blocks advancing. */
+    public static Verdict otherUpstream(Gates gates, Side old, Side other) {
+        return at(failsMoreOften(gates, old, other), Level.WAIT, "failed", other.failed() + " of " + other.requests() + " requests failed on " + other.name());
+    }
+
+    /**
+     * Detects an engine that accepts Sagas but does not complete them. Sagas may legitimately run for long, so only a comparison with the
+     * old engine's Sagas of the same period justifies a rollback.
+     */
+    public static Verdict stalled(Gates gates, Side old, Side fresh) {
+        Side before = old.ofClass(ASYNC_SAGA);
+        Side sagas = fresh.ofClass(ASYNC_SAGA);
+        String text = sagas.undecided() + " of " + sagas.requests() + " Sagas on the new engine are undecided after ten seconds";
+        if (before.requests() < MIN_BASELINE) {
+            return at(sagas.undecided() > SMALL + sagas.requests() / 2.0, Level.WAIT, "stalled", text);
+        }
+        double expected = sagas.requests() * ((double) before.undecided() / before.requests() + gates.slow());
+        return at(isSignificant(sagas.undecided(), expected, variance(expected, before, sagas)), Level.BAD, "stalled", text);
+    }
+
     private static Verdict failed(Gates gates, Side old, Side fresh) {
-        double expected = fresh.requests() * (old.failureRate() + gates.failed());
-        double variance = old.requests() == 0 ? expected : expected * (1 + (double) fresh.requests() / old.requests());
-        return at(fresh.failed() > expected + DEVIATIONS * Math.sqrt(variance) + SMALL, Level.BAD_AT_ONCE, "failed",
+        return at(failsMoreOften(gates, old, fresh), Level.BAD_AT_ONCE, "failed",
                 fresh.failed() + " of " + fresh.requests() + " requests failed on the new engine, compared with "
                         + percent(old.failureRate()) + " on the old one");
     }
 
+    /** Compares each request with the old engine's requests of the same class, so that the mix of modes does not matter. */
     private static Verdict slow(Gates gates, Side old, Side fresh) {
-        if (fresh.requests() < gates.least() || old.requests() < gates.least()) {
+        long compared = 0;
+        double slower = 0;
+        double variance = 0;
+        List<String> baselines = new ArrayList<>();
+        for (Map.Entry<String, Side> entry : fresh.byClass().entrySet()) {
+            Side before = old.ofClass(entry.getKey());
+            long count = entry.getValue().timed();
+            if (count > 0 && before.timed() >= Math.clamp(gates.least(), 1, MIN_BASELINE)) {
+                long p95 = before.percentile(OLD_P95);
+                compared += count;
+                slower += count * entry.getValue().slowerThan(Math.max(Math.round(p95 * SLOW_FACTOR), p95 + SLOW_MARGIN_MILLIS));
+                variance += count * OLD_P95 * (1 - OLD_P95) * (1 + (double) count / before.timed());
+                baselines.add(p95 + " ms" + entry.getKey().replace(Side.CLASS_PREFIX, " for "));
+            }
+        }
+        if (compared == 0 || fresh.requests() < gates.least() || old.requests() < gates.least()) {
             return new Verdict("slow", Level.GOOD, "too few requests to compare");
         }
-        long usual = old.percentile(OLD_P95);
-        double slower = fresh.slowerThan(usual);
-        return at(slower > gates.slow(), Level.BAD, "slow", percent(slower)
-                + " of the requests on the new engine exceed the old engine's p95 latency of " + usual + " ms");
+        return at(slower > compared * gates.slow() + SLOW_DEVIATIONS * Math.sqrt(variance), Level.BAD, "slow",
+                percent(slower / compared) + " of the requests on the new engine clearly exceed the old engine's p95 latency of " + String.join(", ", baselines));
     }
 
     private static Verdict changedOver(Gates gates, Side fresh) {

@@ -50,6 +50,29 @@ public record Settings(String service, String journal, List<UpstreamSettings> al
         return all.get(1);
     }
 
+    /** Returns the upstreams besides the old and the new engine. */
+    public List<UpstreamSettings> others() {
+        return all.subList(2, all.size());
+    }
+
+    /** Returns the upstreams that the migration retires: all that are not declared as Holdfast. */
+    public List<UpstreamSettings> sources() {
+        return all.stream().filter(upstream -> upstream.kind() != UpstreamSettings.Kind.HOLDFAST).toList();
+    }
+
+    /** Returns whether the migration retires the upstream with this name. */
+    public boolean isSource(String name) {
+        return sources().stream().anyMatch(source -> source.name().equals(name));
+    }
+
+    /** Names an upstream in a message. */
+    public String describe(UpstreamSettings upstream) {
+        if (upstream.equals(old())) {
+            return "the old engine";
+        }
+        return upstream.equals(fresh()) ? "Holdfast" : "upstream " + upstream.name();
+    }
+
     /** Returns the names of all upstreams, the old engine first. */
     public List<String> upstreams() {
         return all.stream().map(UpstreamSettings::name).toList();
@@ -63,7 +86,7 @@ public record Settings(String service, String journal, List<UpstreamSettings> al
 
     /** The journal without what may be a password. */
     public String shownJournal() {
-        return journal.replaceFirst("\\?.*", "").replaceFirst("//[^/@]*@", "//");
+        return journal.replaceFirst("[?;&].*", "").replaceFirst("//.*@", "//");
     }
 
     /** Whether the gates, the steps and their times are the same. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.config.ConfigException;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,7 +85,12 @@ class MoveFileTest {
             "steps: [5%, 500%] | allowed: a percentage such as 5%",
             "forward: maybe | allowed: by hand, auto", "keep: 2 weeks | allowed: for example 60s",
             "hold: {5%: soon} | 5%", "gates: {failed: lots} | gates.failed is \"lots\"; allowed: 0% to 100%",
-            "gates: {least: -1} | a non-negative integer"})
+            "keep: 7 | has no unit", "keep: 604800 | has no unit", "hold: {0%: 600} | has no unit", "hold: {0%: -5} | out of range",
+"hold: {5: 1m, 5%: 2m} | defined twice", "gates: {window: 60} | has no unit", "gates: {slow: 0.1} | allowed: 0.1% or 10%",
+"gates: {ask: shop/health} | invalid URL", "steps: [0, 0.05, 1] | fractions", "keys: {merchant: {gid: '('}} | not a regular expression",
+"keys: {key: {header: A, query: b}} | one source per entry", "upstreams: [{name: dtm}] | distinct names",
+"upstreams: [{name: x, engine: 'http://u:p@a'}] | contains credentials", "upstreams: [{name: x, engine: 'http://a', grpc: a}] | HOST:PORT",
+"gates: {least: -1} | a non-negative integer"})
     void aMistakeIsNamed(String line, String message) {
         assertThatThrownBy(() -> MoveFile.parse("move.yaml", LEAST + line)).isInstanceOf(ConfigException.class)
                 .hasMessageContaining(message);
@@ -99,5 +105,20 @@ class MoveFileTest {
                 "hold":{"0%":"600000ms","20%":"86400000ms"},"forward":"by hand","keep":"172800000ms",\
                 "gates":{"window":"60000ms","least":200,"mismatches":0,"failed":"0.1%","slow":"10%",\
                 "changedOver":"1%","differs":"1%","contested":[],"sql":[],"ask":[]}}""");
+    }
+
+    @Test
+    void readsClustersKeysAndPlausibleNumbers() {
+        Settings settings = MoveFile.parse("move.yaml", LEAST + """
+                upstreams: [{name: east, engine: "http://a:1, http://b:1/api/dtmsvr", flows: "/a, /b"}]
+                keys: {merchant: [{header: X-Shop}, {payload: "$.items[0].shop"}]}
+                keep: 172800000
+                gates: {slow: 10, failed: 0.1, window: 60000}
+                """);
+
+        assertThat(settings.others().getFirst().engines()).containsExactly("http://a:1", "http://b:1");
+        assertThat(settings.others().getFirst().flows()).containsExactly("/a", "/b");
+        assertThat(settings.keys().merchant()).containsExactly(new KeySource.Header("X-Shop"), new KeySource.Payload(List.of("items", "0", "shop")));
+        assertThat(settings.toJson()).as("older controllers can read it").isEqualTo(MoveFile.parse("move.yaml", LEAST).toJson());
     }
 }
