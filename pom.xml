@@ -28,6 +28,7 @@
     <module>coordinator/config</module>
     <module>coordinator/etcd</module>
     <module>coordinator/protocol</module>
+    <module>coordinator/discovery</module>
     <module>coordinator/server</module>
     <module>tools/simulator</module>
     <module>tools/local-servers</module>
@@ -70,6 +71,7 @@
     <jackson3.version>3.0.4</jackson3.version>
     <jctools.version>4.0.7</jctools.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <nacos.version>3.2.1</nacos.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
@@ -123,6 +125,7 @@
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-rpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-discovery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-etcd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocol</artifactId><version>${project.version}</version></dependency>

@@ -15,6 +15,7 @@
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-config</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocol</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-discovery</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-log</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-store</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-raft</artifactId></dependency>
@@ -28,7 +29,6 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-testkit</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>

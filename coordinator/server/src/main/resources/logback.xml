@@ -9,6 +9,9 @@
   <!-- These only warn about the renamed copy of Netty in Ratis, and about Reactor, which the demo's Redis client needs. -->
   <logger name="com.linecorp.armeria.common.Flags" level="ERROR"/>
   <logger name="com.linecorp.armeria.common.CommonPools" level="ERROR"/>
+  <!-- It logs credentials and every reconnection attempt. The discovery module reports its failures. -->
+  <logger name="com.alibaba.nacos" level="OFF"/>
+  <logger name="org.apache.hc" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="org.apache.ratis" level="WARN"/>
   <!-- jetcd warns about every failed attempt. Its callers report an outage once. -->

@@ -1,6 +1,7 @@
 package io.holdfast.server;
 
 import io.holdfast.config.AccessToken;
+import io.holdfast.discovery.DiscoveryConfig;
 import io.holdfast.engine.EngineFigures;
 import io.holdfast.server.cluster.ClusterPart;
 import io.holdfast.server.config.ServerConfig;
@@ -11,6 +12,7 @@ import io.holdfast.server.worker.LocalWorkers;
 import io.holdfast.server.worker.ScalingBounds;
 import io.holdfast.server.worker.WorkerPool;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -40,11 +42,22 @@ final class LocalScaling {
         if (settings.insecure()) {
             arguments.add("--insecure");
         }
-        AccessToken token = settings.token();
+        DiscoveryConfig discovery = settings.discovery();
+        if (discovery != null) {
+            arguments.addAll(discovery.arguments());
+        }
         return new Autoscaler(pool, () -> waiting(running),
                 ScalingBounds.between(workers.leastLocal(), workers.mostLocal()),
                 new LocalWorkers(main, arguments,
-                        () -> token == null ? Map.of() : Map.of("HOLDFAST_TOKEN", token.value())));
+                        () -> environment(settings.token(), discovery)));
+    }
+
+    private static Map<String, String> environment(@Nullable AccessToken token, @Nullable DiscoveryConfig discovery) {
+        Map<String, String> variables = new HashMap<>(discovery == null ? Map.of() : discovery.environment());
+        if (token != null) {
+            variables.put("HOLDFAST_TOKEN", token.value());
+        }
+        return variables;
     }
 
     private static OptionalInt waiting(RunningEngine running) {

@@ -1,6 +1,8 @@
 package io.holdfast.server;
 
 import io.holdfast.config.ConfigException;
+import io.holdfast.discovery.Discovery;
+import io.holdfast.discovery.DiscoveryOptions;
 import io.holdfast.engine.StorageException;
 import io.holdfast.server.config.ConfigLoader;
 import io.holdfast.server.config.ServerConfig;
@@ -36,6 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -98,6 +101,12 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(names = "--paused", description = "Suspends all participant calls, so that you can inspect transactions after a restore.")
     private boolean paused;
 
+    @Mixin
+    private DiscoveryOptions registry = new DiscoveryOptions();
+
+    @Option(names = "--discovery-endpoint", paramLabel = "HOST:PORT", description = DiscoveryOptions.ENDPOINT_HELP)
+    private @Nullable String discoveryEndpoint;
+
     private final EngineStarter engine;
     private final Class<?> main;
 
@@ -147,6 +156,9 @@ public final class ServerCommand implements Callable<Integer> {
         put(options, Setting.INSECURE, insecure ? "true" : null);
         put(options, Setting.PAUSED, paused ? "true" : null);
         put(options, Setting.CLUSTER_NODE, node);
+        put(options, Setting.DISCOVERY_DRIVER, registry.driver());
+        put(options, Setting.DISCOVERY_TARGET, registry.target());
+        put(options, Setting.DISCOVERY_ENDPOINT, discoveryEndpoint);
         if (tokenFile == null) {
             put(options, Setting.TOKEN, System.getenv("HOLDFAST_TOKEN"));
         } else {
@@ -183,7 +195,8 @@ public final class ServerCommand implements Callable<Integer> {
         }
         try (StopSignal stop = new StopSignal();
                 ServerMetrics metrics = new ServerMetrics();
-                AddressGuard guard = new AddressGuard(AllowList.parse(settings.allow()), NameResolver.SYSTEM);
+                Discovery discovery = new Discovery(settings.discovery());
+                AddressGuard guard = new AddressGuard(AllowList.parse(settings.allow()), NameResolver.SYSTEM, discovery);
                 HttpParticipants participants = new HttpParticipants(guard, metrics.registry())) {
             WorkerPool workers = new WorkerPool(participants, settings.workers().required());
             if (settings.workers().isPaused()) {
@@ -210,11 +223,12 @@ public final class ServerCommand implements Callable<Integer> {
                         + settings.data().toAbsolutePath().normalize());
                 out.flush();
                 watch.start();
+                discovery.register(server::hasLeader);
 
                 if (scaling != null) {
                     scaling.start();
                 }
-                return untilTold(stop, server, running);
+                return untilTold(stop, server, running, discovery);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -280,7 +294,7 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     /** Waits until the engine fails or the process is asked to stop. */
-    private int untilTold(StopSignal stop, HttpServer server, RunningEngine running) throws InterruptedException {
+    private int untilTold(StopSignal stop, HttpServer server, RunningEngine running, Discovery discovery) throws InterruptedException {
         var unused = running.failure().whenComplete((nothing, failure) -> {
             if (failure != null) {
                 stop.tell();
@@ -292,6 +306,7 @@ public final class ServerCommand implements Callable<Integer> {
             // The engine can acknowledge nothing any more, so there is no reason to wait.
             return complain(FAILED, "the engine failed: " + failure);
         }
+        discovery.deregister();
         running.handOver();
         LOG.info("stopping: new requests are rejected");
         // A request that waits for the end of a transaction needs the calls to participants, so the interfaces are drained before the

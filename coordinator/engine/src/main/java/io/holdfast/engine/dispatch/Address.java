@@ -1,6 +1,7 @@
 package io.holdfast.engine.dispatch;
 
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.api.internal.ServiceAddress;
 import java.util.Locale;
 
 /** The parts of a URL by which calls are distributed. */
@@ -11,9 +12,14 @@ public final class Address {
 
     /**
      * Host and port, in lower case, by which targets are told apart: the part after {@code ://}, or the start of a URL
-     * without a scheme as in gRPC, up to the next slash or question mark. For a branch address, its name and fence.
+     * without a scheme as in gRPC, up to the next slash or question mark. For a branch address, its name and fence. For a service
+     * address, the service instead of its registry.
      */
     public static String authority(String url) {
+        ServiceAddress service = ServiceAddress.tryParse(url);
+        if (service != null) {
+            return service.target();
+        }
         int start = start(url);
         return url.substring(start, end(url, start, isBranch(url) ? "~/" : "/?#")).toLowerCase(Locale.ROOT);
     }

@@ -1,6 +1,7 @@
 package io.holdfast.engine.operations;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.internal.ServiceAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -54,9 +55,15 @@ public record ParsedUrl(Protocol protocol, boolean tls, String host, int port, S
                 return withAuthority(text, scheme, text.substring(start, authorityEnd), text.substring(authorityEnd));
             }
         }
-        throw malformed(text, text.startsWith("topic://")
-                ? "a topic is allowed only in a message step"
-                : "it must begin with http:// or https://, with grpc:// or grpcs:// for gRPC, or with jsonrpc:// or"
+        if (text.startsWith("topic://")) {
+            throw malformed(text, "a topic is allowed only in a message step");
+        }
+        String unsupported = ServiceAddress.scheme(text);
+        // The address of a registry can contain a password.
+        boolean mayHoldSecret = !unsupported.isEmpty() && firstOf(text, 0, "@?") < text.length();
+        throw malformed(mayHoldSecret ? unsupported + "://..." : text,
+                (unsupported.isEmpty() ? "" : "the scheme " + unsupported + " is not supported; ")
+                + "it must begin with http:// or https://, with grpc:// or grpcs:// for gRPC, or with jsonrpc:// or"
                         + " jsonrpcs:// for JSON-RPC");
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.server.api;
 
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.api.internal.ServiceAddress;
 import io.holdfast.engine.dispatch.Address;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.ParsedUrl;
@@ -16,10 +17,13 @@ final class TargetFilter {
     /** Returns the target in the lower-case form that the other methods expect, or throws {@link ApiProblem}. */
     static String normalize(String text) {
         String target = text.toLowerCase(Locale.ROOT);
+        if (ServiceAddress.isTarget(target)) {
+            return target;
+        }
         boolean isAddress = BranchAddress.tryParse(target) != null || tryParse("http://" + target).isPresent();
         if (!isAddress || !Address.authority(target).equals(target)) {
             throw ApiProblem.field("filter.target", ApiProblem.shown(text),
-                    "HOST:PORT without a scheme or path, or branch:NAME[@FENCE]");
+                    "HOST:PORT without a scheme or path, service:NAME[@GROUP], or branch:NAME[@FENCE]");
         }
         return target;
     }
@@ -31,12 +35,12 @@ final class TargetFilter {
                 && tryParse(url).filter(parsed -> target.equals(authority + ":" + parsed.port())).isPresent());
     }
 
-    /** Whether the target lacks only the port, the fence or the {@code branch:} prefix of the URL. */
+    /** Whether the target lacks only the port, the fence or the {@code branch:} or {@code service:} prefix of the URL. */
     static boolean isIncomplete(String target, String url) {
         BranchAddress branch = BranchAddress.tryParse(url);
         String authority = Address.authority(url);
         return branch == null
-                ? authority.startsWith(target + ":")
+                ? authority.startsWith(target + ":") || authority.equals("service:" + target)
                 : authority.startsWith(target + "@") || branch.name().equals(target);
     }
 

@@ -4,6 +4,7 @@ import io.holdfast.config.AccessToken;
 import io.holdfast.config.ConfigException;
 import io.holdfast.config.TrustedNetworks;
 import io.holdfast.core.Limits;
+import io.holdfast.discovery.DiscoveryConfig;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.engine.Retention;
 import io.holdfast.files.TextFile;
@@ -77,7 +78,7 @@ public final class ConfigLoader {
                 tls(), flag(Setting.INSECURE), limits(), snapshots(), (int) number(Setting.MAX_REQUEST_BYTES),
                 (int) number(Setting.DRAIN_MILLIS),
                 settings.containsKey(Setting.BACKUP_DIRECTORY) ? path(Setting.BACKUP_DIRECTORY) : null, cluster(),
-                workers(), flag(Setting.MUST_EXIST), (int) number(Setting.DTM_GRPC_PORT),
+                workers(), flag(Setting.MUST_EXIST), discovery(), (int) number(Setting.DTM_GRPC_PORT),
                 (int) number(Setting.DTM_XA_REPEAT_MILLIS), trusted());
     }
 
@@ -123,6 +124,20 @@ public final class ConfigLoader {
         List<String> keys = together.stream().map(Setting::key).toList();
         throw new ConfigException(String.join(", ", keys.subList(0, keys.size() - 1)) + " and " + keys.getLast()
                 + " must be set together; allowed: all or none", given.getFirst());
+    }
+
+    private @Nullable DiscoveryConfig discovery() {
+        return DiscoveryConfig.parse(confidential(Setting.DISCOVERY_DRIVER), confidential(Setting.DISCOVERY_TARGET),
+                confidential(Setting.DISCOVERY_ENDPOINT));
+    }
+
+    /** Returns an optional value that errors must not quote. */
+    private @Nullable String confidential(Setting setting) {
+        Given given = settings.get(setting);
+        if (given != null && given.values().size() != 1) {
+            throw ConfigException.of(setting, "[...]", "one value");
+        }
+        return given == null ? null : text(setting);
     }
 
     private WorkersConfig workers() {

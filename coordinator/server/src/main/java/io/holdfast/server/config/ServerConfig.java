@@ -5,6 +5,7 @@ import io.holdfast.config.ConfigException;
 import io.holdfast.config.ListenAddress;
 import io.holdfast.config.TrustedNetworks;
 import io.holdfast.core.Limits;
+import io.holdfast.discovery.DiscoveryConfig;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.server.participant.AllowList;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster         the group of this server; null for a single server
  * @param workers         the workers that call participants
  * @param mustExist       whether the store has to exist already
+ * @param discovery       the service registry; null for none
  * @param dtmGrpcPort     a second port; 0 for none
  * @param dtmXaRepeatMillis the delay before a successful XA call is repeated; 0 for no repetition
  * @param trusted         the networks that may run transactions without the token
@@ -39,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 public record ServerConfig(Path data, String listen, int port, List<String> allow, @Nullable AccessToken token,
         @Nullable Tls tls, boolean insecure, Limits limits, SnapshotOptions snapshots, int maxRequestBytes,
         int drainMillis,
-        @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers, boolean mustExist,
+        @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers, boolean mustExist, @Nullable DiscoveryConfig discovery,
         int dtmGrpcPort, int dtmXaRepeatMillis, TrustedNetworks trusted) {
 
     public static final int DEFAULT_PORT = 36_789;
@@ -79,7 +81,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
             @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers) {
         this(data, listen, port, allow, token, tls, insecure, limits, snapshots, maxRequestBytes, drainMillis, backups,
                 cluster,
-                workers, false, 0, 0, TrustedNetworks.NONE);
+                workers, false, null, 0, 0, TrustedNetworks.NONE);
     }
 
     private static void requireFit(ClusterConfig cluster, String listen, int port, @Nullable Tls tls,
@@ -119,7 +121,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         return (token == null) == (other.token == null) && (tls == null) == (other.tls == null)
                 && new ServerConfig(other.data, other.listen, other.port, other.allow, token, tls, other.insecure,
                         other.limits, other.snapshots, other.maxRequestBytes, other.drainMillis, other.backups,
-                        other.cluster, other.workers, other.mustExist, other.dtmGrpcPort, other.dtmXaRepeatMillis,
+                        other.cluster, other.workers, other.mustExist, other.discovery, other.dtmGrpcPort, other.dtmXaRepeatMillis,
                         other.trusted)
                         .equals(this);
     }

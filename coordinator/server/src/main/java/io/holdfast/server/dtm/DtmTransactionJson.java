@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
+import io.holdfast.api.internal.ServiceAddress;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Branch;
@@ -132,9 +133,9 @@ final class DtmTransactionJson {
             return DtmRequest.JSON_RPC;
         }
         return transaction.kind() == TransactionKind.WORKFLOW
-                && callbackUrl(transaction).startsWith("grpc")
+                && ServiceAddress.isGrpc(callbackUrl(transaction))
                 || transaction.branches().stream().anyMatch(
-                        branch -> branch.forwardUrl().startsWith("grpc") || branch.backwardUrl().startsWith("grpc"))
+                        branch -> ServiceAddress.isGrpc(branch.forwardUrl()) || ServiceAddress.isGrpc(branch.backwardUrl()))
                                 ? DtmRequest.GRPC
                                 : DtmRequest.HTTP;
     }

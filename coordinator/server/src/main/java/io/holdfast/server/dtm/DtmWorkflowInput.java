@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import io.holdfast.api.Ids;
+import io.holdfast.api.internal.ServiceAddress;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Transaction;
 import io.holdfast.protocol.dtm.DtmBody;
@@ -57,7 +58,7 @@ record DtmWorkflowInput(String name, Payload data) {
 
     /** The body of the call: over gRPC a message with the data as its first field. */
     Payload body(String url) {
-        return url.startsWith("grpc")
+        return ServiceAddress.isGrpc(url)
                 ? Payload.of(BytesValue.of(ByteString.copyFrom(data.bytes())).toByteArray())
                 : data;
     }

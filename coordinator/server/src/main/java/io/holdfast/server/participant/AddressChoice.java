@@ -75,6 +75,14 @@ final class AddressChoice {
         return valid.chosen;
     }
 
+    /** Like {@link #among}, but always connects and remembers nothing. */
+    CompletableFuture<InetAddress> probe(List<InetAddress> addresses, int port) {
+        Choice choice = new Choice(addresses, new CompletableFuture<>());
+        EventLoop loop = loops.next();
+        loop.execute(new Race(loop, connector, port, choice)::tryNext);
+        return choice.chosen;
+    }
+
     /** Makes the next call choose again, because {@code address} did not answer. */
     void forget(InetAddress address, String host, int port) {
         choices.computeIfPresent(new Place(host, port),

@@ -2,7 +2,10 @@ package io.holdfast.server.participant;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.api.internal.ServiceAddress;
 import io.holdfast.core.BranchSpec;
+import io.holdfast.discovery.Discovery;
+import io.holdfast.discovery.ServiceEndpoint;
 import io.holdfast.engine.operations.AddressCheck;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.ParsedUrl;
@@ -31,8 +34,16 @@ public final class AddressGuard implements AutoCloseable {
 
     private final AllowList allowList;
     private final NameLookups lookups;
+    private final Discovery discovery;
 
+    /** Creates a guard without a service registry. */
     public AddressGuard(AllowList allowList, NameResolver resolver) {
+        this(allowList, resolver, new Discovery(null));
+    }
+
+    /** @param discovery resolves service addresses; closed by the caller */
+    public AddressGuard(AllowList allowList, NameResolver resolver, Discovery discovery) {
+        this.discovery = discovery;
         this.allowList = allowList;
         this.lookups = new NameLookups(resolver);
     }
@@ -50,7 +61,13 @@ public final class AddressGuard implements AutoCloseable {
             for (BranchSpec branch : branches) {
                 for (String text : List.of(branch.forwardUrl(), branch.backwardUrl())) {
                     // An empty URL means that there is nothing to call.
-                    if (BranchAddress.hasScheme(text)) {
+                    ServiceLookup service = text.isEmpty() ? null : lookUp(text);
+                    if (service != null) {
+                        if (ServiceAddress.isGrpc(text)) {
+                            GrpcExchange.requireCarried(gid, branch.branchId());
+                        }
+                        all = all.thenCombine(checkInstances(service), (earlier, later) -> earlier != null ? earlier : later);
+                    } else if (BranchAddress.hasScheme(text)) {
                         requireWellFormed(text);
                     } else if (!text.isEmpty()) {
                         ParticipantUrl url = ParticipantUrl.parse(text);
@@ -74,6 +91,40 @@ public final class AddressGuard implements AutoCloseable {
             return CompletableFuture.completedFuture(e);
         }
         return all;
+    }
+
+    /** Starts to resolve a service address; returns null for an ordinary URL. */
+    @Nullable
+    ServiceLookup lookUp(String url) throws AddressRejected {
+        return ServiceLookup.start(url, discovery);
+    }
+
+    /** Rejects a service if it has instances and none is allowed. A service or registry that is down is no reason: every call checks again. */
+    private CompletableFuture<@Nullable AddressRejected> checkInstances(ServiceLookup service) {
+        CompletableFuture<@Nullable AddressRejected> verdict = service.instances().exceptionally(failure -> List.of())
+                .thenCompose(instances -> anyAllowed(service, instances))
+                .handle((addresses, failure) -> failure == null ? null : rejection(failure));
+        return verdict.completeOnTimeout(null, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private CompletableFuture<List<InetAddress>> anyAllowed(ServiceLookup service, List<ServiceEndpoint> instances) {
+        if (instances.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        CompletableFuture<List<InetAddress>> allowed = checkInstance(service, instances.getFirst());
+        for (ServiceEndpoint next : instances.subList(1, instances.size())) {
+            allowed = allowed.exceptionallyCompose(rejected -> checkInstance(service, next));
+        }
+        return allowed;
+    }
+
+    private CompletableFuture<List<InetAddress>> checkInstance(ServiceLookup service, ServiceEndpoint instance) {
+        try {
+            ParticipantUrl url = service.url(instance);
+            return isDecidedAtOnce(url) ? CompletableFuture.completedFuture(List.of()) : resolve(url);
+        } catch (AddressRejected e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     private static void requireWellFormed(String branchAddress) throws AddressRejected {

@@ -24,6 +24,7 @@ final class Connections implements AutoCloseable {
     private final ClientFactory factory;
     private final AddressChoice choice;
     private final PlainHttp plain;
+    private final InstanceHealth health = new InstanceHealth();
     private final ConcurrentHashMap<Target, WebClient> clients = new ConcurrentHashMap<>();
 
     Connections(MeterRegistry meters) {
@@ -38,6 +39,15 @@ final class Connections implements AutoCloseable {
     /** Chooses one of the allowed addresses of {@code url}: one that accepts connections. */
     CompletableFuture<InetAddress> choose(ParticipantUrl url, List<InetAddress> addresses) {
         return choice.among(addresses, url.host(), url.port());
+    }
+
+    /** Tests whether one of the allowed addresses of {@code url} accepts a connection now. */
+    CompletableFuture<InetAddress> probe(ParticipantUrl url, List<InetAddress> addresses) {
+        return choice.probe(addresses, url.port());
+    }
+
+    InstanceHealth health() {
+        return health;
     }
 
     /** Makes the next call choose again, because {@code address} did not answer. */

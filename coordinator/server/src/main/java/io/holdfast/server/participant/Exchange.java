@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** One call in progress: finds an address, sends the request and reads the answer. */
-final class Exchange {
+final class Exchange implements Attempt {
 
     /** Prefix of the names of dtm's wires. */
     private static final String DTM = "dtm-";
@@ -37,7 +37,7 @@ final class Exchange {
     private final Connections connections;
     private final CompletableFuture<Result> result;
     private final boolean hangsUp;
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
     private volatile String stage = "resolving its name";
     private int replaced;
     private int elsewhere;
@@ -46,10 +46,10 @@ final class Exchange {
      * @param result  receives the outcome, unless it has one already
      * @param hangsUp whether the connection ends as soon as the request is sent
      */
-    Exchange(Call call, AddressGuard guard, Connections connections, CompletableFuture<Result> result, boolean hangsUp)
-            throws AddressRejected {
+    Exchange(Call call, ParticipantUrl url, long startNanos, AddressGuard guard, Connections connections, CompletableFuture<Result> result, boolean hangsUp) {
         this.call = call;
-        this.url = ParticipantUrl.parse(call.url());
+        this.url = url;
+        this.startNanos = startNanos;
         this.guard = guard;
         this.connections = connections;
         this.result = result;
@@ -61,7 +61,8 @@ final class Exchange {
         return call.wire().startsWith(DTM);
     }
 
-    void start() {
+    @Override
+    public void start() {
         failing(guard.resolve(url).thenCompose(this::connect));
     }
 
@@ -77,8 +78,8 @@ final class Exchange {
         });
     }
 
-    /** The result at the time limit. */
-    Result.Unknown late() {
+    @Override
+    public Result.Unknown late() {
         return stage.isEmpty()
                 ? new Result.Unknown(Trouble.TIMED_OUT, "no response within " + call.timeoutMillis() + " ms")
                 : new Result.Unknown(Trouble.NOT_CONNECTED,

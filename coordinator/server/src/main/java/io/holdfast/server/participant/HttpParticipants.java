@@ -100,9 +100,12 @@ public final class HttpParticipants implements Participants, AutoCloseable {
         long startNanos = System.nanoTime();
         underWay.incrementAndGet();
         CompletableFuture<Result> result = new CompletableFuture<>();
-        Exchange exchange;
+        Attempt exchange;
         try {
-            exchange = new Exchange(call, guard, connections, result, hangsUp);
+            ServiceLookup service = guard.lookUp(call.url());
+            exchange = service == null
+                    ? new Exchange(call, ParticipantUrl.parse(call.url()), startNanos, guard, connections, result, hangsUp)
+                    : new ServiceExchange(call, service, guard, connections, result, hangsUp);
         } catch (AddressRejected e) {
             report(call, CallFailure.of(e), startNanos, whenDone);
             return;

@@ -30,11 +30,12 @@ final class Production implements ImportOption {
             Map.entry("raft", Set.of("core", "engine", "files")),
             Map.entry("config", Set.of("api", "files")),
             Map.entry("etcd", Set.of()),
+            Map.entry("discovery", Set.of("api", "config", "etcd")),
             Map.entry("server",
-                    Set.of("api", "protocol", "config", "core", "wire", "rpc", "engine", "files", "log", "store", "raft")),
+                    Set.of("api", "discovery", "protocol", "config", "core", "wire", "rpc", "engine", "files", "log", "store", "raft")),
             Map.entry("fence", Set.of("api")),
             Map.entry("router", Set.of("api", "etcd")),
-            Map.entry("move", Set.of("api", "etcd", "protocol", "rpc", "router", "files", "config")),
+            Map.entry("move", Set.of("api", "discovery", "etcd", "protocol", "rpc", "router", "files", "config")),
             Map.entry("processor", Set.of("api")),
             Map.entry("client", Set.of("api", "fence", "rpc")),
             Map.entry("redis", Set.of("api", "client", "fence", "files")),
@@ -51,7 +52,7 @@ final class Production implements ImportOption {
                     Set.of("api", "core", "wire", "rpc", "engine", "log", "raft", "store", "server", "client", "fence",
                             "testkit")),
             Map.entry("cli",
-                    Set.of("api", "check", "move", "core", "wire", "rpc", "engine", "files", "log", "store", "server",
+                    Set.of("api", "discovery", "check", "move", "core", "wire", "rpc", "engine", "files", "log", "store", "server",
                             "config")));
 
     @Override

@@ -46,7 +46,7 @@ abstract class OrderCommand implements Callable<Integer> {
     @Mixin
     private FilterOptions filter = new FilterOptions();
 
-    @Option(names = "--target", paramLabel = "HOST:PORT", description = "Selects transactions with a pending call to this participant.")
+    @Option(names = "--target", paramLabel = "HOST:PORT", description = "Selects transactions with a pending call to this participant. Use service:NAME for a discovered service.")
     private @Nullable String target;
 
     @Option(names = "--error-contains", paramLabel = "TEXT", description = "Selects transactions whose last error contains this text, for example 'no connection'."

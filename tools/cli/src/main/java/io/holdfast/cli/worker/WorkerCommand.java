@@ -2,6 +2,10 @@ package io.holdfast.cli.worker;
 
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServersOptions;
+import io.holdfast.config.ConfigException;
+import io.holdfast.discovery.Discovery;
+import io.holdfast.discovery.DiscoveryConfig;
+import io.holdfast.discovery.DiscoveryOptions;
 import io.holdfast.server.participant.AddressGuard;
 import io.holdfast.server.participant.AllowList;
 import io.holdfast.server.participant.HttpParticipants;
@@ -44,6 +48,9 @@ public final class WorkerCommand implements Callable<Integer> {
     @Mixin
     private ServersOptions servers = new ServersOptions();
 
+    @Mixin
+    private DiscoveryOptions registry = new DiscoveryOptions();
+
     @Option(names = "--name", paramLabel = "NAME", description = "Name of the worker in logs and lists (default: worker-PID).")
     private String name = "worker-" + ProcessHandle.current().pid();
 
@@ -66,16 +73,19 @@ public final class WorkerCommand implements Callable<Integer> {
             throw usage("--name: expected 1 to 64 visible ASCII characters");
         }
         AllowList allowed;
+        DiscoveryConfig discoveryConfig;
         try {
             allowed = AllowList.parse(allow);
-        } catch (IllegalArgumentException e) {
+            discoveryConfig = registry.config(null);
+        } catch (IllegalArgumentException | ConfigException e) {
             throw usage(String.valueOf(e.getMessage()));
         }
         List<URI> nodes = servers.uris();
         RenewedToken token = new RenewedToken(servers::token);
         X509TrustManager trust = servers.trust();
         try (StopSignal stop = new StopSignal();
-                AddressGuard guard = new AddressGuard(allowed, NameResolver.SYSTEM);
+                Discovery discovery = new Discovery(discoveryConfig);
+                AddressGuard guard = new AddressGuard(allowed, NameResolver.SYSTEM, discovery);
                 HttpParticipants participants = new HttpParticipants(guard, new SimpleMeterRegistry());
                 Worker worker = new Worker(name, nodes, token, trust, slots, participants)) {
             if (parentPid != null) {

@@ -1,0 +1,147 @@
+package io.holdfast.discovery;
+
+import com.alibaba.nacos.api.PropertyKeyConst;
+import com.alibaba.nacos.api.exception.NacosException;
+import com.alibaba.nacos.api.naming.NamingFactory;
+import com.alibaba.nacos.api.naming.NamingService;
+import com.alibaba.nacos.api.naming.pojo.Instance;
+import io.holdfast.api.internal.ServiceAddress;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Spring Cloud's instances in Nacos. */
+final class NacosRegistry implements Registry {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NacosRegistry.class);
+    /** dtm's default, so that both get the same traffic while they are registered under one name. */
+    private static final double WEIGHT = 10;
+
+    private final DiscoveryConfig config;
+    private final ServiceName own;
+    private volatile @Nullable NamingService client;
+    private volatile boolean closed;
+    private boolean registered;
+
+    NacosRegistry(DiscoveryConfig config) {
+        this.config = config;
+        Map<String, String> parameters = config.target.parameters();
+        this.own = new ServiceName(config.target.name(), parameters.getOrDefault("group", ServiceAddress.DEFAULT_GROUP),
+                List.of(parameters.getOrDefault("cluster", ServiceName.DEFAULT_CLUSTER)));
+    }
+
+    /** Created on first use, because the client's constructor waits for the server. */
+    private synchronized NamingService client() throws NacosException {
+        NamingService current = client;
+        if (current == null && !closed) {
+            current = NamingFactory.createNamingService(properties());
+            client = current;
+        }
+        if (current == null || closed) {
+            close();
+            throw new NacosException(NacosException.CLIENT_DISCONNECT, "closed");
+        }
+        return current;
+    }
+
+    private Properties properties() {
+        Properties properties = new Properties();
+        properties.setProperty(PropertyKeyConst.SERVER_ADDR, config.target.authority());
+        // Otherwise, environment variables of Alibaba Cloud can select another server or namespace.
+        properties.setProperty(PropertyKeyConst.IS_USE_ENDPOINT_PARSING_RULE, "false");
+        properties.setProperty(PropertyKeyConst.IS_USE_CLOUD_NAMESPACE_PARSING, "false");
+        properties.setProperty(PropertyKeyConst.IS_USE_RAM_INFO_PARSING, "false");
+        Map.of("user", PropertyKeyConst.USERNAME, "password", PropertyKeyConst.PASSWORD, "namespaceId",
+                PropertyKeyConst.NAMESPACE).forEach((parameter, property) -> {
+                    String value = config.target.parameters().get(parameter);
+                    if (value != null) {
+                        properties.setProperty(property, value);
+                    }
+                });
+        return properties;
+    }
+
+    @Override
+    public List<ServiceEndpoint> instances(ServiceName service) throws IOException {
+        return query(service).stream().filter(one -> one.isHealthy() && one.isEnabled() && one.getWeight() > 0)
+                .flatMap(one -> endpoint(one).stream()).toList();
+    }
+
+    /** Does not subscribe: the client's own cache would hide an outage and write to the home directory. */
+    private List<Instance> query(ServiceName service) throws IOException {
+        try {
+            return client().getAllInstances(service.name(), service.group(), service.clusters(), false).stream()
+                    .filter(one -> service.clusters().contains(one.getClusterName())).toList();
+        } catch (NacosException e) {
+            throw failure(e);
+        }
+    }
+
+    private static Optional<ServiceEndpoint> endpoint(Instance instance) {
+        String ip = instance.getIp();
+        return ServiceEndpoint.parse((ip.contains(":") && !ip.startsWith("[") ? "[" + ip + "]" : ip) + ":" + instance.getPort())
+                .map(parsed -> new ServiceEndpoint(parsed.host(), parsed.port(), false, instance.getWeight()));
+    }
+
+    /** The entry lives as long as the connection, and the client restores it when it reconnects. */
+    @Override
+    public void register() throws IOException {
+        try {
+            if (!registered || !client().getServerStatus().equals("UP")) {
+                registered = false;
+                client().registerInstance(own.name(), own.group(), self());
+                registered = true;
+            }
+        } catch (NacosException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public void deregister() throws IOException {
+        registered = false;
+        try {
+            client().deregisterInstance(own.name(), own.group(), self());
+        } catch (NacosException e) {
+            throw failure(e);
+        }
+    }
+
+    private Instance self() {
+        ServiceEndpoint endpoint = ServiceEndpoint.parse(config.endpoints.getFirst()).orElseThrow();
+        Instance instance = new Instance();
+        instance.setIp(endpoint.host());
+        instance.setPort(endpoint.port());
+        instance.setClusterName(own.clusters().getFirst());
+        instance.setWeight(WEIGHT);
+        return instance;
+    }
+
+    /** Omits the client's message, which can quote a request with its access token. */
+    private IOException failure(NacosException e) {
+        return new IOException(config.target + ": " + switch (e.getErrCode()) {
+            case NacosException.NO_RIGHT -> "access denied; check the user and password";
+            case NacosException.CLIENT_DISCONNECT -> "not connected; the gRPC port (this port + 1000) must be reachable too";
+            default -> "the request failed with Nacos error " + e.getErrCode();
+        });
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        NamingService current = client;
+        client = null;
+        try {
+            if (current != null) {
+                current.shutDown();
+            }
+        } catch (NacosException e) {
+            LOG.atWarn().addKeyValue("why", failure(e).getMessage()).log("cannot close the Nacos client");
+        }
+    }
+}

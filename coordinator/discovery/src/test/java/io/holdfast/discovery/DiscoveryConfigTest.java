@@ -1,0 +1,42 @@
+package io.holdfast.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.config.ConfigException;
+import io.holdfast.etcd.EtcdAddress;
+import java.util.Objects;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DiscoveryConfigTest {
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcd://u:s3cret%2F+@@127.0.0.1:1/dtm", "discov://127.0.0.1:1/dtm?user=u&password=s3cret/%2B@"})
+    void credentialsAreDecodedButNotShown(String target) {
+        DiscoveryConfig config = Objects.requireNonNull(DiscoveryConfig.parse("dtm-driver-gozero", target, null));
+        assertThat(config.target.toEtcdAddress().credentials()).isEqualTo(new EtcdAddress.Credentials("u", "s3cret/+@"));
+        assertThat(config).hasToString("go-zero at " + config.target.scheme() + "://127.0.0.1:1");
+        assertThat(config.arguments().toString()).doesNotContain("s3cret");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            polaris      | etcd://u:s3cret@127.0.0.1:1/dtm                 |             | go-zero, kratos
+            go-zero      | consul://u:s3cret@127.0.0.1:1/dtm               |             | scheme consul
+            go-zero      | etcd://u:s3cret/x@127.0.0.1:1/dtm               |             | malformed
+            go-zero      | etcd://u:s3cret%@127.0.0.1:1/dtm                |             | escape sequence
+            go-zero      | etcd://127.0.0.1:1/dtm?user=u&password=a&s3cret |             | unknown or repeated
+            go-zero      | etcd://127.0.0.1:1/dtm?password=s3cret          |             | both or neither
+            go-zero      | etcds://u:s3cret@127.0.0.1:1/dtm?ca=missing.pem |             | missing.pem
+            go-zero      | etcd://u:s3cret@127.0.0.1:1                     | 127.0.0.1:2 | service name
+            kratos       | etcd://u:s3cret@127.0.0.1:1/dtm                 | 0.0.0.0:2   | wildcard
+            spring-cloud | {"Password":"s3cret"}                           |             | nacos://
+                         | etcd://u:s3cret@127.0.0.1:1/dtm                 |             | discovery.driver
+            """)
+    void errorNamesTheProblemWithoutThePassword(String driver, String target, String endpoint, String expected) {
+        assertThatThrownBy(() -> DiscoveryConfig.parse(driver, target, endpoint)).isInstanceOf(ConfigException.class)
+                .hasMessageContaining(expected).hasMessageNotContaining("s3cret").hasNoCause();
+    }
+}
