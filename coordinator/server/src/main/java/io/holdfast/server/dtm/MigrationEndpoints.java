@@ -8,7 +8,10 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Payload;
-import io.holdfast.server.http.Answers;
+import io.holdfast.protocol.Answers;
+import io.holdfast.protocol.dtm.DtmBody;
+import io.holdfast.protocol.dtm.DtmGrpcRequests;
+import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.http.Endpoints;
 import io.holdfast.server.http.Entrance;
 import io.holdfast.server.participant.AddressGuard;
@@ -37,7 +40,7 @@ public final class MigrationEndpoints {
     /** Adds the endpoints to a server. */
     public void bind(ServerBuilder server) {
         Endpoints endpoints = new Endpoints(server, entrance, "migration_",
-                failure -> failure instanceof DtmProblem problem ? DtmHttp.response(problem.answer()) : null);
+                failure -> failure instanceof DtmProblem problem ? DtmHttp.response(new DtmResult.Refused(problem)) : null);
         endpoints.post(PREFIX + "addresses", "addresses", this::checkAddresses);
     }
 
