@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import io.holdfast.components.FreePort;
 import io.holdfast.config.AccessToken;
 import io.holdfast.config.ConfigException;
+import io.holdfast.config.TrustedNetworks;
 import io.holdfast.config.tls.Trust;
 import io.holdfast.core.Limits;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
@@ -55,7 +56,7 @@ class HttpServerTest {
     void aSecondPortTakesTheSameRequests() throws Exception {
         int second = FreePort.choose();
         ServerConfig config = new ServerConfig(Path.of("unused"), "127.0.0.1", 0, AllowList.LOOPBACK, null, null, false,
-                Limits.DEFAULT, SnapshotOptions.DEFAULT, 1 << 20, 0, null, null, WorkersConfig.NONE, false, second, 0);
+                Limits.DEFAULT, SnapshotOptions.DEFAULT, 1 << 20, 0, null, null, WorkersConfig.NONE, false, null, second, 0, TrustedNetworks.NONE);
         try (ServerMetrics metrics = new ServerMetrics();
                 AddressGuard guard = new AddressGuard(AllowList.parse(AllowList.LOOPBACK), NameResolver.SYSTEM);
                 HttpServer server = new HttpServer(config, metrics, guard, NO_WORKERS);
