@@ -33,6 +33,8 @@ public final class GrpcCodes {
                 return of(code);
             }
         }
-        return wireName.equals("starting") ? Status.Code.UNAVAILABLE : Status.Code.INTERNAL;
+        return wireName.equals("starting") || wireName.equals("unavailable")
+                ? Status.Code.UNAVAILABLE
+                : Status.Code.INTERNAL;
     }
 }

@@ -27,7 +27,8 @@ public final class GrpcRefusal {
                 : refusal.toHttpResponse();
     }
 
-    private static ResponseHeaders translated(AggregatedHttpResponse refusal) {
+    /** Returns the headers that end a gRPC call with this error. */
+    public static ResponseHeaders translated(AggregatedHttpResponse refusal) {
         JsonNode body = Answers.body(refusal);
         String code = body.path("code").asText();
         ResponseHeadersBuilder headers = ResponseHeaders.builder(HttpStatus.OK)

@@ -91,6 +91,10 @@ final class Context implements AutoCloseable {
         return settings;
     }
 
+    void resizePool(int connections) {
+        pool.setMaximumPoolSize(connections);
+    }
+
     DataSource pool() {
         return pool;
     }

@@ -4,14 +4,13 @@ import io.holdfast.config.ConfigException;
 import io.holdfast.move.route.RouteServer;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.web.RouteListenOptions;
-import io.holdfast.router.Flow;
-import io.holdfast.router.Router;
 import java.io.IOException;
-import java.util.LinkedHashMap;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -19,8 +18,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Runs the router as a process beside callers in other languages. */
-@Command(name = "route", description = "Runs the migration router as an HTTP proxy for dtm clients and non-Java callers.", mixinStandardHelpOptions = true)
+@Command(name = "route", description = "Runs the migration router as a proxy for dtm clients and non-Java callers.", mixinStandardHelpOptions = true)
 public final class RouteCommand implements Callable<Integer> {
+
+    /** The gid indexes can occupy one connection per engine. */
+    private static final int MIN_CONNECTIONS = 4;
 
     record Listening(String url) {}
 
@@ -33,34 +35,54 @@ public final class RouteCommand implements Callable<Integer> {
     @Option(names = "--port", defaultValue = "36801", paramLabel = "PORT", description = "Port to listen on (default: ${DEFAULT-VALUE}).")
     private int port;
 
+    @Option(names = "--drain-delay", defaultValue = "3s", paramLabel = "TIME", description = "How long to keep accepting connections after SIGTERM while /health/ready fails (default: ${DEFAULT-VALUE}).")
+    private String drainDelay = "";
+
+    @Option(names = "--journal-connections", defaultValue = "16", paramLabel = "N", description = "Maximum number of connections to the journal (default: ${DEFAULT-VALUE}).")
+    private int connections;
+
+    @Option(names = "--retired", paramLabel = "UPSTREAM", description = "An engine that is gone permanently and whose gids clients no longer retry. Repeatable.")
+    private List<String> retired = new ArrayList<>();
+
     /** For the command line. */
     public RouteCommand() {
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        try (Context context = options.open()) {
-            Settings settings = context.settings();
-            Flow<Void> elsewhere = (nothing, attempt) -> {
-                throw new IllegalStateException("the caller carries out the request");
-            };
-            Map<String, String> engines = new LinkedHashMap<>();
-            engines.put(settings.old().name(), settings.old().engine());
-            engines.put(settings.fresh().name(), settings.fresh().engine());
-            Router<Void> router = Router.<Void>of(settings.service()).journal(context.pool())
-                    .upstream(settings.old().name(), settings.old().mode(), context.old(), elsewhere)
-                    .upstream(settings.fresh().name(), settings.old().mode(), context.fresh(), elsewhere).open();
-            try (RouteServer server = new RouteServer(settings.service(), router, engines,
-                    Objects.requireNonNullElse(System.getenv("HOLDFAST_TOKEN"), ""), listen, port)) {
-                CountDownLatch stopped = new CountDownLatch(1);
-                Runtime.getRuntime().addShutdownHook(new Thread(stopped::countDown));
-                options.print(List.of("routing " + settings.service() + " at " + server.url()),
-                        new Listening(server.url()));
-                stopped.await();
-                return ExitCode.OK;
-            }
+        Duration delay = Duration.ofMillis(options.millis("--drain-delay", drainDelay));
+        if (connections < MIN_CONNECTIONS) {
+            throw options
+                    .usage("--journal-connections is " + connections + "; allowed: " + MIN_CONNECTIONS + " or more");
+        }
+        CountDownLatch stopping = new CountDownLatch(1);
+        CompletableFuture<Void> stopped = new CompletableFuture<>();
+        try (Context context = options.open(); RouteServer server = open(context)) {
+            // The JVM ends as soon as the hook returns.
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                stopping.countDown();
+                stopped.join();
+            }));
+            options.print(List.of("routing " + context.settings().service() + " at " + server.url()),
+                    new Listening(server.url()));
+            stopping.await();
+            server.drain(delay);
+            return ExitCode.OK;
         } catch (ConfigException e) {
             throw options.usage(String.valueOf(e.getMessage()));
+        } finally {
+            stopped.complete(null);
         }
+    }
+
+    private RouteServer open(Context context) throws IOException, InterruptedException {
+        Settings settings = context.settings();
+        for (String name : retired) {
+            if (!settings.upstreams().contains(name)) {
+                throw options.usage("--retired is " + name + "; allowed: " + String.join(", ", settings.upstreams()));
+            }
+        }
+        context.resizePool(connections);
+        return new RouteServer(settings, context.engines(), Set.copyOf(retired), context.pool(), listen, port);
     }
 }

@@ -127,7 +127,7 @@ public final class Request {
     String journalId(String service) {
         return hasOwnGid
                 ? JournalId.ofGid(id)
-                : JournalId.hash(service + "\n" + (merchant == null ? "" : merchant) + "\n" + id);
+                : JournalId.ofRequest(service, merchant == null ? "" : merchant, id);
     }
 
     /** Whether a gid is the one with which an upstream begins this request. */

@@ -14,6 +14,7 @@ public final class DtmErrors {
     public static final int JSON_RPC_ERROR = -32_603;
     /** dtm's code for a rejection. */
     public static final int JSON_RPC_FAILURE = -32_901;
+    private static final int JSON_RPC_PARSE_ERROR = -32_700;
 
     private DtmErrors() {
     }
@@ -28,6 +29,12 @@ public final class DtmErrors {
         ObjectNode reply = jsonRpcReply(id);
         reply.putObject("error").put("code", code).put("message", message);
         return reply.putNull("result");
+    }
+
+    /** Returns the response to a JSON-RPC request that cannot be parsed. */
+    public static AggregatedHttpResponse jsonRpcParseError(String message) {
+        return Answers.json(HttpStatus.BAD_REQUEST,
+                jsonRpcError("", JSON_RPC_PARSE_ERROR, "Parse json error: " + message));
     }
 
     /** Returns a JSON-RPC error that carries one of Holdfast's error codes. */

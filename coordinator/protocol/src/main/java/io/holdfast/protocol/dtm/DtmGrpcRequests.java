@@ -18,6 +18,11 @@ public final class DtmGrpcRequests {
     }
 
     public static DtmBody of(DtmProto.DtmRequest request) throws DtmProblem {
+        return whole(fields(request));
+    }
+
+    /** Translates a request without validating its gid. */
+    public static DtmBody fields(DtmProto.DtmRequest request) throws DtmProblem {
         DtmTransOptions options = request.getTransOptions();
         ObjectNode body = Answers.object().put("gid", request.getGid()).put("trans_type", request.getTransType())
                 .put("custom_data", request.getCustomedData())
@@ -36,10 +41,15 @@ public final class DtmGrpcRequests {
         for (ByteString payload : request.getBinPayloadsList()) {
             payloads.add(payload.toByteArray());
         }
-        return whole(body);
+        return new DtmBody("", body);
     }
 
     public static DtmBody of(DtmProto.DtmBranchRequest request) throws DtmProblem {
+        return whole(fields(request));
+    }
+
+    /** Translates a request without validating its gid. */
+    public static DtmBody fields(DtmProto.DtmBranchRequest request) {
         ObjectNode body = Answers.object().put("gid", request.getGid()).put("trans_type", request.getTransType())
                 .put("branch_id", request.getBranchID()).put("data", request.getBusiPayload().toByteArray());
         for (String name : List.of("confirm", "cancel", "url")) {
@@ -48,7 +58,7 @@ public final class DtmGrpcRequests {
         for (String name : List.of("op", "status")) {
             body.put(name, request.getDataOrDefault(name, ""));
         }
-        return whole(body);
+        return new DtmBody("", body);
     }
 
     public static DtmBody of(DtmProto.DtmTopicRequest request) {
@@ -60,8 +70,7 @@ public final class DtmGrpcRequests {
         return new DtmBody("", Answers.object().put("topic", topic).put("url", url).put("remark", remark));
     }
 
-    private static DtmBody whole(ObjectNode object) throws DtmProblem {
-        DtmBody body = new DtmBody("", object);
+    private static DtmBody whole(DtmBody body) throws DtmProblem {
         DtmIds.requireWhole(body);
         return body;
     }

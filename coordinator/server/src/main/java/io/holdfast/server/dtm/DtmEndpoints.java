@@ -42,7 +42,9 @@ public final class DtmEndpoints {
     /** @return the service for gRPC, which is bound together with the others of this protocol */
     public BindableService bind(ServerBuilder server) {
         Endpoints endpoints = new Endpoints(server, entrance, "dtm_",
-                failure -> failure instanceof DtmProblem problem ? DtmHttp.response(new DtmResult.Refused(problem)) : null);
+                failure -> failure instanceof DtmProblem problem
+                        ? DtmHttp.response(new DtmResult.Refused(problem))
+                        : null);
         endpoints.bind(HttpMethod.GET, PREFIX + "version", "version", (context, request) -> DtmHttp
                 .ok(Answers.object().put("version", "v" + Version.CURRENT)).toHttpResponse());
         get(endpoints, "newGid", (coordinator, context) -> now(

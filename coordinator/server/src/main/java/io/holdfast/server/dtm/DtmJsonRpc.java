@@ -18,7 +18,6 @@ final class DtmJsonRpc {
 
     static final String PATH = "/api/json-rpc";
 
-    private static final int NOT_PARSED = -32_700;
     private static final int BAD_REQUEST = -32_600;
     private static final int NO_METHOD = -32_601;
     private static final int ERROR = DtmErrors.JSON_RPC_ERROR;
@@ -43,8 +42,7 @@ final class DtmJsonRpc {
             version = call.text("jsonrpc", MAX_NAME_CHARS);
             method = call.text("method", MAX_NAME_CHARS);
         } catch (DtmProblem e) {
-            return now(Answers.json(HttpStatus.BAD_REQUEST,
-                    DtmErrors.jsonRpcError("", NOT_PARSED, "Parse json error: " + e.getMessage())));
+            return now(DtmErrors.jsonRpcParseError(String.valueOf(e.getMessage())));
         }
         if (id.isEmpty() || !version.equals("2.0")) {
             return now(Answers.json(HttpStatus.OK, DtmErrors.jsonRpcError(id, BAD_REQUEST,

@@ -48,7 +48,8 @@ public final class MigrationEndpoints {
         Map<String, CompletableFuture<@Nullable AddressRejected>> checks = new LinkedHashMap<>();
         for (JsonNode node : DtmBody.parse(request.body()).list("addresses", MAX_ADDRESSES)) {
             String address = DtmBody.text("addresses", node);
-            checks.put(address, guard.check("check", List.of(new BranchSpec("01", DtmGrpcRequests.address(address), "", Payload.EMPTY))));
+            checks.put(address, guard.check("check",
+                    List.of(new BranchSpec("01", DtmGrpcRequests.address(address), "", Payload.EMPTY))));
         }
         return CompletableFuture.allOf(checks.values().toArray(CompletableFuture[]::new)).thenApply(done -> {
             ObjectNode body = Answers.object();

@@ -122,8 +122,11 @@ public final class DtmClient {
 
     /** Adds a subscription. Returns the reason if the engine rejects it. */
     public Optional<String> subscribe(String topic, DtmSubscriber subscriber) throws EngineException {
-        Http.Answer response = http.get(ROOT + "subscribe?topic=" + Http.encoded(topic) + "&url=" + Http.encoded(subscriber.url()) + "&remark=" + Http.encoded(subscriber.remark()));
-        return response.isSuccess() ? Optional.empty() : Optional.of(parse(ROOT + "subscribe", response.text(), Rejection.class).message());
+        Http.Answer response = http.get(ROOT + "subscribe?topic=" + Http.encoded(topic) + "&url="
+                + Http.encoded(subscriber.url()) + "&remark=" + Http.encoded(subscriber.remark()));
+        return response.isSuccess()
+                ? Optional.empty()
+                : Optional.of(parse(ROOT + "subscribe", response.text(), Rejection.class).message());
     }
 
     /** Returns the participant addresses that a Holdfast server would reject, each with the reason. Requires the token. */
@@ -131,7 +134,8 @@ public final class DtmClient {
         List<String> all = addresses.stream().distinct().toList();
         Map<String, String> rejected = new LinkedHashMap<>();
         for (int from = 0; from < all.size(); from += PAGE_SIZE) {
-            migration("addresses", Map.of("addresses", all.subList(from, Math.min(all.size(), from + PAGE_SIZE))), Rejections.class)
+            migration("addresses", Map.of("addresses", all.subList(from, Math.min(all.size(), from + PAGE_SIZE))),
+                    Rejections.class)
                     .rejected().forEach(one -> rejected.put(one.address(), one.message()));
         }
         return rejected;
@@ -141,7 +145,8 @@ public final class DtmClient {
         String path = MIGRATION + endpoint;
         Http.Answer response = http.postJson(path, JsonCodec.write(request));
         if (response.status() == 404) {
-            throw new EngineException(url() + " does not serve " + path + ": the new engine must be a Holdfast server of this release");
+            throw new EngineException(
+                    url() + " does not serve " + path + ": the new engine must be a Holdfast server of this release");
         }
         return parse(path, successful(response).text(), type);
     }

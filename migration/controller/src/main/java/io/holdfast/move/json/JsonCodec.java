@@ -36,11 +36,21 @@ public final class JsonCodec {
 
     /** @throws IOException if the text is not a JSON object of the expected shape */
     public static <T extends Record> T read(String text, Class<T> type) throws IOException {
+        return MAPPER.treeToValue(readObject(text), type);
+    }
+
+    /** @throws IOException if the text is not a JSON object */
+    public static JsonNode readObject(String text) throws IOException {
         JsonNode tree = MAPPER.readTree(text);
         if (!tree.isObject()) {
             throw new IOException("expected a JSON object");
         }
-        return MAPPER.treeToValue(tree, type);
+        return tree;
+    }
+
+    /** Returns any value as it is read into a string field; empty if it is missing or null. */
+    public static String text(JsonNode value) throws IOException {
+        return value.isMissingNode() || value.isNull() ? "" : MAPPER.treeToValue(value, String.class);
     }
 
     /** Reads a record with lowercase field names as dtm does: top-level keys match in any case, and the last non-null value wins. */

@@ -25,14 +25,18 @@ public final class EngineAccess {
     /** @throws ConfigException if the certificate authorities cannot be read or the token is malformed */
     public EngineAccess(UpstreamSettings settings, Function<String, @Nullable String> environment) {
         this.settings = settings;
-        token = settings.tokenEnv().isEmpty() ? "" : Objects.requireNonNullElse(environment.apply(settings.tokenEnv()), "").strip();
+        token = settings.tokenEnv().isEmpty()
+                ? ""
+                : Objects.requireNonNullElse(environment.apply(settings.tokenEnv()), "").strip();
         if (!token.matches("[ -~]*")) {
-            throw new ConfigException(settings.tokenEnv() + " is not a valid token; allowed: printable ASCII characters");
+            throw new ConfigException(
+                    settings.tokenEnv() + " is not a valid token; allowed: printable ASCII characters");
         }
         try {
             trust = Trust.beside(settings.ca());
         } catch (IOException e) {
-            throw new ConfigException("the ca file " + settings.ca() + " of upstream " + settings.name() + " cannot be used: " + e.getMessage());
+            throw new ConfigException("the ca file " + settings.ca() + " of upstream " + settings.name()
+                    + " cannot be used: " + e.getMessage());
         }
         tls = trust == null ? null : Trust.context(trust);
         http = new Http(settings.engines(), token, tls);

@@ -17,14 +17,17 @@ public record Keys(List<KeySource> key, List<KeySource> merchant, List<KeySource
         if (keys.keys().containsAll(List.of("merchant", "merchant_id"))) {
             throw keys.wrong("merchant_id", "is another name for keys.merchant; allowed: one of them");
         }
-        return new Keys(sources(keys, "key"), sources(keys, keys.keys().contains("merchant_id") ? "merchant_id" : "merchant"), sources(keys, "domain"));
+        return new Keys(sources(keys, "key"),
+                sources(keys, keys.keys().contains("merchant_id") ? "merchant_id" : "merchant"),
+                sources(keys, "domain"));
     }
 
     private static List<KeySource> sources(Section keys, String name) {
         List<KeySource> sources = new ArrayList<>();
         for (Section source : keys.sections(name, Section.ordered("header", "query", "gid", "payload"))) {
             if (source.keys().size() != 1) {
-                throw keys.wrong(name, "must name one source per entry; allowed: {header: NAME}, {query: NAME}, {gid: REGEX}, {payload: PATH}, or a list of them");
+                throw keys.wrong(name,
+                        "must name one source per entry; allowed: {header: NAME}, {query: NAME}, {gid: REGEX}, {payload: PATH}, or a list of them");
             }
             sources.add(switch (source.keys().iterator().next()) {
                 case "header" -> new KeySource.Header(source.matching("header", "[\\w.-]+", "X-Merchant-Id"));
@@ -52,10 +55,12 @@ public record Keys(List<KeySource> key, List<KeySource> merchant, List<KeySource
     private static KeySource payload(Section source) {
         String text = source.required("payload", "order.merchant_id");
         List<String> path = text.startsWith("/")
-                ? Stream.of(text.substring(1).split("/", -1)).map(name -> name.replace("~1", "/").replace("~0", "~")).toList()
+                ? Stream.of(text.substring(1).split("/", -1)).map(name -> name.replace("~1", "/").replace("~0", "~"))
+                        .toList()
                 : List.of(text.replaceAll("\\[(\\d+)]", ".$1").replaceFirst("^\\$?\\.", "").split("\\.", -1));
         if (!path.stream().allMatch(name -> name.matches("[^\\[\\]*]+"))) {
-            throw source.wrong("payload", "is \"" + text + "\"; allowed: field names and indexes, such as items.0.merchant_id");
+            throw source.wrong("payload",
+                    "is \"" + text + "\"; allowed: field names and indexes, such as items.0.merchant_id");
         }
         return new KeySource.Payload(path);
     }

@@ -21,9 +21,11 @@ public final class MoveFile {
 
     private static final Set<String> KEYS = ordered("service", "journal", "old", "new", "steps", "hold", "forward",
             "keep", "gates", "upstreams", "rules", "keys");
-    private static final Set<String> OLD = ordered("name", "type", "engine", "reading", "flows", "grpc", "ca", "tokenEnv");
+    private static final Set<String> OLD = ordered("name", "type", "engine", "reading", "flows", "grpc", "ca",
+            "tokenEnv");
     private static final Set<String> NEW = ordered("name", "engine", "flows", "grpc", "ca", "tokenEnv");
-    private static final Set<String> OTHER = ordered("name", "kind", "type", "engine", "flows", "grpc", "ca", "tokenEnv");
+    private static final Set<String> OTHER = ordered("name", "kind", "type", "engine", "flows", "grpc", "ca",
+            "tokenEnv");
     private static final Set<String> GATES = ordered("window", "least", "mismatches", "failed", "slow", "changedOver",
             "differs", "contested", "sql", "ask");
     /** As wide as the columns of the journal. */
@@ -54,17 +56,21 @@ public final class MoveFile {
         List<UpstreamSettings> upstreams = upstreams(all, directory);
         String rules = all.text("rules", "");
         if (!rules.isEmpty() && !rules.matches("etcds?://.+")) {
-            throw all.wrong("rules", "is not an etcd address; allowed: for example etcd://10.0.0.5:2379. To apply a rules file: holdfast migrate rules FILE");
+            throw all.wrong("rules",
+                    "is not an etcd address; allowed: for example etcd://10.0.0.5:2379. To apply a rules file: holdfast migrate rules FILE");
         }
-        return new Settings(service, journal, upstreams, rules.isEmpty() ? null : rules, Keys.read(all), steps(all), hold(all),
-                all.choice("forward", false, List.of(Map.entry("by hand", false), Map.entry("auto", true), Map.entry("manual", false))),
+        return new Settings(service, journal, upstreams, rules.isEmpty() ? null : rules, Keys.read(all), steps(all),
+                hold(all),
+                all.choice("forward", false,
+                        List.of(Map.entry("by hand", false), Map.entry("auto", true), Map.entry("manual", false))),
                 all.time("keep", "2d", Duration.ofHours(1)), gates(all));
     }
 
     private static List<UpstreamSettings> upstreams(Section all, Path directory) {
         Section oldSection = all.section("old", OLD);
         Section newSection = all.section("new", NEW);
-        Kind oldKind = oldSection.choice("reading", Kind.DTM, List.of(Map.entry("false", Kind.DTM), Map.entry("true", Kind.READING)));
+        Kind oldKind = oldSection.choice("reading", Kind.DTM,
+                List.of(Map.entry("false", Kind.DTM), Map.entry("true", Kind.READING)));
         UpstreamSettings old = new UpstreamSection(oldSection, directory).read("dtm", oldKind, Mode.SAGA);
         UpstreamSettings fresh = new UpstreamSection(newSection, directory).read("holdfast", Kind.HOLDFAST, old.mode());
         if (old.name().equals(fresh.name())) {
@@ -76,7 +82,8 @@ public final class MoveFile {
             if (upstreams.stream().anyMatch(upstream -> upstream.name().equals(name))) {
                 throw other.wrong("name", "repeats \"" + name + "\"; allowed: distinct names");
             }
-            Kind kind = other.choice("kind", Kind.DTM, List.of(Map.entry("dtm", Kind.DTM), Map.entry("holdfast", Kind.HOLDFAST), Map.entry("reading", Kind.READING)));
+            Kind kind = other.choice("kind", Kind.DTM, List.of(Map.entry("dtm", Kind.DTM),
+                    Map.entry("holdfast", Kind.HOLDFAST), Map.entry("reading", Kind.READING)));
             upstreams.add(new UpstreamSection(other, directory).read(name, kind, old.mode()));
         }
         return upstreams;
@@ -98,9 +105,12 @@ public final class MoveFile {
                         + "; allowed: increasing percentages, shadow after 0%, drain at the end");
             }
         }
-        List<String> numbers = all.list("steps", STEPS).stream().filter(step -> Step.parse(step).kind() == Step.Kind.SHARE).toList();
-        if (numbers.stream().allMatch(step -> step.matches("0|0?\\.\\d+|1(\\.0*)?")) && numbers.stream().anyMatch(step -> step.contains("."))) {
-            throw all.wrong("steps", "looks like a list of fractions; allowed: percentages, such as [0%, 5%, 100%, drain]");
+        List<String> numbers = all.list("steps", STEPS).stream()
+                .filter(step -> Step.parse(step).kind() == Step.Kind.SHARE).toList();
+        if (numbers.stream().allMatch(step -> step.matches("0|0?\\.\\d+|1(\\.0*)?"))
+                && numbers.stream().anyMatch(step -> step.contains("."))) {
+            throw all.wrong("steps",
+                    "looks like a list of fractions; allowed: percentages, such as [0%, 5%, 100%, drain]");
         }
         return steps;
     }
@@ -113,7 +123,8 @@ public final class MoveFile {
         Map<String, Duration> hold = new LinkedHashMap<>();
         for (String step : given.keys()) {
             try {
-                if (hold.put(Step.parse(step).toString(), TimeText.parse(given.text(step, ""), Duration.ZERO)) != null) {
+                if (hold.put(Step.parse(step).toString(),
+                        TimeText.parse(given.text(step, ""), Duration.ZERO)) != null) {
                     throw given.wrong(step, "is defined twice; allowed: once");
                 }
             } catch (IllegalArgumentException e) {
@@ -125,7 +136,8 @@ public final class MoveFile {
 
     private static Gates gates(Section all) {
         Section gates = all.section("gates", GATES);
-        return new Gates(gates.time("window", "60s", Duration.ZERO), gates.count("least", 200), gates.count("mismatches", 0),
+        return new Gates(gates.time("window", "60s", Duration.ZERO), gates.count("least", 200),
+                gates.count("mismatches", 0),
                 gates.share("failed", "0.1%"), gates.share("slow", "10%"), gates.share("changedOver", "1%"),
                 gates.share("differs", "1%"), gates.list("contested", List.of()), gates.list("sql", List.of()),
                 healthChecks(gates));
@@ -136,7 +148,8 @@ public final class MoveFile {
         List<String> urls = gates.list("ask", List.of());
         for (int i = 0; i < urls.size(); i++) {
             if (!isHttpUrl(urls.get(i))) {
-                throw gates.wrong("ask", "has an invalid URL in item " + (i + 1) + "; allowed: for example http://10.0.0.8/health");
+                throw gates.wrong("ask",
+                        "has an invalid URL in item " + (i + 1) + "; allowed: for example http://10.0.0.8/health");
             }
         }
         return urls;

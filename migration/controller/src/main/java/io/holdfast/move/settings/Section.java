@@ -44,7 +44,8 @@ final class Section {
             return;
         }
         if (!(place instanceof MappingNode map)) {
-            throw text.at(place, (prefix.isEmpty() ? "the file" : prefix.substring(0, prefix.length() - 1)) + " must be a mapping of KEY: VALUE pairs");
+            throw text.at(place, (prefix.isEmpty() ? "the file" : prefix.substring(0, prefix.length() - 1))
+                    + " must be a mapping of KEY: VALUE pairs");
         }
         for (NodeTuple entry : map.getValue()) {
             String key = entry.getKeyNode() instanceof ScalarNode name ? name.getValue().strip() : "";
@@ -132,7 +133,8 @@ final class Section {
 
     /** Reads a list whose items may also be separated by commas or spaces. */
     List<String> words(String key) {
-        return list(key, List.of()).stream().flatMap(item -> Stream.of(visible(key, item).split("[,\\s]+"))).filter(word -> !word.isEmpty()).toList();
+        return list(key, List.of()).stream().flatMap(item -> Stream.of(visible(key, item).split("[,\\s]+")))
+                .filter(word -> !word.isEmpty()).toList();
     }
 
     String matching(String key, String regex, String example) {
@@ -155,15 +157,20 @@ final class Section {
     private String visible(String key, String value) {
         Matcher pasted = PASTED.matcher(value);
         if (pasted.find()) {
-            throw wrong(key, "contains an invisible or typographic character (U+%04X); allowed: plain text".formatted(pasted.group().codePointAt(0)));
+            throw wrong(key, "contains an invisible or typographic character (U+%04X); allowed: plain text"
+                    .formatted(pasted.group().codePointAt(0)));
         }
         return value;
     }
 
     <T> T choice(String key, T usual, List<Map.Entry<String, T>> choices) {
         String value = text(key, "");
-        return value.isEmpty() ? usual : choices.stream().filter(choice -> choice.getKey().equalsIgnoreCase(value)).map(Map.Entry::getValue).findFirst()
-                .orElseThrow(() -> wrong(key, "is \"" + value + "\"; allowed: " + String.join(", ", choices.stream().map(Map.Entry::getKey).toList())));
+        return value.isEmpty()
+                ? usual
+                : choices.stream().filter(choice -> choice.getKey().equalsIgnoreCase(value)).map(Map.Entry::getValue)
+                        .findFirst()
+                        .orElseThrow(() -> wrong(key, "is \"" + value + "\"; allowed: "
+                                + String.join(", ", choices.stream().map(Map.Entry::getKey).toList())));
     }
 
     Duration time(String key, String usual, Duration minimumWithoutUnit) {
@@ -196,8 +203,10 @@ final class Section {
         try {
             BigDecimal percent = percent(value);
             // 0.1 for a gate whose default is 10% is probably a fraction.
-            if (!value.endsWith("%") && percent.signum() > 0 && percent.compareTo(percent(usual).min(BigDecimal.ONE)) < 0) {
-                throw wrong(key, "is \"" + value + "\", which is ambiguous; allowed: " + value + "% or " + percent.movePointRight(2) + "%");
+            if (!value.endsWith("%") && percent.signum() > 0
+                    && percent.compareTo(percent(usual).min(BigDecimal.ONE)) < 0) {
+                throw wrong(key, "is \"" + value + "\", which is ambiguous; allowed: " + value + "% or "
+                        + percent.movePointRight(2) + "%");
             }
             if (percent.signum() >= 0 && percent.compareTo(ALL) <= 0) {
                 return percent.movePointLeft(2).doubleValue();

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param isAuto  whether the guard advances by itself
  * @param keep    how long closed rows stay
  */
-public record Settings(String service, String journal, List<UpstreamSettings> all, @Nullable String rules, Keys keys, List<Step> steps,
+public record Settings(String service, String journal, List<UpstreamSettings> all, @Nullable String rules, Keys keys,
+        List<Step> steps,
         Map<String, Duration> hold, boolean isAuto, Duration keep, Gates gates) {
 
     /**

@@ -21,11 +21,14 @@ public final class TimeText {
     public static Duration parse(String text, Duration minimumWithoutUnit) {
         Duration time = Duration.ofMillis(YamlText.millis(text));
         if (time.isNegative() || time.compareTo(MAX) > 0) {
-            throw new IllegalArgumentException("\"" + text + "\" is out of range; allowed: 0s to " + MAX.toDays() + "d");
+            throw new IllegalArgumentException(
+                    "\"" + text + "\" is out of range; allowed: 0s to " + MAX.toDays() + "d");
         }
         String number = text.strip();
-        if (number.matches(".*[\\d_]|0x.*") && !time.isZero() && (time.toMillisPart() != 0 || time.compareTo(minimumWithoutUnit) < 0)) {
-            throw new IllegalArgumentException("\"%1$s\" has no unit; allowed: %1$sms, %1$ss, %1$sm, %1$sh or %1$sd".formatted(number));
+        if (number.matches(".*[\\d_]|0x.*") && !time.isZero()
+                && (time.toMillisPart() != 0 || time.compareTo(minimumWithoutUnit) < 0)) {
+            throw new IllegalArgumentException(
+                    "\"%1$s\" has no unit; allowed: %1$sms, %1$ss, %1$sm, %1$sh or %1$sd".formatted(number));
         }
         return time;
     }

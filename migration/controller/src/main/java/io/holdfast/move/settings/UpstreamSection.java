@@ -27,17 +27,20 @@ final class UpstreamSection {
 
     UpstreamSettings read(String defaultName, Kind kind, Mode defaultMode) {
         String name = section.identifier("name", defaultName, MAX_NAME);
-        Mode mode = section.choice("type", defaultMode, List.of(Map.entry("saga", Mode.SAGA), Map.entry("tcc", Mode.TCC)));
+        Mode mode = section.choice("type", defaultMode,
+                List.of(Map.entry("saga", Mode.SAGA), Map.entry("tcc", Mode.TCC)));
         String tokenEnv = section.text("tokenEnv", kind == Kind.HOLDFAST ? "HOLDFAST_TOKEN" : "");
         if (!tokenEnv.matches("([A-Z_][A-Z0-9_]*)?")) {
-            throw section.wrong("tokenEnv", "is not the name of an environment variable; allowed: for example HOLDFAST_TOKEN");
+            throw section.wrong("tokenEnv",
+                    "is not the name of an environment variable; allowed: for example HOLDFAST_TOKEN");
         }
         List<String> engines = engines();
         String ca = section.text("ca", "");
         if (!ca.isEmpty() && engines.stream().anyMatch(url -> url.startsWith("http://"))) {
             throw section.wrong("ca", "has no effect on an http:// engine; allowed: https:// addresses");
         }
-        return new UpstreamSettings(name, kind, mode, engines, grpc(), ca.isEmpty() ? null : directory.resolve(ca), tokenEnv,
+        return new UpstreamSettings(name, kind, mode, engines, grpc(), ca.isEmpty() ? null : directory.resolve(ca),
+                tokenEnv,
                 section.words("flows").stream().map(this::flow).toList());
     }
 
@@ -47,11 +50,13 @@ final class UpstreamSection {
             throw section.wrong("engine", "is missing; allowed: for example http://10.0.0.7:36789");
         }
         if (urls.stream().anyMatch(url -> url.contains("@"))) {
-            throw section.wrong("engine", "contains credentials; allowed: an address such as http://10.0.0.7:36789, with the token in the variable that tokenEnv names");
+            throw section.wrong("engine",
+                    "contains credentials; allowed: an address such as http://10.0.0.7:36789, with the token in the variable that tokenEnv names");
         }
         try {
             // Clients are configured with these longer addresses.
-            return urls.stream().map(url -> new Http(url.replaceFirst("/api/(dtmsvr|json-rpc|v1)/?$", ""), "").url()).distinct().toList();
+            return urls.stream().map(url -> new Http(url.replaceFirst("/api/(dtmsvr|json-rpc|v1)/?$", ""), "").url())
+                    .distinct().toList();
         } catch (IllegalArgumentException e) {
             throw section.wrong("engine", "cannot be used: " + e.getMessage());
         }
@@ -70,7 +75,8 @@ final class UpstreamSection {
 
     private String flow(String text) {
         if (text.contains("*") || text.contains("{")) {
-            throw section.wrong("flows", "contains the pattern \"" + text + "\"; allowed: exact paths, such as /order/create");
+            throw section.wrong("flows",
+                    "contains the pattern \"" + text + "\"; allowed: exact paths, such as /order/create");
         }
         return text;
     }

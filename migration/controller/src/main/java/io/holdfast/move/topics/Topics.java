@@ -23,11 +23,15 @@ public final class Topics {
 
         /** Describes the difference for an operator. */
         public String text() {
-            return "topic " + topic + ":" + only("old", missing) + (missing.isEmpty() || extra.isEmpty() ? "" : ";") + only("new", extra);
+            return "topic " + topic + ":" + only("old", missing) + (missing.isEmpty() || extra.isEmpty() ? "" : ";")
+                    + only("new", extra);
         }
 
         private static String only(String engine, List<DtmSubscriber> subscribers) {
-            return subscribers.isEmpty() ? "" : " only the " + engine + " engine has " + subscribers.stream().map(DtmSubscriber::url).collect(Collectors.joining(", "));
+            return subscribers.isEmpty()
+                    ? ""
+                    : " only the " + engine + " engine has "
+                            + subscribers.stream().map(DtmSubscriber::url).collect(Collectors.joining(", "));
         }
     }
 
@@ -67,7 +71,8 @@ public final class Topics {
         List<String> problems = new ArrayList<>();
         for (Difference difference : differences()) {
             // With only some of its subscribers, a topic would accept messages that the others never receive.
-            Map<String, String> rejected = target.rejectedAddresses(difference.missing().stream().map(DtmSubscriber::url).toList());
+            Map<String, String> rejected = target
+                    .rejectedAddresses(difference.missing().stream().map(DtmSubscriber::url).toList());
             rejected.forEach((url, reason) -> problems.add(problem(difference, url, reason)));
             if (!rejected.isEmpty()) {
                 continue;
@@ -90,7 +95,8 @@ public final class Topics {
         return subscribers.stream().filter(one -> !excluded.contains(one.address())).toList();
     }
 
-    private static Set<String> addresses(List<DtmSubscriber> subscribers) {
+    /** Returns the addresses of subscribers in a form that is comparable across engines. */
+    public static Set<String> addresses(List<DtmSubscriber> subscribers) {
         return subscribers.stream().map(DtmSubscriber::address).collect(Collectors.toSet());
     }
 }

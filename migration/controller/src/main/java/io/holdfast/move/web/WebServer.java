@@ -2,11 +2,14 @@ package io.holdfast.move.web;
 
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.RequestHeadersBuilder;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import io.holdfast.move.web.ListenOptions.Place;
 import java.io.IOException;
 import java.net.URI;
@@ -30,9 +33,16 @@ public final class WebServer implements AutoCloseable {
         Reply answer(Request request);
     }
 
+    /** Handles requests with their headers and bytes. Called by many threads. */
+    public interface RawHandler {
+        /** @param path the normalized path, to which access was granted */
+        HttpResponse serve(String path, AggregatedHttpRequest request);
+    }
+
     private static final Duration ANSWER_LIMIT = Duration.ofMinutes(1);
 
     private final Server server;
+    private final Drain drain = new Drain();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final String url;
 
@@ -45,11 +55,23 @@ public final class WebServer implements AutoCloseable {
      * @throws IOException                               if the port is taken
      */
     public WebServer(ListenOptions options, int port, int mostBytes, Handler handler) throws IOException {
+        this(options, port, mostBytes, (path, request) -> answer(handler, request));
+    }
+
+    /** Listens with a handler that needs headers or binary bodies. */
+    public WebServer(ListenOptions options, int port, int mostBytes, RawHandler handler) throws IOException {
         Place place = options.place();
         ServerBuilder builder = Server.builder().maxRequestLength(mostBytes).requestTimeout(ANSWER_LIMIT)
                 .gracefulShutdownTimeout(Duration.ZERO, Duration.ofSeconds(1))
-                .service("glob:/**", (context, request) -> HttpResponse.of(request.aggregate()
-                        .thenApplyAsync(whole -> answer(handler, whole), threads)));
+                .childChannelPipelineCustomizer(pipeline -> drain.accepted(pipeline.channel()))
+                .service("glob:/**", (context, request) -> {
+                    drain.received(context);
+                    return HttpResponse.of(request.aggregate().thenApplyAsync(whole -> {
+                        HttpResponse response = handler.serve(context.path(), admitted(place, context, whole));
+                        drain.responding(context);
+                        return response;
+                    }, threads));
+                });
         boolean isTls = place.tls() != null;
         try {
             place.bind(builder, port);
@@ -64,6 +86,18 @@ public final class WebServer implements AutoCloseable {
         String host = place.address().getHostAddress();
         url = (isTls ? "https://" : "http://") + (host.contains(":") ? "[" + host + "]" : host) + ":"
                 + server.activeLocalPort();
+    }
+
+    /** Returns the request with the path that was authorized, and without the token of this server. */
+    private static AggregatedHttpRequest admitted(Place place, ServiceRequestContext context,
+            AggregatedHttpRequest request) {
+        String query = context.query();
+        RequestHeadersBuilder headers = request.headers().toBuilder()
+                .path(context.path() + (query == null ? "" : "?" + query));
+        if (place.token() != null) {
+            headers.remove(HttpHeaderNames.AUTHORIZATION);
+        }
+        return AggregatedHttpRequest.of(headers.build(), request.content());
     }
 
     private static HttpResponse answer(Handler handler, AggregatedHttpRequest request) {
@@ -86,6 +120,12 @@ public final class WebServer implements AutoCloseable {
     /** Where it listens, without a slash at the end. */
     public String url() {
         return url;
+    }
+
+    /** Stops accepting connections, asks clients to close theirs, and waits for the requests in progress. */
+    public void drain() throws InterruptedException {
+        drain.run(server, ANSWER_LIMIT);
+        server.stop().join();
     }
 
     /** Takes no more requests. Its threads end by themselves soon after. */

@@ -2,142 +2,305 @@ package io.holdfast.move.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.zaxxer.hikari.HikariConfig;
-import com.zaxxer.hikari.HikariDataSource;
-import io.holdfast.api.Mode;
-import io.holdfast.move.EngineMock;
-import io.holdfast.move.TestJournal.Kind;
-import io.holdfast.move.web.ListenOptions;
-import io.holdfast.router.Router;
-import io.holdfast.router.Told;
-import io.holdfast.router.engine.Engine;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.sql.Connection;
-import java.sql.Statement;
-import java.util.LinkedHashMap;
+import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.linecorp.armeria.common.HttpMethod;
+import io.holdfast.rpc.dtm.DtmProto;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Everything goes to the new side here, except what cannot. */
 class RouteServerIT {
 
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
-    private static int tests;
-
-    private final String service = "route-" + tests++;
-    private EngineMock old;
-    private EngineMock fresh;
-    private HikariDataSource pool;
-    private RouteServer server;
-
-    @BeforeEach
-    void open() throws Exception {
-        old = new EngineMock();
-        fresh = new EngineMock();
-        HikariConfig config = new HikariConfig();
-        config.setJdbcUrl(Kind.POSTGRESQL.url());
-        config.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
-        pool = new HikariDataSource(config);
-        try (Connection connection = pool.getConnection(); Statement statement = connection.createStatement()) {
-            statement.execute("insert into holdfast_rules (service, revision, document) values ('" + service
-                    + "', 1, '{\"rules\": [{\"upstream\": \"holdfast\", \"weight\": 100}]}')");
-        }
-        Map<String, String> engines = new LinkedHashMap<>();
-        engines.put("dtm", old.url());
-        engines.put("holdfast", fresh.url());
-        Router<Void> router = Router.<Void>of(service).journal(pool)
-                .upstream("dtm", Mode.SAGA, Engine.dtm(old.url()), (nothing, attempt) -> Told.later())
-                .upstream("holdfast", Mode.SAGA, Engine.dtm(fresh.url()), (nothing, attempt) -> Told.later()).open();
-        server = new RouteServer(service, router, engines, "secret", new ListenOptions(), 0);
+    enum Client {
+        REST, JSON_RPC, GRPC
     }
+
+    private final TestProxy proxy = new TestProxy();
+    private final ScriptedEngine old = proxy.old;
+    private final ScriptedEngine fresh = proxy.fresh;
+    private final String gid = proxy.service + "-g";
 
     @AfterEach
     void close() {
-        server.close();
-        pool.close();
-        old.close();
-        fresh.close();
+        proxy.close();
     }
 
-    private HttpResponse<String> post(String path, String body) throws Exception {
-        return HTTP.send(HttpRequest.newBuilder(URI.create(server.url() + path)).POST(BodyPublishers.ofString(body))
-                .build(), BodyHandlers.ofString());
+    private Reply.Kind send(Client client, String verb, String id, String type) {
+        String body = "{'gid': '" + id + "', 'trans_type': '" + type + "'}";
+        Reply reply = switch (client) {
+            case REST -> Reply.of(new Protocol.Rest(false), proxy.post(Call.REST + verb, body));
+            case JSON_RPC -> Reply.of(new Protocol.JsonRpc("1"), proxy.post(Call.JSON_RPC,
+                    "{'jsonrpc': '2.0', 'id': '1', 'method': '" + verb + "', 'params': " + body + "}"));
+            case GRPC -> Reply.of(new Protocol.Grpc(),
+                    proxy.send(GrpcFrames.request(Character.toUpperCase(verb.charAt(0)) + verb.substring(1),
+                            DtmProto.DtmRequest.newBuilder().setGid(id).setTransType(type).build().toByteArray())));
+        };
+        return reply.kind();
     }
 
-    private int begin(String verb, String gid, String type) throws Exception {
-        return post("/api/dtmsvr/" + verb, "{\"gid\": \"" + gid + "\", \"trans_type\": \"" + type + "\"}").statusCode();
-    }
-
-    @Test
-    void theTokenIsForTheNewEngineAndMessagesStayWithTheOldOne() throws Exception {
-        assertThat(begin("prepare", service + "-tcc", "tcc")).isEqualTo(200);
-        assertThat(begin("prepare", service + "-msg", "msg")).isEqualTo(200);
-
-        assertThat(fresh.requests).containsExactly("POST prepare Bearer secret");
-        assertThat(old.requests).containsExactly("POST prepare null");
-    }
-
-    @Test
-    void keysAndGidsAreReadAsDtmReadsThem() throws Exception {
-        post("/api/dtmsvr/prepare", """
-                {"gid": "other", "steps": [{}], "Gid": "%s;\\r\\n-odd", "GID": null, "Trans_Type": "tcc"}"""
-                .formatted(service));
-        begin("submit", service + "-odd", "tcc");
-
-        assertThat(fresh.requests).contains("POST prepare Bearer secret", "POST submit Bearer secret");
-        assertThat(old.requests).isEmpty();
-    }
-
-    /** The first one may have arrived, and then both engines would run it. */
-    @Test
-    void aRepeatedSagaDoesNotChangeOver() throws Exception {
-        fresh.status = 500;
-        assertThat(begin("submit", service + "-saga", "saga")).isEqualTo(500);
-        fresh.close();
-        assertThat(begin("submit", service + "-saga", "saga")).isEqualTo(500);
-        assertThat(old.requests).isEmpty();
-
-        assertThat(begin("submit", service + "-other", "saga")).as("a first begin does").isEqualTo(200);
-        assertThat(old.requests).hasSize(1);
-    }
-
-    @Test
-    void newIdsNeedOneEngineOnly() throws Exception {
-        old.close();
-        fresh.answers.put("newGid", Map.of("gid", "g"));
-        HttpResponse<String> answer = HTTP.send(HttpRequest.newBuilder(URI.create(server.url() + "/api/dtmsvr/newGid"))
-                .build(), BodyHandlers.ofString());
-        assertThat(answer.body()).isEqualTo("{\"gid\":\"g\"}");
-        assertThat(HTTP.send(HttpRequest.newBuilder(URI.create(server.url() + "/api/dtmsvr/all")).build(), BodyHandlers
-                .ofString()).statusCode()).isEqualTo(500);
+    private boolean succeeds(String verb, String id, String type) {
+        return send(Client.REST, verb, id, type) == Reply.Kind.SUCCESS;
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '#', value = {
-            "/v1/requests/GID/told | {`told`: `yes`, `tookMillis`: -5} | 400 | 0 or greater",
-            "/v1/requests/GID/told | {`told`: `maybe`} | 400 | yes, no, later, unknown",
-            "/v1/requests/GID/told | {`told`: `no`, `reason`: `LONG`} | 400 | allowed: 64",
-            "/v1/requests/GID/told | {`told`: `yes`, `facts`: `LONG`} | 400 | allowed: 200",
-            "/v1/requests/GID/told | {`told`: `yes` | 400 | invalid JSON",
-            "/v1/requestsfoo/GID/told | {`told`: `yes`} | 404 | allowed: POST /v1/requests",
-            "/v1/requests/told | {`told`: `yes`} | 404 | no request",
-            "/v1/requests/a+b%2Fc/told | {`told`: `yes`} | 404 | no request a+b/c",
-            "/v1/requests | {} | 400 | the request ID", "/v1/requests | [1] | 400 | expected a JSON object",
-            "/v1/requests/GID/told | {`told`: `yes`, `tookMillis`: 5} | 200 | yes"})
-    void oddRequestsGetAnAnswer(String path, String body, int status, String text) throws Exception {
-        String gid = service + "-x";
-        begin("prepare", gid, "tcc");
-        HttpResponse<String> answer = post(path.replace("GID", gid),
-                body.replace('`', '"').replace("LONG", "x".repeat(300)));
-        assertThat(answer.statusCode() + " " + answer.body()).startsWith(status + " ").contains(text);
+    @EnumSource
+    void everyModeFollowsTheRulesAndStaysPinnedAfterARollback(Client client) throws Exception {
+        proxy.start();
+        Map<String, String> begins = Map.of("saga", "submit", "tcc", "prepare", "xa", "prepare", "msg", "prepare",
+                "workflow", client == Client.JSON_RPC ? "prepare" : "prepareWorkflow");
+        begins.forEach((type, verb) -> assertThat(send(client, verb, gid + type, type)).isEqualTo(Reply.Kind.SUCCESS));
+        proxy.rules("{}");
+        begins.forEach((type, verb) -> send(client, "submit", gid + type, type));
+
+        assertThat(fresh.calls).hasSize(10);
+        assertThat(old.calls).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aDefiniteRefusalFailsOver(Client client) throws Exception {
+        proxy.start();
+        fresh.respondWith(400, "address_not_allowed");
+
+        assertThat(send(client, "submit", gid, "saga")).isEqualTo(Reply.Kind.SUCCESS);
+        assertThat(fresh.calls.getFirst().request().headers().get("authorization")).isEqualTo("Bearer secret");
+        assertThat(old.calls.getFirst().request().headers().get("authorization")).isNull();
+        assertThat(proxy.journal("concat(left_upstream, '>', upstream)")).containsExactly("holdfast>dtm");
+    }
+
+    @Test
+    void keysAndGidsAreReadAsDtmReadsThemAndForwardedUnchanged() throws Exception {
+        proxy.start();
+        String body = "{\"gid\": \"other\",  \"Gid\": \"" + gid
+                + ";\\r\\n-odd\", \"GID\": null, \"Trans_Type\": \"tcc\"}";
+        proxy.post(Call.REST + "prepare", body);
+
+        assertThat(fresh.calls.getFirst().request().contentUtf8()).isEqualTo(body);
+        assertThat(fresh.calls.getFirst().request().headers().get("x-trace")).isEqualTo("t");
+        assertThat(proxy.journal("gid")).containsExactly(gid + "-odd");
+    }
+
+    @Test
+    void aRequestThatMayHaveRunDoesNotFailOver() throws Exception {
+        proxy.start();
+        fresh.respondWith(503, "");
+        assertThat(succeeds("submit", gid, "saga")).isFalse();
+        fresh.close();
+        assertThat(succeeds("submit", gid, "saga")).isFalse();
+        assertThat(old.calls).isEmpty();
+        assertThat(succeeds("submit", gid + 2, "saga")).as("a first attempt does").isTrue();
+    }
+
+    @Test
+    void aGidWithoutAnEntryStaysOnItsEngine() throws Exception {
+        proxy.start();
+        old.gids.addAll(List.of(gid + "old", gid + "taken"));
+        fresh.gids.addAll(List.of(gid + "new", gid + "taken", gid + "busy"));
+        succeeds("submit", gid + "old", "saga");
+        succeeds("submit", gid + "taken", "saga");
+        fresh.respondWith(429, "overloaded");
+        succeeds("submit", gid + "busy", "saga");
+        proxy.rules("{}");
+        succeeds("submit", gid + "new", "saga");
+
+        assertThat(old.calls).extracting(Call::gid).containsExactly(gid + "old");
+        assertThat(fresh.calls).extracting(Call::gid).containsExactly(gid + "taken", gid + "busy", gid + "new");
+    }
+
+    @Test
+    void theIndexStandsInForAHangingOrDeadEngineAcrossRestarts() throws Exception {
+        old.gids.add(gid);
+        proxy.start();
+        old.hangs = true;
+        assertThat(succeeds("submit", gid + 1, "saga")).isTrue();
+        old.close();
+        proxy.start();
+
+        assertThat(succeeds("submit", gid + 2, "saga")).isTrue();
+        assertThat(succeeds("submit", gid, "saga")).isFalse();
+        assertThat(fresh.calls).hasSize(2);
+    }
+
+    @Test
+    void withoutAnIndexOnlyIssuedGidsPassUntilTheEngineIsRetired() throws Exception {
+        old.close();
+        proxy.start();
+        String issued = Reply
+                .json(proxy.send(AggregatedHttpRequest.of(HttpMethod.GET, Call.REST + "newGid")).content().array())
+                .path("gid").asText();
+        assertThat(succeeds("submit", issued, "saga")).isTrue();
+        assertThat(proxy.post(Call.REST + "prepareWorkflow", "{'gid': '" + gid + "'}").contentUtf8())
+                .contains("\"transaction\":\"the gid may exist on dtm");
+
+        proxy.start("new: {engine: '" + fresh.url + "'}", Set.of("dtm"));
+        assertThat(succeeds("submit", gid, "saga")).isTrue();
+    }
+
+    @Test
+    void aClusterHidesADeadNodeAnElectionAndALostResponse() throws Exception {
+        proxy.third.close();
+        proxy.start("new: {engine: ['" + proxy.third.url + "', '" + fresh.url + "']}", Set.of());
+        fresh.script = call -> switch (fresh.calls.size()) {
+            case 1 -> ScriptedEngine.json(504, Map.of("code", "unknown_outcome"));
+            case 2 -> ScriptedEngine.json(503, Map.of("code", "no_leader"));
+            default -> ScriptedEngine.json(409, Map.of("message", "current status 'succeed', cannot sumbmit. FAILURE"));
+        };
+
+        assertThat(succeeds("submit", gid, "saga")).isTrue();
+        assertThat(succeeds("submit", gid, "saga")).as("the client's own retry").isFalse();
+        assertThat(old.calls).isEmpty();
+    }
+
+    @Test
+    void aRefusalAfterALostResponseDoesNotFailOver() throws Exception {
+        proxy.start();
+        fresh.script = call -> ScriptedEngine.json(504,
+                Map.of("code", fresh.calls.size() == 1 ? "unknown_outcome" : "overloaded"));
+
+        assertThat(send(Client.REST, "submit", gid, "saga")).isEqualTo(Reply.Kind.LOST);
+        assertThat(old.calls).isEmpty();
+    }
+
+    @Test
+    void aRefusedBranchRemainsAFailureAfterTheAbort() throws Exception {
+        proxy.start();
+        succeeds("prepare", gid, "tcc");
+        fresh.respondWith(400, "address_not_allowed");
+        succeeds("registerBranch", gid, "tcc");
+        fresh.script = call -> call.protocol().success();
+        succeeds("abort", gid, "tcc");
+
+        assertThat(proxy.journal("told")).containsExactly("unknown");
+    }
+
+    @Test
+    void aRejectionIsRecordedWithItsLatency() throws Exception {
+        proxy.start();
+        fresh.script = call -> new CompletableFuture<AggregatedHttpResponse>().completeOnTimeout(
+                ScriptedEngine.json(409, Map.of("message", "wait result not return success: FAILURE")), 100,
+                TimeUnit.MILLISECONDS).join();
+        succeeds("submit", gid, "saga");
+
+        assertThat(proxy.journal("concat(told, facts, least(took_millis, 100))")).containsExactly("no@saga100");
+    }
+
+    @Test
+    void aMalformedRequestLeavesNoEntry() throws Exception {
+        proxy.start();
+        old.close();
+        fresh.respondWith(400, "invalid");
+
+        assertThat(send(Client.REST, "submit", gid, "saga")).isEqualTo(Reply.Kind.INVALID);
+        assertThat(proxy.journal("gid")).isEmpty();
+    }
+
+    @Test
+    void aFailureThatATakeoverCausedDoesNotReachTheClient() throws Exception {
+        proxy.rules("{}");
+        proxy.start();
+        succeeds("prepare", gid, "tcc");
+        old.script = call -> {
+            proxy.sql.update("update holdfast_journal set upstream = 'holdfast' where gid = ?", gid);
+            return ScriptedEngine.json(409, Map.of("message", "FAILURE"));
+        };
+
+        assertThat(send(Client.REST, "submit", gid, "tcc")).isEqualTo(Reply.Kind.ERROR);
+        assertThat(succeeds("submit", gid, "tcc")).isTrue();
+    }
+
+    @Test
+    void everyKeySourceSelectsAMerchantRule() throws Exception {
+        proxy.rules("{'rules': [{'merchant_id': '17', 'upstream': 'third', 'weight': 100}]}");
+        proxy.start("""
+                new: {engine: '%s'}
+                upstreams: [{name: third, engine: '%s'}]
+                keys: {merchant: [{header: X-Shop}, {query: shop}, {gid: 'shop([0-9]+)'}, {payload: a.0.shop}]}
+                """.formatted(fresh.url, proxy.third.url), Set.of());
+        String saga = "{'trans_type': 'saga', 'gid': '" + gid;
+        proxy.post(Call.REST + "submit", saga + "1', 'branch_headers': {'x-shop': '17'}}");
+        proxy.post(Call.REST + "submit?shop=17", saga + "2'}");
+        proxy.post(Call.REST + "submit", saga + "shop17'}");
+        proxy.post(Call.REST + "submit", saga + "3', 'payloads': ['x', '{\\'a\\': [{\\'shop\\': 17}]}']}");
+        proxy.post(Call.REST + "submit", saga + "shop18'}");
+
+        assertThat(proxy.third.calls).hasSize(4);
+        assertThat(old.calls).extracting(Call::gid).containsExactly(gid + "shop18");
+    }
+
+    @Test
+    void topicChangesReachAllEnginesAndMessagesNeedEqualSubscribers() throws Exception {
+        proxy.start();
+        proxy.send(AggregatedHttpRequest.of(HttpMethod.GET, Call.REST + "subscribe?topic=news&url=a%26b%3Bc%2B"));
+        String message = "{'trans_type': 'msg', 'steps': [{'action': 'topic://news'}], 'gid': '" + gid;
+        proxy.post(Call.REST + "submit", message + "1'}");
+        old.subscriber = "http://127.0.0.1/b";
+        proxy.post(Call.REST + "submit", message + "2'}");
+
+        assertThat(fresh.calls).extracting(Call::gid).containsExactly("", gid + 1);
+        assertThat(old.calls).extracting(Call::gid).containsExactly("", gid + 2);
+        assertThat(old.calls.getFirst().request().path()).endsWith("url=a%26b%3Bc%2B");
+    }
+
+    @Test
+    void drainingCompletesARequestInProgress() throws Exception {
+        proxy.start();
+        CompletableFuture<Void> received = new CompletableFuture<>();
+        fresh.script = call -> {
+            received.complete(null);
+            return new CompletableFuture<AggregatedHttpResponse>()
+                    .completeOnTimeout(call.protocol().success(), 1_500, TimeUnit.MILLISECONDS).join();
+        };
+        CompletableFuture<Boolean> result = CompletableFuture.supplyAsync(() -> succeeds("submit", gid, "saga"));
+        received.get(30, TimeUnit.SECONDS);
+        proxy.server().drain(Duration.ZERO);
+
+        assertThat(result.join()).isTrue();
+    }
+
+    @Test
+    void merchantIdSelectsTheRuleUnlessAnEarlierVersionPinnedTheRequest() throws Exception {
+        proxy.rules("{'rules': [{'merchant_id': 'm', 'upstream': 'holdfast', 'weight': 100}]}");
+        proxy.start();
+        proxy.post("/v1/requests", "{'id': 'before'}");
+        proxy.sql.update("update holdfast_journal set instance = '1@host' where service = ?", proxy.service);
+
+        assertThat(proxy.post("/v1/requests", "{'id': 'r', 'merchant_id': 'm', 'note': 1}").contentUtf8())
+                .contains("holdfast-r-");
+        assertThat(proxy.post("/v1/requests", "{'id': 'before', 'merchant_id': 'm'}").contentUtf8())
+                .contains("dtm-before-");
+    }
+
+    @Test
+    void invalidInputOfTheRoutingApiIsNamed() throws Exception {
+        proxy.start();
+        succeeds("prepare", gid, "tcc");
+        """
+                /v1/requests/GID/told | {'told': 'yes', 'took_millis': '-5'} | 400 | 0 or greater
+                /v1/requests/GID/told | {'told': 'maybe'} | 400 | yes, no, later, unknown
+                /v1/requests/GID/told | {'told': 'no', 'reason': 'LONG'} | 400 | allowed: 64
+                /v1/requests/GID/told | {'told': 'yes', 'facts': 'LONG'} | 400 | allowed: 200
+                /v1/requests/GID/told | {'told': 'yes' | 400 | invalid JSON
+                /v1/requestsfoo/GID/told | {'told': 'yes'} | 404 | allowed: POST /v1/requests
+                /v1/requests/told | {'told': 'yes'} | 404 | no request
+                /v1/requests/a+b%2Fc/told | {'told': 'yes'} | 404 | no request a+b/c
+                /v1/requests | {} | 400 | the request ID
+                /v1/requests | [1] | 400 | expected a JSON object
+                /v1/requests | {'id': 1, 'domian': 'eu'} | 400 | unknown field domian
+                /v1/requests | {'id': 1, 'merchant': 'a', 'merchantId': 'b'} | 400 | merchantId is another name
+                /v1/requests/GID/told | {'told': 'yes', 'tookMillis': 5} | 200 | yes
+                """.replace("GID", gid).replace("LONG", "x".repeat(300)).lines().forEach(line -> {
+            String[] cells = line.split(" \\| ", -1);
+            AggregatedHttpResponse response = proxy.post(cells[0], cells[1]);
+            assertThat(response.status().code() + " " + response.contentUtf8()).as(line).startsWith(cells[2])
+                    .contains(cells[3]);
+        });
     }
 }

@@ -99,8 +99,9 @@ public final class Http {
     private static String normalize(String url) {
         String address = url.strip();
         if (!ADDRESS.matcher(address).matches()) {
-            throw new IllegalArgumentException("invalid engine address \"" + url.replaceFirst("(^|//)[^/]*:[^/].*@|(?<=//).*@", "$1***@")
-                    + "\"; allowed: for example http://10.0.0.7:36789");
+            throw new IllegalArgumentException(
+                    "invalid engine address \"" + url.replaceFirst("(^|//)[^/]*:[^/].*@|(?<=//).*@", "$1***@")
+                            + "\"; allowed: for example http://10.0.0.7:36789");
         }
         if (URI.create(address).getHost() == null) {
             throw new IllegalArgumentException("invalid host name in the address \"" + url
@@ -134,7 +135,8 @@ public final class Http {
 
     /** Sends a body that is already serialized. */
     public Answer postJson(String path, String json) throws EngineException {
-        return send(path, request().header("Content-Type", "application/json").POST(BodyPublishers.ofString(json)), false);
+        return send(path, request().header("Content-Type", "application/json").POST(BodyPublishers.ofString(json)),
+                false);
     }
 
     private HttpRequest.Builder request() {
@@ -177,7 +179,8 @@ public final class Http {
 
     private static boolean wasNotSent(EngineException failure) {
         return failure.getCause() instanceof ExecutionException call
-                && (call.getCause() instanceof ConnectException || call.getCause() instanceof HttpConnectTimeoutException);
+                && (call.getCause() instanceof ConnectException
+                        || call.getCause() instanceof HttpConnectTimeoutException);
     }
 
     private Answer sendTo(String url, HttpRequest.Builder request) throws EngineException {

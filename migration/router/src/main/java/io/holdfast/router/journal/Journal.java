@@ -17,10 +17,14 @@ import org.jspecify.annotations.Nullable;
 @Deprecated
 public final class Journal {
 
+    /** The reason for a failure that a later outcome does not overwrite: the abort that it causes is no business rejection. */
+    public static final String STEP_FAILED = "engine_failed_step";
+
     private static final String TOLD = """
             update holdfast_journal set told = ?, reason = ?, facts = ?, took_millis = ?,
               state = case when ? in ('yes', 'no') then 'VERIFYING' else state end
-              where id = ? and upstream = ? and taken is null and coalesce(told, '') not in ('yes', 'no')""";
+              where id = ? and upstream = ? and taken is null and coalesce(told, '') not in ('yes', 'no')
+            and coalesce(reason, '') <> '%s'""".formatted(STEP_FAILED);
     private static final String SHADOW = """
             update holdfast_journal set shadow_told = ?, shadow_reason = ?, shadow_facts = ?, shadow_millis = ?
               where id = ?""";

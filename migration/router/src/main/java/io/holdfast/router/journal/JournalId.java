@@ -40,6 +40,11 @@ public final class JournalId {
         return characters.toString();
     }
 
+    /** Returns the key of a request that is identified by its ID; the merchant is empty for none. */
+    public static String ofRequest(String service, String merchant, String id) {
+        return hash(service + "\n" + merchant + "\n" + id);
+    }
+
     /** The key of the request with this gid. For a gid that the router has not made, it is the hash of the gid. */
     public static String ofGid(String gid) {
         Matcher made = MADE.matcher(gid);

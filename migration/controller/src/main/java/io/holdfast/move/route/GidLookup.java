@@ -1,0 +1,109 @@
+package io.holdfast.move.route;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.HttpMethod;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.move.settings.Settings;
+import io.holdfast.router.engine.Http;
+import io.holdfast.router.journal.Database;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** Determines whether an engine has a gid: by a query while it is responsive, otherwise from its index. Thread-safe. */
+final class GidLookup implements AutoCloseable {
+
+    /** The longest that a request waits for an engine whose index can stand in for it. */
+    private static final Duration QUICK_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration FULL_TIMEOUT = Duration.ofSeconds(3);
+    private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final Map<Upstream, GidIndex> indexes = new HashMap<>();
+    private final Set<Upstream> unresponsive = ConcurrentHashMap.newKeySet();
+    private volatile boolean isClosed;
+
+    GidLookup(Database database, Settings settings, List<Upstream> upstreams) {
+        upstreams.stream().filter(Upstream::isActive).forEach(upstream -> indexes.put(upstream,
+                new GidIndex(database, settings.service(), upstream, settings.keep())));
+    }
+
+    /** Opens connections and gives small engines time to be indexed, so that the first requests are served like later ones. */
+    void warmUp() throws InterruptedException {
+        for (Map.Entry<Upstream, GidIndex> entry : indexes.entrySet()) {
+            if (responds(entry.getKey(), FULL_TIMEOUT)) {
+                entry.getValue().awaitFirstScan(FULL_TIMEOUT.multipliedBy(3));
+            } else {
+                suspend(entry.getKey());
+                entry.getValue().awaitFirstScan(QUICK_TIMEOUT);
+            }
+        }
+    }
+
+    Presence find(Upstream upstream, String gid) {
+        GidIndex index = indexes.get(upstream);
+        if (index == null) {
+            return Presence.ABSENT;
+        }
+        if (isResponsive(upstream)) {
+            Presence live = query(upstream, gid, QUICK_TIMEOUT);
+            if (live != Presence.UNKNOWN) {
+                return live;
+            }
+            suspend(upstream);
+        }
+        Presence indexed = index.find(gid);
+        return indexed == Presence.UNKNOWN ? query(upstream, gid) : indexed;
+    }
+
+    /** Queries the engine itself. */
+    static Presence query(Upstream upstream, String gid) {
+        return query(upstream, gid, FULL_TIMEOUT);
+    }
+
+    private static Presence query(Upstream upstream, String gid, Duration timeout) {
+        Reply reply = upstream.send(new Protocol.Rest(false),
+                AggregatedHttpRequest.of(HttpMethod.GET, Call.REST + "query?gid=" + Http.encoded(gid)), timeout);
+        if (reply.kind() != Reply.Kind.SUCCESS) {
+            return reply.code().equals(ErrorCode.INVALID.wireName()) ? Presence.ABSENT : Presence.UNKNOWN;
+        }
+        JsonNode body = Reply.json(reply.response().content().array());
+        return !body.isObject()
+                ? Presence.UNKNOWN
+                : body.path("transaction").isEmpty() ? Presence.ABSENT : Presence.PRESENT;
+    }
+
+    private static boolean responds(Upstream upstream, Duration timeout) {
+        return query(upstream, "holdfast-route-probe", timeout) != Presence.UNKNOWN;
+    }
+
+    boolean isResponsive(Upstream upstream) {
+        return upstream.isActive() && !unresponsive.contains(upstream);
+    }
+
+    /** Opens the circuit breaker of an engine until a background probe succeeds. */
+    void suspend(Upstream upstream) {
+        if (unresponsive.add(upstream)) {
+            Thread.ofVirtual().name("holdfast-engine-probe").start(() -> {
+                try {
+                    while (!isClosed && !responds(upstream, QUICK_TIMEOUT)) {
+                        LockSupport.parkNanos(PROBE_NANOS);
+                    }
+                } finally {
+                    unresponsive.remove(upstream);
+                }
+            });
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        indexes.values().forEach(GidIndex::close);
+    }
+}

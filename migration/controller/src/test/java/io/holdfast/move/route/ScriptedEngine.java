@@ -1,0 +1,76 @@
+package io.holdfast.move.route;
+
+import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.server.Server;
+import io.holdfast.move.json.JsonCodec;
+import io.holdfast.protocol.dtm.DtmProblem;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+
+/** An engine that stores gids and subscribers, and responds to transactions as a test dictates. */
+final class ScriptedEngine implements AutoCloseable {
+
+    /** The requests that change state. */
+    final List<Call> calls = new CopyOnWriteArrayList<>();
+    final Set<String> gids = ConcurrentHashMap.newKeySet();
+    volatile String subscriber = "http://127.0.0.1/a";
+    volatile Function<Call, AggregatedHttpResponse> script = call -> call.protocol().success();
+    volatile boolean hangs;
+
+    private final Server server = Server.builder().http(new InetSocketAddress("127.0.0.1", 0))
+            .service("glob:/**", (context, request) -> hangs
+                    ? HttpResponse.streaming()
+                    : HttpResponse.of(request.aggregate().thenApplyAsync(
+                            whole -> ForwardedHeaders.response(serve(context.path(), whole)),
+                            context.blockingTaskExecutor())))
+            .build();
+    final String url;
+
+    ScriptedEngine() {
+        server.start().join();
+        url = "http://127.0.0.1:" + server.activeLocalPort();
+    }
+
+    void respondWith(int status, String code) {
+        script = call -> call.protocol().error(HttpStatus.valueOf(status), code, "scripted");
+    }
+
+    static AggregatedHttpResponse json(int status, Map<String, ?> body) {
+        return AggregatedHttpResponse.of(HttpStatus.valueOf(status), MediaType.JSON, JsonCodec.write(body));
+    }
+
+    private AggregatedHttpResponse serve(String path, AggregatedHttpRequest request) {
+        Call call;
+        try {
+            call = Call.parse(path, request);
+        } catch (DtmProblem e) {
+            return Call.malformed(path, e);
+        }
+        return switch (path.substring(path.lastIndexOf('/') + 1)) {
+            case "NewGid" -> call.protocol().gid("g");
+            case "all" -> json(200, Map.of("transactions", gids.stream().map(gid -> Map.of("gid", gid)).toList()));
+            case "query" ->
+                json(200, gids.contains(call.gid()) ? Map.of("transaction", Map.of("gid", call.gid())) : Map.of());
+            case "queryKV" -> json(200, Map.of("kv",
+                    List.of(Map.of("cat", "topics", "k", "news", "v", "[{\"url\": \"" + subscriber + "\"}]"))));
+            default -> {
+                calls.add(call);
+                yield script.apply(call);
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}
