@@ -7,7 +7,7 @@ import io.holdfast.router.engine.Status;
 import io.holdfast.router.internal.CircuitBreaker;
 import io.holdfast.router.internal.CurrentRules;
 import io.holdfast.router.internal.Reasons;
-import io.holdfast.router.internal.RulesFromEtcd;
+import io.holdfast.router.internal.RulesFollower;
 import io.holdfast.router.internal.Spans;
 import io.holdfast.router.journal.Database;
 import io.holdfast.router.journal.Journal;
@@ -20,7 +20,6 @@ import io.holdfast.router.journal.RowState;
 import io.holdfast.router.journal.RulesTable;
 import io.holdfast.router.rules.Choice;
 import io.holdfast.router.rules.Share;
-import io.holdfast.router.source.EtcdKey;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -69,7 +68,7 @@ public final class Router<T> implements AutoCloseable {
     /** What only a router with two upstreams needs. */
     private record Parts(Database database, Journal journal, Notes notes, Verdicts verdicts, CurrentRules rules,
             Shadows shadows,
-            CircuitBreaker breaker, @Nullable EtcdKey etcd) {}
+            CircuitBreaker breaker, @Nullable RulesFollower etcd) {}
 
     private Router(Builder<T> builder) {
         service = builder.service;
@@ -89,9 +88,9 @@ public final class Router<T> implements AutoCloseable {
         RulesTable table = new RulesTable(database, service);
         // What can fail comes before what has a thread of its own.
         CurrentRules rules = new CurrentRules(table, upstreams.keySet());
-        EtcdKey etcd = builder.rules == null
+        RulesFollower etcd = builder.rules == null
                 ? null
-                : new EtcdKey(builder.rules, "/router/rules/" + service, new RulesFromEtcd(table)::take);
+                : RulesFollower.start(builder.rules, service, database);
         Notes notes = new Notes(journal);
         parts = new Parts(database, journal, notes, new Verdicts(journal, notes, troubles), rules, new Shadows(notes),
                 new CircuitBreaker(), etcd);
@@ -138,7 +137,9 @@ public final class Router<T> implements AutoCloseable {
         /**
          * Also imports rule changes from the etcd key {@code /router/rules/SERVICE}.
          *
-         * @param etcd an address such as {@code etcd://10.0.0.5:2379,10.0.0.6:2379}; use {@code etcds} for TLS
+         * @param etcd an address such as {@code etcd://10.0.0.5:2379,10.0.0.6:2379}; use {@code etcds} for TLS. Credentials
+         *     ({@code USER:PASSWORD@}), TLS files ({@code ?ca=FILE&cert=FILE&key=FILE}) and clusters without the JSON gateway require the
+         *     dependency {@code io.holdfast:holdfast-etcd}
          */
         public Builder<T> rules(String etcd) {
             rules = etcd;
@@ -541,7 +542,7 @@ public final class Router<T> implements AutoCloseable {
         if (parts == null) {
             return;
         }
-        EtcdKey etcd = parts.etcd();
+        RulesFollower etcd = parts.etcd();
         if (etcd != null) {
             etcd.close();
         }

@@ -1,105 +1,180 @@
 package io.holdfast.router.internal;
 
-import io.holdfast.router.journal.RulesRow;
+import io.holdfast.router.internal.RulesOrigin.Kind;
+import io.holdfast.router.journal.Database;
+import io.holdfast.router.journal.JournalException;
 import io.holdfast.router.journal.RulesTable;
-import io.holdfast.router.rules.Rules;
-import io.holdfast.router.rules.RulesException;
 import io.holdfast.router.source.Reading;
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enters each change of a key in etcd into the table of rules, once, whichever process sees it first. The row notes the state of etcd: the
- * cluster, the revision of the change, and whether the key was deleted.
+ * Imports each deliberate change of the etcd key into the rules table once, whichever process sees it first. Not thread-safe.
+ *
+ * <p>etcd and the database share no clock. Each pass therefore reads the table first and etcd second, and writes conditionally. The first
+ * pass after a rollback records etcd's position as a checkpoint, which covers every write that preceded the rollback. Only a value with a
+ * later position and new content is imported.
  */
 public final class RulesFromEtcd {
 
     private static final Logger LOG = System.getLogger(RulesFromEtcd.class.getName());
-    private static final String BY = "etcd";
-    private static final String DELETED = "deleted";
+    /** If none of these rows has a position, the cluster counts as new, which is safe. */
+    private static final int MAX_HISTORY_ROWS = 200;
+    private static final int MAX_ATTEMPTS = 5;
 
     private final RulesTable table;
-    private String refused = "";
-    /** The cluster with which this process has dealt; empty before the first one. */
+    private final RulesOrigins origins;
+    /** The cluster of the last completed pass. */
     private String followed = "";
 
-    public RulesFromEtcd(RulesTable table) {
-        this.table = table;
+    public RulesFromEtcd(Database database, String service) {
+        table = new RulesTable(database, service);
+        origins = new RulesOrigins(database, service);
     }
 
-    /** The state that a row has noted. */
-    private record Mark(String cluster, long revision, boolean isDeleted) {
-
-        static @Nullable Mark parse(@Nullable String text) {
-            if (text == null) {
-                return null;
+    /**
+     * Brings the table up to date.
+     *
+     * @return why the value in etcd is invalid; empty if it is valid
+     */
+    public String synchronize(RulesSource source) throws IOException {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            List<RulesOrigin> history = origins.latest(MAX_HISTORY_ROWS);
+            Reading reading = source.read();
+            EtcdValue value = EtcdValue.of(reading.value());
+            if (new Pass(history, EtcdPosition.of(reading), value).run()) {
+                followed = reading.cluster();
+                return value.problem();
             }
-            String[] parts = text.split(":", -1);
-            return new Mark(parts[0], Long.parseLong(parts[1]), parts.length > 2);
         }
-
-        static Mark of(Reading reading) {
-            return reading.value() == null
-                    ? new Mark(reading.cluster(), reading.revision(), true)
-                    : new Mark(reading.cluster(), reading.changed(), false);
-        }
-
-        String text() {
-            return cluster + ":" + revision + (isDeleted ? ":" + DELETED : "");
-        }
+        throw new JournalException("the rules were changed concurrently " + MAX_ATTEMPTS + " times in a row");
     }
 
-    /** For one thread. */
-    public void take(Reading reading) {
-        // In this order: if another process enters a row after the first line, the row of this one is refused.
-        RulesRow newest = table.latest();
-        Mark entered = Mark.parse(table.latestOfEtcd().etcd());
-        Mark now = Mark.of(reading);
-        Mark before = entered;
-        if (entered != null && !entered.cluster().equals(now.cluster()) && followed.equals(now.cluster())) {
-            // While a service moves to another etcd, its processes follow two. Each one goes on with its own.
-            before = Mark.parse(table.latestOfEtcd(followed).etcd());
+    /** One comparison of the table with etcd. The methods that write return false if another process wrote first. */
+    private final class Pass {
+
+        private final List<RulesOrigin> history;
+        private final long latestRevision;
+        private final long lastImport;
+        private final EtcdPosition position;
+        private final EtcdValue value;
+
+        Pass(List<RulesOrigin> history, EtcdPosition position, EtcdValue value) {
+            this.history = history;
+            this.position = position;
+            this.value = value;
+            latestRevision = history.isEmpty() ? 0 : history.get(0).revision();
+            lastImport = last(Kind.IMPORT);
         }
-        boolean isDone = true;
-        if (before == null) {
-            if (newest.revision() != 0) {
-                isDone = note(newest, now);
-            } else if (reading.value() != null) {
-                isDone = enter(newest, reading.value(), now, "the first rules");
+
+        boolean run() {
+            if (history.isEmpty()) {
+                return position.isDeleted() || !value.isValid() || apply(RulesOrigin.FIRST_RULES);
             }
-        } else if (!before.cluster().equals(now.cluster()) || reading.revision() < before.revision()) {
-            // It was restored, emptied or replaced. What it has may be long out of date.
-            isDone = note(newest, now);
-        } else if (now.isDeleted() ? !before.isDeleted() : now.revision() > before.revision()) {
-            isDone = enter(newest, reading.value() == null ? "{}" : reading.value(), now,
-                    now.isDeleted() ? "the key was deleted" : "the key was changed");
-        }
-        if (isDone) {
-            followed = now.cluster();
-        }
-    }
-
-    private boolean note(RulesRow newest, Mark now) {
-        LOG.log(Level.WARNING, "the etcd cluster is new to this service or was restored; revision {0} "
-                + "remains active until the key next changes", newest.revision());
-        return table.enter(newest.revision(), newest.document(), null, now.text(), BY,
-                "new or restored etcd cluster; waiting for its next change");
-    }
-
-    /** Returns whether nothing is left to do: a refused document stays refused. */
-    private boolean enter(RulesRow newest, String document, Mark now, String reason) {
-        try {
-            Rules.parse(document);
-            return table.enter(newest.revision(), document, null, now.text(), BY, reason);
-        } catch (RulesException e) {
-            if (!refused.equals(now.text())) {
-                refused = now.text();
-                LOG.log(Level.WARNING, "the rules in etcd are invalid, so revision {0} remains active: {1}",
-                        newest.revision(),
-                        e.getMessage());
+            RulesOrigin previous = previous();
+            if (previous == null || !position.continues(positionOf(previous))) {
+                return checkpoint(RulesOrigin.NEW_CLUSTER);
             }
-            return true;
+            boolean isWritten = position.isWrittenSince(positionOf(previous));
+            if (isWritten && value.isFullRollback() && !isRedundantDeletion()) {
+                return apply(position.isDeleted() ? RulesOrigin.KEY_DELETED : RulesOrigin.KEY_CHANGED);
+            }
+            if (last(Kind.OVERRIDE) > previous.revision()) {
+                return checkpoint(RulesOrigin.SUPERSEDED);
+            }
+            if (!value.isValid()) {
+                return true;
+            }
+            boolean isKnown = position.isDeleted() || isKnown(previous);
+            if (!isWritten) {
+                return isKnown || checkpoint(RulesOrigin.NEW_CLUSTER);
+            }
+            if (isKnown && !hasOnlyAdvanced()) {
+                return record(previous, previous.storedReason(), RulesOrigin.SUPERSEDED);
+            }
+            return isReplayed() ? checkpoint(RulesOrigin.NEW_CLUSTER) : apply(RulesOrigin.KEY_CHANGED);
         }
+
+        /** While a service moves to another etcd, its processes follow two clusters, and each continues with its own. */
+        private @Nullable RulesOrigin previous() {
+            boolean isFollowed = followed.equals(position.cluster());
+            return history.stream().filter(row -> row.etcd() != null)
+                    .filter(row -> !isFollowed || positionOf(row).cluster().equals(followed)).findFirst().orElse(null);
+        }
+
+        private long last(Kind kind) {
+            return history.stream().filter(row -> row.kind() == kind).mapToLong(RulesOrigin::revision).findFirst()
+                    .orElse(0);
+        }
+
+        /** Importing it would let a tool that deletes and recreates the key undo the rollback. */
+        private boolean isRedundantDeletion() {
+            return position.isDeleted() && EtcdValue.of(document(latestRevision)).isFullRollback();
+        }
+
+        /** In this case there is no rollback to protect, and writing the previous value again returns to it. */
+        private boolean hasOnlyAdvanced() {
+            return last(Kind.ADVANCE) > lastImport && last(Kind.OVERRIDE) <= lastImport;
+        }
+
+        /** Returns whether etcd has held this content at or since the last import. */
+        private boolean isKnown(RulesOrigin previous) {
+            return history.stream().filter(row -> row.revision() >= lastImport || row.equals(previous))
+                    .anyMatch(this::hasValue);
+        }
+
+        /** A second restore, from a later backup, moves forward to a write that was already handled. */
+        private boolean isReplayed() {
+            return history.stream().filter(row -> position.text().equals(row.etcd())).anyMatch(this::hasValue);
+        }
+
+        private boolean hasValue(RulesOrigin row) {
+            if (row.kind() != Kind.IMPORT) {
+                return row.hasFingerprintOf(value);
+            }
+            String document = document(row.revision());
+            return document.equals(value.document()) || EtcdValue.of(document).fingerprint().equals(value.fingerprint());
+        }
+
+        private boolean apply(String reason) {
+            return table.enter(latestRevision, value.document(), null, position.text(), RulesOrigin.ETCD_AUTHOR, reason);
+        }
+
+        private boolean checkpoint(String reason) {
+            RulesOrigin latest = history.get(0);
+            boolean isRecorded = latest.etcd() == null
+                    ? record(latest, RulesOrigin.withFingerprint(latest.storedReason(), value), reason)
+                    : append(reason);
+            if (isRecorded) {
+                LOG.log(Level.WARNING, "rules revision " + latestRevision + " remains active: " + reason);
+            }
+            return isRecorded;
+        }
+
+        /** Prefers an update, because a new revision would pause automatic advancing and hide who rolled back. */
+        private boolean record(RulesOrigin row, String storedReason, String reasonOfNewRow) {
+            return switch (origins.update(row, position, storedReason)) {
+                case DONE -> true;
+                case CONFLICT -> false;
+                case NOT_PERMITTED -> append(reasonOfNewRow);
+            };
+        }
+
+        private boolean append(String reason) {
+            return table.enter(latestRevision, document(latestRevision), null, position.text(), RulesOrigin.ETCD_AUTHOR,
+                    RulesOrigin.withFingerprint(reason, value));
+        }
+    }
+
+    private String document(long revision) {
+        return table.before(revision + 1).document();
+    }
+
+    private static EtcdPosition positionOf(RulesOrigin row) {
+        return EtcdPosition.parse(Objects.requireNonNull(row.etcd()));
     }
 }

@@ -5,6 +5,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,8 @@ public final class RulesTable {
 
     private static final String COLUMNS = "select revision, document, etcd, changed_by, reason, changed_at_millis,"
             + " case when settings is null then 0 else 1 end from holdfast_rules where service = ? ";
+    /** Bookkeeping that the etcd import appends to a reason. */
+    private static final Pattern ETCD_FINGERPRINT = Pattern.compile(" \\[etcd \\p{XDigit}+]$");
     private static final int MAX_BY = 64;
     private static final int MAX_REASON = 256;
 
@@ -70,7 +73,7 @@ public final class RulesTable {
         String by = row.getString(4);
         String reason = row.getString(5);
         return new RulesRow(row.getLong(1), row.getString(2), row.getString(3), by == null ? "SQL" : by,
-                reason == null ? "" : reason, row.getLong(6), row.getInt(7) == 1);
+                reason == null ? "" : ETCD_FINGERPRINT.matcher(reason).replaceFirst(""), row.getLong(6), row.getInt(7) == 1);
     }
 
     private RulesRow row(String which, String... parameters) {

@@ -83,6 +83,16 @@ public final class Rules {
     }
 
     /**
+     * Checks a document before it is applied. Unlike {@link #parse}, this rejects blank text, which an interrupted write leaves behind, and
+     * merchants or domains with invisible characters.
+     *
+     * @return the document in a form that routers of earlier versions also accept
+     */
+    public static String validate(String document) throws RulesException {
+        return new RulesReader(document).validate();
+    }
+
+    /**
      * Selects the upstream for a request.
      *
      * @param key the routing key, or the request ID if there is none

@@ -12,14 +12,20 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a document as operators write it: with comments, a byte-order mark, line ends of Windows, numbers as text. */
 final class RulesReader {
 
-    /** The only one there is. */
+    /** The strategy name that routers of every version accept. */
     static final String STRATEGY = "weighted_hash";
 
+    /** The fields of each rule decide what it matches, so all names select the same algorithm. */
+    private static final List<String> STRATEGIES = List.of(STRATEGY, "domain", "merchant_id", "weight");
+    /** Invisible characters, and the replacement for bytes that are not UTF-8. Some languages need the two joiners. */
+    private static final Pattern UNMATCHABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}\\x{FFFD}&&[^ \\x{200C}\\x{200D}]]");
     private static final JsonFactory FACTORY = new JsonFactoryBuilder()
             .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).enable(JsonReadFeature.ALLOW_YAML_COMMENTS)
             .enable(JsonReadFeature.ALLOW_TRAILING_COMMA).enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
@@ -31,11 +37,28 @@ final class RulesReader {
     /** The line of the first rule for each merchant, domain, and all. */
     private final Map<String, Long> lines = new HashMap<>();
     private String version = "";
+    private String strategy = STRATEGY;
     private @Nullable String fallback;
     private @Nullable Share shadow;
 
     RulesReader(String document) {
         text = document.startsWith("\uFEFF") ? document.substring(1) : document;
+    }
+
+    /** Applies the stricter checks for new input, and returns the text to store. */
+    String validate() {
+        if (text.isBlank()) {
+            throw new RulesException(1, "", "the document is empty; allowed: a JSON object, or {} for a full rollback");
+        }
+        Rules parsed = read();
+        lines.forEach((condition, line) -> {
+            Matcher character = UNMATCHABLE.matcher(condition);
+            if (character.find()) {
+                throw new RulesException(line, condition, "the name contains the character "
+                        + Character.getName(character.group().codePointAt(0)) + "; allowed: visible text in UTF-8");
+            }
+        });
+        return strategy.equals(STRATEGY) ? text : parsed.toJson();
     }
 
     Rules read() {
@@ -71,9 +94,9 @@ final class RulesReader {
         switch (field) {
             case "version" -> version = name(parser, field);
             case "strategy" -> {
-                String strategy = name(parser, field);
-                if (!strategy.equals(STRATEGY)) {
-                    throw at(parser, field, "\"" + strategy + "\" is not allowed; allowed: " + STRATEGY);
+                strategy = name(parser, field);
+                if (!STRATEGIES.contains(strategy)) {
+                    throw at(parser, field, "\"" + strategy + "\" is not allowed; allowed: " + String.join(", ", STRATEGIES));
                 }
             }
             case "rules" -> {

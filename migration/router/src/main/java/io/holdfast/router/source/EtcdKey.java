@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -45,7 +46,7 @@ public final class EtcdKey implements AutoCloseable {
     private final String key;
     private final Semaphore events = new Semaphore(0);
     private final Thread reader;
-    private int node;
+    private final AtomicInteger node = new AtomicInteger();
     private volatile boolean isClosed;
     private CompletableFuture<?> watch = CompletableFuture.completedFuture("none yet");
     private String problem = "";
@@ -58,8 +59,7 @@ public final class EtcdKey implements AutoCloseable {
      */
     public EtcdKey(String address, String key, Consumer<Reading> reader) {
         if (!ADDRESS.matcher(address.strip()).matches()) {
-            throw new IllegalArgumentException("invalid etcd address \"" + address
-                    + "\"; allowed: for example etcd://10.0.0.5:2379,10.0.0.6:2379");
+            throw new IllegalArgumentException("invalid etcd address; allowed: for example etcd://10.0.0.5:2379,10.0.0.6:2379");
         }
         String[] parts = address.strip().split("://", 2);
         for (String host : parts[1].replace("/", "").split(",")) {
@@ -99,7 +99,7 @@ public final class EtcdKey implements AutoCloseable {
             if (isClosed) {
                 return;
             }
-            node++;
+            node.incrementAndGet();
             // It hangs if its node has gone without a word.
             watch.cancel(true);
             tell("cannot read from etcd; keeping the current rules: " + e.getMessage());
@@ -127,10 +127,11 @@ public final class EtcdKey implements AutoCloseable {
     }
 
     private Http node() {
-        return nodes.get(Math.floorMod(node, nodes.size()));
+        return nodes.get(Math.floorMod(node.get(), nodes.size()));
     }
 
-    private Reading read() throws EngineException {
+    /** Reads the key on the calling thread. */
+    public Reading read() throws EngineException {
         Http.Answer answer = node().post("/v3/kv/range", Map.of("key", key));
         if (!answer.isSuccess()) {
             throw new IllegalStateException(

@@ -1,0 +1,52 @@
+package io.holdfast.router.internal;
+
+import io.holdfast.etcd.EtcdAddress;
+import io.holdfast.etcd.EtcdClient;
+import io.holdfast.etcd.EtcdException;
+import io.holdfast.etcd.Keys;
+import io.holdfast.etcd.Snapshot;
+import io.holdfast.router.source.Reading;
+import java.io.IOException;
+
+/** Reads the rules through etcd's gRPC API. This is the only class of the router that needs the optional {@code holdfast-etcd}. */
+public final class GrpcRulesSource implements RulesSource {
+
+    private final EtcdClient client;
+    private final Keys key;
+
+    /** @throws IllegalArgumentException if the address or one of its TLS files is invalid */
+    public GrpcRulesSource(String address, String service) {
+        key = Keys.exactly(RulesSource.keyOf(service));
+        EtcdAddress parsed = EtcdAddress.parse(address, System::getenv);
+        if (!parsed.path().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "invalid etcd address: a path is not allowed, because the key is always " + key.name());
+        }
+        client = new EtcdClient(parsed);
+    }
+
+    /** Calls the listener whenever the key may have changed, until this source is closed. */
+    RulesSource watch(Runnable listener) {
+        client.follow(key, snapshot -> listener.run(), failure -> listener.run());
+        return this;
+    }
+
+    @Override
+    public Reading read() throws IOException {
+        try {
+            Snapshot snapshot = client.read(key);
+            if (snapshot.entries().isEmpty()) {
+                return new Reading(snapshot.cluster(), snapshot.revision(), 0, null);
+            }
+            Snapshot.Entry entry = snapshot.entries().get(0);
+            return new Reading(snapshot.cluster(), snapshot.revision(), entry.modRevision(), entry.value());
+        } catch (EtcdException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}
