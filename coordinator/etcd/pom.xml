@@ -11,6 +11,7 @@
   <description>Connects to etcd with passwords, TLS and client certificates</description>
   <properties><maven.compiler.release>${sdk.release}</maven.compiler.release></properties>
   <dependencies>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>${jetcd.version}</version>
       <!-- jetcd uses Vert.x only for its futures. Netty comes from grpc-netty, so an application gets a single version of it. -->
       <exclusions><exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>

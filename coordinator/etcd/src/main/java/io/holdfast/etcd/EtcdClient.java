@@ -59,8 +59,10 @@ public final class EtcdClient implements AutoCloseable {
                 GetOption.builder().isPrefix(keys.isPrefix()).build()));
         return new Snapshot(Long.toUnsignedString(response.getHeader().getClusterId()),
                 response.getHeader().getRevision(),
-                response.getKvs().stream().map(pair -> new Snapshot.Entry(pair.getKey().toString(StandardCharsets.UTF_8),
-                        pair.getValue().toString(StandardCharsets.UTF_8), pair.getModRevision())).toList());
+                response.getKvs().stream()
+                        .map(pair -> new Snapshot.Entry(pair.getKey().toString(StandardCharsets.UTF_8),
+                                pair.getValue().toString(StandardCharsets.UTF_8), pair.getModRevision()))
+                        .toList());
     }
 
     /**

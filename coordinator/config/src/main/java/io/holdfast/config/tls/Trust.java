@@ -1,5 +1,6 @@
 package io.holdfast.config.tls;
 
+import io.holdfast.files.PemFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

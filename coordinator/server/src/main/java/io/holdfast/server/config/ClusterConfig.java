@@ -2,8 +2,8 @@ package io.holdfast.server.config;
 
 import io.holdfast.config.ConfigException;
 import io.holdfast.config.tls.Identity;
-import io.holdfast.config.tls.PemFile;
 import io.holdfast.config.tls.Trust;
+import io.holdfast.files.PemFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

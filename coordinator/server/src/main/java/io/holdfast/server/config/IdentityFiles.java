@@ -2,7 +2,7 @@ package io.holdfast.server.config;
 
 import io.holdfast.config.ConfigException;
 import io.holdfast.config.tls.Identity;
-import io.holdfast.config.tls.PemFile;
+import io.holdfast.files.PemFile;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.config.ConfigException;
-import io.holdfast.config.tls.PemFile;
+import io.holdfast.files.PemFile;
 import io.holdfast.testkit.tls.TestAuthority;
 import io.holdfast.testkit.tls.TestAuthority.Identity;
 import java.io.IOException;

@@ -29,7 +29,7 @@ final class Production implements ImportOption {
             Map.entry("store", Set.of("api", "core", "engine", "files")),
             Map.entry("raft", Set.of("core", "engine", "files")),
             Map.entry("config", Set.of("api", "files")),
-            Map.entry("etcd", Set.of()),
+            Map.entry("etcd", Set.of("files")),
             Map.entry("discovery", Set.of("api", "config", "etcd")),
             Map.entry("server",
                     Set.of("api", "discovery", "protocol", "config", "core", "wire", "rpc", "engine", "files", "log", "store", "raft")),

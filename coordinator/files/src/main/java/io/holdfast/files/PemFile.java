@@ -1,6 +1,5 @@
-package io.holdfast.config.tls;
+package io.holdfast.files;
 
-import io.holdfast.files.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,9 +15,12 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +30,13 @@ public final class PemFile {
 
     private static final String PKCS8 = "PRIVATE KEY";
     private static final String PKCS1 = "RSA PRIVATE KEY";
+    private static final String SEC1 = "EC PRIVATE KEY";
     private static final String CERTIFICATE = "CERTIFICATE";
     private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----",
             Pattern.DOTALL);
     /** Version 0 and the algorithm RSA: PKCS#8 puts these before a key in PKCS#1. */
     private static final byte[] RSA = HexFormat.of().parseHex("020100300d06092a864886f70d0101010500");
+    private static final byte[] VERSION_ZERO = {2, 1, 0};
     private static final int SEQUENCE = 0x30;
     private static final int OCTETS = 0x04;
 
@@ -97,6 +101,27 @@ public final class PemFile {
                 "the key is damaged, or is neither an RSA nor an EC key: generate a new key with openssl"
                         + " genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out " + file
                         + ".pem, and obtain a certificate for it");
+    }
+
+    /** As {@link #key(Path)}, but also accepts an EC key in SEC 1 format, as cfssl writes it. The certificate supplies the curve. */
+    public static PrivateKey key(Path file, X509Certificate certificate) throws IOException {
+        Optional<MatchResult> sec1 = BLOCK.matcher(isBinary(file) ? "" : text(file)).results()
+                .filter(block -> block.group(1).equals(SEC1) && !block.group(2).contains("ENCRYPTED")).findFirst();
+        if (sec1.isEmpty()) {
+            return key(file);
+        }
+        // The algorithm identifier is the first element of the public key's sequence.
+        byte[] publicKey = certificate.getPublicKey().getEncoded();
+        int start = 2 + (publicKey[1] < 0 ? publicKey[1] & 0x7f : 0);
+        try {
+            byte[] algorithm = Arrays.copyOfRange(publicKey, start, start + 2 + publicKey[start + 1]);
+            byte[] content = Base64.getMimeDecoder().decode(sec1.get().group(2).strip());
+            return KeyFactory.getInstance("EC")
+                    .generatePrivate(
+                            new PKCS8EncodedKeySpec(der(SEQUENCE, VERSION_ZERO, algorithm, der(OCTETS, content))));
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException("the key is damaged or does not match the certificate", e);
+        }
     }
 
     /**
@@ -191,9 +216,13 @@ public final class PemFile {
         }
         ByteArrayOutputStream whole = new ByteArrayOutputStream();
         whole.write(tag);
-        // The length is always between 256 and 65,535 bytes.
-        whole.write(0x82);
-        whole.write(content.size() >> 8);
+        // The length is always below 65,536 bytes.
+        if (content.size() > 0xff) {
+            whole.write(0x82);
+            whole.write(content.size() >> 8);
+        } else if (content.size() > 0x7f) {
+            whole.write(0x81);
+        }
         whole.write(content.size());
         whole.writeBytes(content.toByteArray());
         return whole.toByteArray();
