@@ -6,6 +6,7 @@ import io.holdfast.config.ConfigException;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.Records;
 import io.holdfast.move.dtm.DtmClient;
+import io.holdfast.move.etcd.EtcdRules;
 import io.holdfast.move.settings.EngineAccess;
 import io.holdfast.move.settings.MoveFile;
 import io.holdfast.move.settings.Settings;
@@ -101,6 +102,10 @@ final class Context implements AutoCloseable {
 
     Database database() {
         return database;
+    }
+
+    EtcdRules etcd() {
+        return new EtcdRules(settings, database);
     }
 
     RulesTable rules() {

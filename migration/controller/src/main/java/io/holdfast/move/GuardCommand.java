@@ -29,6 +29,7 @@ final class GuardCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         try (Context context = options.open();
+                var _ = context.etcd().follow();
                 Guard guard = new Guard(context);
                 GuardPage page = new GuardPage(guard, context, listen, port)) {
             CountDownLatch stopped = new CountDownLatch(1);

@@ -70,6 +70,13 @@ final class PlanCommand implements Callable<Integer> {
                 miss("a valid query in gates.sql: " + query + " (" + e.getMessage() + ")");
             }
         }
+        context.etcd().status().ifPresent(etcd -> {
+            if (etcd.needsAttention()) {
+                miss("usable rules in etcd (" + etcd.text() + ")");
+            } else {
+                lines.add("ok: " + etcd.text());
+            }
+        });
         speed(context);
     }
 

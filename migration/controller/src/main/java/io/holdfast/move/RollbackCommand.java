@@ -49,6 +49,7 @@ final class RollbackCommand implements Callable<Integer> {
                     + "). Running transactions finish on their engine. " + canaries + "Automatic advancing is "
                     + "paused until you run: holdfast migrate advance"),
                     new RolledBack(true, revision));
+            context.etcd().checkpoint();
             return ExitCode.OK;
         }
     }

@@ -44,38 +44,35 @@ final class RulesCommand implements Callable<Integer> {
                 return ExitCode.OK;
             }
             String document = read(file);
-            Rules rules = parse(context, file, document);
+            Rules rules = Rules.parse(document);
+            requireKnownUpstreams(rules, context.settings().upstreams(), file);
             long revision = Changes.enter(context, row.revision(), document, null, MoveOptions.user(), reason);
             String fresh = context.settings().fresh().name();
             options.print(List.of("revision " + revision + " is active"
                     + (Step.sendsTo(rules, fresh) ? "" : "; it routes no traffic to " + fresh)),
                     new Applied(revision));
+            context.etcd().checkpoint();
             return ExitCode.OK;
         }
     }
 
-    private static Rules parse(Context context, Path file, String document) {
-        try {
-            Rules rules = Rules.parse(document);
-            List<String> known = context.settings().upstreams();
-            for (String upstream : rules.upstreams()) {
-                if (!known.contains(upstream)) {
-                    throw new MoveException(file + " refers to the unknown upstream " + upstream + "; allowed: "
-                            + String.join(", ", known));
-                }
+    private static void requireKnownUpstreams(Rules rules, List<String> known, Path file) {
+        for (String upstream : rules.upstreams()) {
+            if (!known.contains(upstream)) {
+                throw new MoveException(file + " refers to the unknown upstream " + upstream + "; allowed: "
+                        + String.join(", ", known));
             }
-            return rules;
-        } catch (RulesException e) {
-            throw new MoveException(file + " " + e.getMessage());
         }
     }
 
     /** Rules for many merchants are larger than other files that people write. */
     private static String read(Path file) throws IOException {
         try {
-            return Files.isRegularFile(file) && Files.size(file) > TextFile.MAX_BYTES
+            return Rules.validate(Files.isRegularFile(file) && Files.size(file) > TextFile.MAX_BYTES
                     ? Files.readString(file)
-                    : TextFile.read(file);
+                    : TextFile.read(file));
+        } catch (RulesException e) {
+            throw new MoveException(file + " " + e.getMessage());
         } catch (IOException e) {
             throw new IOException(file + " cannot be read: " + e.getMessage(), e);
         }

@@ -1,13 +1,18 @@
 package io.holdfast.move;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.holdfast.move.data.OpenRow;
+import io.holdfast.move.etcd.EtcdStatus;
 import io.holdfast.router.journal.JournalException;
 import io.holdfast.router.rules.Choice;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -20,6 +25,9 @@ final class StatusCommand implements Callable<Integer> {
 
     private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int PROBLEMS = 50;
+
+    record Status(@JsonUnwrapped StatusDocument migration,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EtcdStatus etcd) {}
 
     record Unavailable(String problem) {}
 
@@ -73,7 +81,10 @@ final class StatusCommand implements Callable<Integer> {
     private void show(Context context) {
         Situation now = Situation.of(context);
         List<OpenRow> problems = context.evidence().problems(PROBLEMS);
-        options.print(StatusText.lines(now, problems), StatusDocument.of(now, problems));
+        Optional<EtcdStatus> etcd = context.etcd().status();
+        options.print(
+                Stream.concat(StatusText.lines(now, problems).stream(), etcd.map(EtcdStatus::line).stream()).toList(),
+                new Status(StatusDocument.of(now, problems), etcd.orElse(null)));
     }
 
     private int where(Context context, String user) {

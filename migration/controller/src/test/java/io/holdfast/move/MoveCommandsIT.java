@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.move.TestJournal.Kind;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;
@@ -59,6 +61,28 @@ class MoveCommandsIT {
         Ended ended = move("mistakes", GATES, line.split(" ", -1));
         assertThat(ended.out()).contains(message);
         assertThat(ended.code()).isEqualTo(code);
+    }
+
+    @Test
+    void emptyRulesFileIsRejected() throws Exception {
+        Ended ended = move("empty", GATES, "rules", Files.createFile(directory.resolve("rules.json")).toString());
+
+        assertThat(ended.code()).isEqualTo(1);
+        assertThat(ended.out()).contains("rules.json line 1: the document is empty");
+    }
+
+    @Test
+    void unreachableEtcdIsShownAndDoesNotPreventRollback() throws Exception {
+        try (Socket notListening = new Socket()) {
+            notListening.bind(new InetSocketAddress("127.0.0.1", 0));
+            String settings = GATES + "rules: etcd://root:s3cret@127.0.0.1:" + notListening.getLocalPort();
+
+            assertThat(move("outage", settings, "status").out()).contains("! etcd is unreachable")
+                    .doesNotContain("s3cret");
+            assertThat(move("outage", settings, "status", "--json").out()).startsWith("{\"service\":\"outage\"")
+                    .contains("\"etcd\":{\"state\":\"unreachable\"").doesNotContain("s3cret");
+            assertThat(move("outage", settings, "rollback").code()).isZero();
+        }
     }
 
     @Test

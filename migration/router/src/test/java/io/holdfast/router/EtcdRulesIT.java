@@ -2,14 +2,22 @@ package io.holdfast.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Mode;
 import io.holdfast.components.EtcdServer;
+import io.holdfast.router.internal.RulesFollower;
+import io.holdfast.router.journal.Database;
 import io.holdfast.testkit.component.Components;
 import io.holdfast.testkit.component.OwnSite;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rules come from a real etcd, which fails in the ways that etcd fails. Requests go on all the time. */
@@ -64,6 +72,54 @@ class EtcdRulesIT {
         while (!upstream("m_1").equals(wanted)) {
             assertThat(System.nanoTime()).as("requests go to " + wanted).isLessThan(end);
         }
+    }
+
+    @Test
+    void applicationWithoutJetcdUsesTheGateway() throws Exception {
+        etcd.put(KEY, all("new"));
+        router = Router.<String>of("order-service").journal(pool)
+                .upstream("old", Mode.SAGA, old, (item, attempt) -> old.order(attempt.gid(), true))
+                .upstream("new", Mode.TCC, tcc, (item, attempt) -> tcc.order(attempt.gid(), true)).open();
+        URL[] required = Stream.of(Router.class, Mode.class, JsonFactory.class)
+                .map(type -> type.getProtectionDomain().getCodeSource().getLocation()).toArray(URL[]::new);
+        try (URLClassLoader loader = new URLClassLoader(required, ClassLoader.getPlatformClassLoader());
+                AutoCloseable database = (AutoCloseable) loader.loadClass(Database.class.getName())
+                        .getConstructor(DataSource.class).newInstance(pool)) {
+            AutoCloseable follower = (AutoCloseable) loader.loadClass(RulesFollower.class.getName())
+                    .getMethod("start", String.class, String.class, database.getClass())
+                    .invoke(null, etcd.address(), "order-service", database);
+            try (follower) {
+                awaitUpstream("new");
+                etcd.put(KEY, all("old"));
+                awaitUpstream("old");
+            }
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void rollbackDuringAnOutageSurvivesRestartAndCompaction() throws Exception {
+        etcd.put(KEY, all("new"));
+        follow();
+        awaitUpstream("new");
+        router.close();
+        etcd.put(KEY, "{\"default\": \"new\"}");
+        etcd.compact();
+        etcd.stop();
+        Journals.execute(pool,
+                "insert into holdfast_rules (service, revision, document) values ('order-service', 9, '{}')");
+
+        follow();
+        etcd.start();
+        long end = System.nanoTime() + LIMIT_NANOS;
+        while (Journals.value(pool, "select etcd from holdfast_rules where revision = 9").equals("null")) {
+            assertThat(System.nanoTime()).as("the checkpoint is recorded").isLessThan(end);
+            assertThat(upstream("m_1")).isEqualTo("old");
+        }
+        assertThat(upstream("m_1")).isEqualTo("old");
+
+        etcd.put(KEY, "{\"version\": 2, \"default\": \"new\"}");
+        awaitUpstream("new");
     }
 
     @Test

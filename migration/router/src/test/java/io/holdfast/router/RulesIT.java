@@ -57,35 +57,35 @@ class RulesIT {
 
     /** A process is slow with a change that another one has entered, and that was taken back since. */
     @Test
-    void aLateProcessDoesNotUndoTheWayBack() {
-        RulesFromEtcd late = new RulesFromEtcd(slowTable);
-        late.take(new Reading("7", 10, 10, HALF));
+    void aLateProcessDoesNotUndoTheWayBack() throws Exception {
+        RulesFromEtcd late = new RulesFromEtcd(slow, SERVICE);
+        late.synchronize(() -> new Reading("7", 10, 10, HALF));
         AtomicInteger connections = new AtomicInteger();
         beforeEach.set(() -> {
             if (connections.incrementAndGet() == 2) {
-                new RulesFromEtcd(table).take(new Reading("7", 11, 11, ALL));
+                assertThat(table.enter(1, ALL, null, "7:11", "etcd", "the key was changed")).isTrue();
                 assertThat(table.enter(2, "{}", null, null, "ann", "back")).isTrue();
             }
         });
 
-        late.take(new Reading("7", 11, 11, ALL));
+        late.synchronize(() -> new Reading("7", 11, 11, ALL));
         assertThat(table.latest()).extracting(RulesRow::revision, RulesRow::document).containsExactly(3L, "{}");
     }
 
     @Test
-    void whileAServiceMovesToAnotherEtcdBothCount() {
-        RulesFromEtcd before = new RulesFromEtcd(table);
-        RulesFromEtcd after = new RulesFromEtcd(table);
-        before.take(new Reading("7", 10, 10, HALF));
-        after.take(new Reading("8", 3, 3, HALF));
+    void whileAServiceMovesToAnotherEtcdBothCount() throws Exception {
+        RulesFromEtcd before = new RulesFromEtcd(database, SERVICE);
+        RulesFromEtcd after = new RulesFromEtcd(database, SERVICE);
+        before.synchronize(() -> new Reading("7", 10, 10, HALF));
+        after.synchronize(() -> new Reading("8", 3, 3, HALF));
         for (int i = 0; i < 3; i++) {
-            before.take(new Reading("7", 10, 10, HALF));
-            after.take(new Reading("8", 3, 3, HALF));
+            before.synchronize(() -> new Reading("7", 10, 10, HALF));
+            after.synchronize(() -> new Reading("8", 3, 3, HALF));
         }
         assertThat(table.latest().revision()).as("the new one is noted once").isEqualTo(2);
 
-        after.take(new Reading("8", 4, 4, ALL));
-        before.take(new Reading("7", 10, 10, HALF));
+        after.synchronize(() -> new Reading("8", 4, 4, ALL));
+        before.synchronize(() -> new Reading("7", 10, 10, HALF));
         assertThat(table.latest()).extracting(RulesRow::revision, RulesRow::document).containsExactly(3L, ALL);
     }
 

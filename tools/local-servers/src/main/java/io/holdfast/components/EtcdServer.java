@@ -8,6 +8,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,13 +47,40 @@ public final class EtcdServer {
 
     /** Starts it again with the data that it has. */
     public void start() throws IOException, InterruptedException {
+        launch(url(), List.of()).awaitAnswer(() -> post("/v3/kv/range", "{\"key\":\"YQ==\"}"));
+    }
+
+    /** Restarts it with the JSON gateway disabled and additional flags. Only gRPC clients can use it afterwards. */
+    public void restartWithoutGateway(boolean isTls, String... flags) throws IOException, InterruptedException {
+        stop();
+        String metrics = "http://127.0.0.1:" + FreePort.choose();
+        List<String> all = new ArrayList<>(List.of("--enable-grpc-gateway=false", "--listen-metrics-urls", metrics));
+        all.addAll(List.of(flags));
+        HttpRequest health = HttpRequest.newBuilder(URI.create(metrics + "/health")).timeout(ANSWER_WAIT).build();
+        launch(isTls ? "https://127.0.0.1:" + port : url(), all).awaitAnswer(() -> {
+            if (http.send(health, HttpResponse.BodyHandlers.discarding()).statusCode() != 200) {
+                throw new IOException("the health check fails");
+            }
+        });
+    }
+
+    /** Creates the user {@code root} and enables authentication. */
+    public void requirePassword(String password) throws IOException, InterruptedException {
+        post("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"" + password + "\"}");
+        post("/v3/auth/role/add", "{\"name\":\"root\"}");
+        post("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+        post("/v3/auth/enable", "{}");
+    }
+
+    private SiteProcess launch(String clientUrl, List<String> flags) throws IOException {
         String peer = "http://127.0.0.1:" + peerPort;
-        SiteProcess started = SiteProcess.start(site, "etcd", List.of(program.toString(), "--data-dir",
-                site.directory().resolve("etcd-" + cluster).toString(), "--listen-client-urls", url(),
-                "--advertise-client-urls", url(), "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
+        List<String> command = new ArrayList<>(List.of(program.toString(), "--data-dir",
+                site.directory().resolve("etcd-" + cluster).toString(), "--listen-client-urls", clientUrl,
+                "--advertise-client-urls", clientUrl, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
                 "--initial-cluster", "default=" + peer, "--initial-cluster-token", "token-" + cluster));
-        process = started;
-        started.awaitAnswer(() -> post("/v3/kv/range", "{\"key\":\"YQ==\"}"));
+        command.addAll(flags);
+        process = SiteProcess.start(site, "etcd", command);
+        return process;
     }
 
     /** Ends it with SIGKILL. */

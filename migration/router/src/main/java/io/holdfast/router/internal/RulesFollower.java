@@ -93,7 +93,9 @@ public final class RulesFollower implements AutoCloseable {
     private void report(String current) {
         if (!isClosed && !current.equals(problem)) {
             LOG.log(current.isEmpty() ? Level.INFO : Level.WARNING,
-                    current.isEmpty() ? "rule updates from etcd have resumed" : "keeping the current rules; " + current);
+                    current.isEmpty()
+                            ? "rule updates from etcd have resumed"
+                            : "keeping the current rules; " + current);
             problem = current;
         }
     }

@@ -137,11 +137,13 @@ public final class RulesFromEtcd {
                 return row.hasFingerprintOf(value);
             }
             String document = document(row.revision());
-            return document.equals(value.document()) || EtcdValue.of(document).fingerprint().equals(value.fingerprint());
+            return document.equals(value.document())
+                    || EtcdValue.of(document).fingerprint().equals(value.fingerprint());
         }
 
         private boolean apply(String reason) {
-            return table.enter(latestRevision, value.document(), null, position.text(), RulesOrigin.ETCD_AUTHOR, reason);
+            return table.enter(latestRevision, value.document(), null, position.text(), RulesOrigin.ETCD_AUTHOR,
+                    reason);
         }
 
         private boolean checkpoint(String reason) {

@@ -45,7 +45,9 @@ record RulesOrigin(long revision, @Nullable String etcd, String changedBy, Strin
     }
 
     static String withFingerprint(String reason, EtcdValue value) {
-        return value.isValid() ? reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS)) + suffix(value) : reason;
+        return value.isValid()
+                ? reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS)) + suffix(value)
+                : reason;
     }
 
     private static String suffix(EtcdValue value) {

@@ -33,15 +33,17 @@ final class RulesOrigins {
     /** Returns a consistent view of the latest rows, newest first. */
     List<RulesOrigin> latest(int limit) {
         return database.run(connection -> {
-            try (PreparedStatement query = connection.prepareStatement("select revision, etcd, coalesce(changed_by, ''),"
-                    + " coalesce(reason, ''), case when settings is null then 0 else 1 end from holdfast_rules"
-                    + " where service = ? order by revision desc limit " + limit)) {
+            try (PreparedStatement query = connection
+                    .prepareStatement("select revision, etcd, coalesce(changed_by, ''),"
+                            + " coalesce(reason, ''), case when settings is null then 0 else 1 end from holdfast_rules"
+                            + " where service = ? order by revision desc limit " + limit)) {
                 query.setString(1, service);
                 List<RulesOrigin> origins = new ArrayList<>();
                 try (ResultSet row = query.executeQuery()) {
                     while (row.next()) {
-                        origins.add(new RulesOrigin(row.getLong(1), row.getString(2), row.getString(3), row.getString(4),
-                                row.getInt(5) == 1));
+                        origins.add(
+                                new RulesOrigin(row.getLong(1), row.getString(2), row.getString(3), row.getString(4),
+                                        row.getInt(5) == 1));
                     }
                 }
                 return origins;

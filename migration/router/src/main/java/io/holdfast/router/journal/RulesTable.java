@@ -73,7 +73,8 @@ public final class RulesTable {
         String by = row.getString(4);
         String reason = row.getString(5);
         return new RulesRow(row.getLong(1), row.getString(2), row.getString(3), by == null ? "SQL" : by,
-                reason == null ? "" : ETCD_FINGERPRINT.matcher(reason).replaceFirst(""), row.getLong(6), row.getInt(7) == 1);
+                reason == null ? "" : ETCD_FINGERPRINT.matcher(reason).replaceFirst(""), row.getLong(6),
+                row.getInt(7) == 1);
     }
 
     private RulesRow row(String which, String... parameters) {

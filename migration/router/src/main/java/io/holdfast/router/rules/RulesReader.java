@@ -25,7 +25,8 @@ final class RulesReader {
     /** The fields of each rule decide what it matches, so all names select the same algorithm. */
     private static final List<String> STRATEGIES = List.of(STRATEGY, "domain", "merchant_id", "weight");
     /** Invisible characters, and the replacement for bytes that are not UTF-8. Some languages need the two joiners. */
-    private static final Pattern UNMATCHABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}\\x{FFFD}&&[^ \\x{200C}\\x{200D}]]");
+    private static final Pattern UNMATCHABLE = Pattern
+            .compile("[\\p{Cc}\\p{Cf}\\p{Z}\\x{FFFD}&&[^ \\x{200C}\\x{200D}]]");
     private static final JsonFactory FACTORY = new JsonFactoryBuilder()
             .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).enable(JsonReadFeature.ALLOW_YAML_COMMENTS)
             .enable(JsonReadFeature.ALLOW_TRAILING_COMMA).enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
@@ -96,7 +97,8 @@ final class RulesReader {
             case "strategy" -> {
                 strategy = name(parser, field);
                 if (!STRATEGIES.contains(strategy)) {
-                    throw at(parser, field, "\"" + strategy + "\" is not allowed; allowed: " + String.join(", ", STRATEGIES));
+                    throw at(parser, field,
+                            "\"" + strategy + "\" is not allowed; allowed: " + String.join(", ", STRATEGIES));
                 }
             }
             case "rules" -> {

@@ -59,7 +59,8 @@ public final class EtcdKey implements AutoCloseable {
      */
     public EtcdKey(String address, String key, Consumer<Reading> reader) {
         if (!ADDRESS.matcher(address.strip()).matches()) {
-            throw new IllegalArgumentException("invalid etcd address; allowed: for example etcd://10.0.0.5:2379,10.0.0.6:2379");
+            throw new IllegalArgumentException(
+                    "invalid etcd address; allowed: for example etcd://10.0.0.5:2379,10.0.0.6:2379");
         }
         String[] parts = address.strip().split("://", 2);
         for (String host : parts[1].replace("/", "").split(",")) {

@@ -1,0 +1,117 @@
+package io.holdfast.move.etcd;
+
+import io.holdfast.config.ConfigException;
+import io.holdfast.move.etcd.EtcdStatus.State;
+import io.holdfast.move.settings.Settings;
+import io.holdfast.router.internal.EtcdValue;
+import io.holdfast.router.internal.GrpcRulesSource;
+import io.holdfast.router.internal.RulesFollower;
+import io.holdfast.router.internal.RulesFromEtcd;
+import io.holdfast.router.internal.RulesSource;
+import io.holdfast.router.journal.Database;
+import io.holdfast.router.journal.RulesTable;
+import io.holdfast.router.rules.Rules;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The etcd that {@code move.yaml} names. Without one, the methods do nothing. The address is only parsed on use, so that a missing password
+ * or certificate never prevents a rollback.
+ */
+public final class EtcdRules {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdRules.class);
+    private static final long CHECKPOINT_TIMEOUT_SECONDS = 5;
+
+    private final Settings settings;
+    private final @Nullable String address;
+    private final Database database;
+
+    public EtcdRules(Settings settings, Database database) {
+        this.settings = settings;
+        this.address = settings.rules();
+        this.database = database;
+    }
+
+    /**
+     * Imports changes until the result is closed.
+     *
+     * @throws ConfigException if the address or one of its TLS files is invalid
+     */
+    public @Nullable RulesFollower follow() {
+        try {
+            return address == null ? null : RulesFollower.start(address, settings.service(), database);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("rules: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Records etcd's position after a command has replaced the rules, so that a change made once the command returns is known to be newer.
+     * A failure is only logged: the rules are already active, and the next process to reach etcd records the position.
+     */
+    public void checkpoint() {
+        String etcd = address;
+        if (etcd == null) {
+            return;
+        }
+        FutureTask<String> task = new FutureTask<>(() -> {
+            try (RulesSource source = new GrpcRulesSource(etcd, settings.service())) {
+                return new RulesFromEtcd(database, settings.service()).synchronize(source);
+            }
+        });
+        Thread.ofPlatform().daemon().name("holdfast-etcd-checkpoint").start(task);
+        try {
+            task.get(CHECKPOINT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn(
+                    "the rules are active, but changes in etcd are ignored until a router or controller has read it: {}",
+                    e.getCause() == null ? "the request timed out" : e.getCause().getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            task.cancel(true);
+        }
+    }
+
+    /** Reads the key without importing it. */
+    public Optional<EtcdStatus> status() {
+        if (address == null) {
+            return Optional.empty();
+        }
+        try (RulesSource source = new GrpcRulesSource(address, settings.service())) {
+            return Optional.of(statusOf(source.read().value()));
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.of(new EtcdStatus(State.UNREACHABLE, "etcd is unreachable: " + e.getMessage()));
+        }
+    }
+
+    private EtcdStatus statusOf(@Nullable String text) {
+        if (text == null) {
+            return new EtcdStatus(State.ABSENT, "etcd has no key " + RulesSource.keyOf(settings.service()));
+        }
+        EtcdValue value = EtcdValue.of(text);
+        if (!value.isValid()) {
+            return new EtcdStatus(State.INVALID, value.problem());
+        }
+        List<String> unknown = Rules.parse(value.document()).upstreams().stream()
+                .filter(name -> !settings.upstreams().contains(name)).toList();
+        if (!unknown.isEmpty()) {
+            return new EtcdStatus(State.INVALID, "the rules in etcd refer to the unknown upstream "
+                    + String.join(", ", unknown) + "; allowed: " + String.join(", ", settings.upstreams()));
+        }
+        String active = new RulesTable(database, settings.service()).latest().document();
+        return EtcdValue.of(active).fingerprint().equals(value.fingerprint())
+                ? new EtcdStatus(State.ACTIVE, "the rules in etcd are active")
+                : new EtcdStatus(State.INACTIVE, "the rules in etcd are not active. To apply them, change their version"
+                        + " while a router or controller is running");
+    }
+}

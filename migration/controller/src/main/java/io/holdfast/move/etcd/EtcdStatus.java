@@ -1,0 +1,27 @@
+package io.holdfast.move.etcd;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Locale;
+
+/** How the value in etcd relates to the active rules. The text contains no credentials. */
+public record EtcdStatus(State state, String text) {
+
+    public enum State {
+        ACTIVE, INACTIVE, ABSENT, INVALID, UNREACHABLE;
+
+        @JsonValue
+        String json() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Returns whether an operator has to act. */
+    public boolean needsAttention() {
+        return state == State.INVALID || state == State.UNREACHABLE;
+    }
+
+    /** Returns the line that {@code status} prints. */
+    public String line() {
+        return needsAttention() ? "! " + text : text;
+    }
+}

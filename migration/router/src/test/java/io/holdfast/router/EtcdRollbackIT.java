@@ -1,0 +1,141 @@
+package io.holdfast.router;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.router.internal.RulesFromEtcd;
+import io.holdfast.router.journal.Database;
+import io.holdfast.router.journal.RulesRow;
+import io.holdfast.router.journal.RulesTable;
+import io.holdfast.router.source.Reading;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Sequences of etcd states around a rollback. A new importer sees each state, as after a restart. */
+class EtcdRollbackIT {
+
+    private static final String SERVICE = "shop";
+    private static final String EMPTY = "{}";
+
+    private HikariDataSource pool;
+    private Database database;
+    private RulesTable table;
+
+    @BeforeEach
+    void importFiftyPercent() throws Exception {
+        pool = Journals.POSTGRESQL.fresh();
+        database = new Database(pool);
+        table = new RulesTable(database, SERVICE);
+        assertThat(activeAfter("7", 10, percent(50))).isEqualTo(percent(50));
+    }
+
+    @AfterEach
+    void close() {
+        database.close();
+        pool.close();
+    }
+
+    private static String percent(int weight) {
+        return "{\"rules\": [{\"upstream\": \"new\", \"weight\": " + weight + "}]}";
+    }
+
+    private String activeAfter(String cluster, long revision, @Nullable String value) throws IOException {
+        Reading reading = new Reading(cluster, revision, value == null ? 0 : revision, value);
+        new RulesFromEtcd(database, SERVICE).synchronize(() -> reading);
+        RulesRow latest = table.latest();
+        new RulesFromEtcd(database, SERVICE).synchronize(() -> reading);
+        assertThat(table.latest()).as("a second pass changes nothing").isEqualTo(latest);
+        return latest.document();
+    }
+
+    private void rollBackTo(String document) {
+        assertThat(table.enter(table.latest().revision(), document, null, null, "ann", "errors")).isTrue();
+    }
+
+    @Test
+    void sameValueDoesNotUndoRollback() throws IOException {
+        rollBackTo(EMPTY);
+
+        assertThat(activeAfter("7", 10, percent(50))).isEqualTo(EMPTY);
+        assertThat(activeAfter("7", 11, percent(50))).isEqualTo(EMPTY);
+        assertThat(activeAfter("7", 12, "")).isEqualTo(EMPTY);
+        assertThat(activeAfter("7", 13, "// synced\n" + percent(50))).isEqualTo(EMPTY);
+        assertThat(activeAfter("7", 14, null)).isEqualTo(EMPTY);
+        assertThat(activeAfter("7", 15, percent(50))).isEqualTo(EMPTY);
+        assertThat(table.latest()).extracting(RulesRow::revision, RulesRow::changedBy, RulesRow::reason)
+                .containsExactly(2L, "ann", "errors");
+        assertThat(activeAfter("7", 16, percent(5))).isEqualTo(percent(5));
+        assertThat(activeAfter("7", 17, percent(50))).isEqualTo(percent(50));
+    }
+
+    @Test
+    void changeDeliveredLateDoesNotUndoPartialRollback() throws IOException {
+        rollBackTo(percent(1));
+
+        assertThat(activeAfter("7", 11, percent(100))).isEqualTo(percent(1));
+        assertThat(activeAfter("7", 12, percent(100))).isEqualTo(percent(1));
+    }
+
+    @Test
+    void rollbackWhileEtcdIsBeingReadWins() throws IOException {
+        new RulesFromEtcd(database, SERVICE).synchronize(() -> {
+            table.enter(1, EMPTY, null, null, "ann", "errors");
+            return new Reading("7", 11, 11, percent(100));
+        });
+
+        assertThat(activeAfter("7", 11, percent(100))).isEqualTo(EMPTY);
+    }
+
+    @Test
+    void restoredOrReplacedClusterDoesNotUndoRollback() throws IOException {
+        activeAfter("7", 20, percent(80));
+        rollBackTo(EMPTY);
+
+        assertThat(activeAfter("7", 5, percent(20))).isEqualTo(EMPTY);
+        assertThat(activeAfter("7", 10, percent(50))).as("a later backup").isEqualTo(EMPTY);
+        assertThat(activeAfter("7", 11, percent(80))).isEqualTo(EMPTY);
+        assertThat(activeAfter("8", 1, null)).isEqualTo(EMPTY);
+        assertThat(activeAfter("8", 2, percent(80))).isEqualTo(EMPTY);
+        assertThat(activeAfter("8", 3, percent(5))).isEqualTo(percent(5));
+    }
+
+    @Test
+    void fullRollbackInEtcdNeedsNoCheckpoint() throws IOException {
+        rollBackTo(percent(1));
+
+        assertThat(activeAfter("7", 11, null)).isEqualTo(EMPTY);
+    }
+
+    @Test
+    void emptyOrTruncatedValueChangesNothing() throws IOException {
+        assertThat(activeAfter("7", 11, "")).isEqualTo(percent(50));
+        assertThat(activeAfter("7", 12, "{\"rules\": [")).isEqualTo(percent(50));
+    }
+
+    @Test
+    void previousValueCanUndoAnAdvance() throws IOException {
+        table.enter(1, percent(100), "{}", null, "ann", "advance");
+
+        assertThat(activeAfter("7", 10, percent(50))).isEqualTo(percent(100));
+        assertThat(activeAfter("7", 11, percent(50))).isEqualTo(percent(50));
+    }
+
+    @Test
+    void checkpointNeedsNoUpdatePrivilege() throws Exception {
+        Journals.execute(pool, "create role appender; grant select, insert on holdfast_rules to appender");
+        rollBackTo(EMPTY);
+        try (HikariDataSource restricted = new HikariDataSource()) {
+            restricted.setJdbcUrl(pool.getJdbcUrl());
+            restricted.setConnectionInitSql("set role appender");
+            try (Database appender = new Database(restricted)) {
+                new RulesFromEtcd(appender, SERVICE).synchronize(() -> new Reading("7", 11, 11, percent(100)));
+            }
+        }
+
+        assertThat(table.latest()).extracting(RulesRow::revision, RulesRow::document).containsExactly(3L, EMPTY);
+        assertThat(activeAfter("7", 12, percent(5))).isEqualTo(percent(5));
+    }
+}

@@ -1,0 +1,41 @@
+package io.holdfast.router.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RulesValidationTest {
+
+    private static final String DOCUMENT = """
+            \uFEFF // canary
+            {"strategy": "weighted_hash", "default": "old",
+             "rules": [{"merchant_id": ["m_1"], "upstream": "new", "weight": 100},
+                       {"domain": "finance", "upstream": "third", "weight": 100}]}""";
+
+    @Test
+    void everyTruncationIsRejected() {
+        for (int length = 0; length < DOCUMENT.length(); length++) {
+            String truncated = DOCUMENT.substring(0, length);
+            assertThatThrownBy(() -> Rules.validate(truncated)).as(truncated).isInstanceOf(RulesException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"weighted_hash", "domain", "merchant_id", "weight"})
+    void strategyIsStoredUnderTheNameThatEarlierRoutersAccept(String strategy) {
+        String stored = Rules.validate(DOCUMENT.replace("weighted_hash", strategy));
+
+        assertThat(stored).contains("weighted_hash");
+        assertThat(Rules.parse(stored).toJson()).isEqualTo(Rules.parse(DOCUMENT).toJson());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\u00a0", "\u200b", "\ufffd"})
+    void merchantThatCouldNeverMatchIsRejected(String character) {
+        assertThatThrownBy(() -> Rules.validate(DOCUMENT.replace("m_1", "m_1" + character)))
+                .hasMessageContainingAll("line 3", "contains the character");
+    }
+}
