@@ -37,11 +37,11 @@ public final class Discovery implements AutoCloseable {
     }
 
     private static Registry open(DiscoveryConfig config) {
-            return switch (config.driver) {
-                case GO_ZERO -> new EtcdRegistry(config, new GoZeroLayout());
-                case KRATOS -> new EtcdRegistry(config, new KratosLayout());
-                case SPRING_CLOUD -> new NacosRegistry(config);
-            };
+        return switch (config.driver) {
+            case GO_ZERO -> new EtcdRegistry(config, new GoZeroLayout());
+            case KRATOS -> new EtcdRegistry(config, new KratosLayout());
+            case SPRING_CLOUD -> new NacosRegistry(config);
+        };
     }
 
     /** Whether the configured driver resolves this kind of address. */
@@ -62,7 +62,8 @@ public final class Discovery implements AutoCloseable {
         };
     }
 
-    private static CompletableFuture<List<ServiceEndpoint>> listed(ServiceAddress address, Optional<List<ServiceEndpoint>> hosts) {
+    private static CompletableFuture<List<ServiceEndpoint>> listed(ServiceAddress address,
+            Optional<List<ServiceEndpoint>> hosts) {
         if (hosts.isEmpty() || !address.registry().isEmpty()) {
             throw new IllegalArgumentException("it must have the form " + address.kind().syntax());
         }
@@ -72,12 +73,14 @@ public final class Discovery implements AutoCloseable {
     private CompletableFuture<List<ServiceEndpoint>> registered(ServiceAddress address) {
         Driver needed = Driver.of(address.kind());
         if (connected == null || connected.config.driver != needed) {
-            throw new IllegalArgumentException("it requires discovery.driver " + needed.label + " on servers and workers, but "
-                    + (connected == null ? "no driver" : connected.config.driver.label) + " is configured");
+            throw new IllegalArgumentException(
+                    "it requires discovery.driver " + needed.label + " on servers and workers, but "
+                            + (connected == null ? "no driver" : connected.config.driver.label) + " is configured");
         }
         RegistryTarget target = connected.config.target;
         if (!address.registry().isEmpty()
-                && ServiceEndpoint.parseAll(address.registry(), needed.defaultPort()).filter(target::includes).isEmpty()) {
+                && ServiceEndpoint.parseAll(address.registry(), needed.defaultPort()).filter(target::includes)
+                        .isEmpty()) {
             throw new IllegalArgumentException("the registry " + address.registry() + " is not configured; allowed: "
                     + target.authority() + " and the aliases in discovery.target");
         }

@@ -61,7 +61,8 @@ public final class DiscoveryConfig {
             requireReachable(text);
             return List.of(text);
         }
-        List<String> urls = Stream.of(text.split(",", -1)).map(one -> one.contains("://") ? one : "grpc://" + one).toList();
+        List<String> urls = Stream.of(text.split(",", -1)).map(one -> one.contains("://") ? one : "grpc://" + one)
+                .toList();
         for (String url : urls) {
             Matcher parts = KRATOS_ENDPOINT.matcher(url);
             requireReachable(parts.matches() ? parts.group(1) : url);

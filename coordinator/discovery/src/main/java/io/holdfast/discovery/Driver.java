@@ -22,7 +22,8 @@ enum Driver {
     /** Also accepts dtm's names, such as {@code dtm-driver-gozero}. */
     static Driver parse(String name) {
         return Stream.of(values())
-                .filter(driver -> name.equals(driver.label) || name.equals("dtm-driver-" + driver.label.replace("-", "")))
+                .filter(driver -> name.equals(driver.label)
+                        || name.equals("dtm-driver-" + driver.label.replace("-", "")))
                 .findFirst().orElseThrow(() -> ConfigException.of(() -> "discovery.driver",
                         name.matches("[\\w-]*") ? name : "(hidden)", "go-zero, kratos, spring-cloud"));
     }

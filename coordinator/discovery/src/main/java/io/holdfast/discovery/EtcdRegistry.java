@@ -38,7 +38,8 @@ final class EtcdRegistry implements Registry {
         String prefix = layout.prefix(service.name());
         try {
             return client.read(Keys.withPrefix(prefix)).entries().stream()
-                    .flatMap(entry -> layout.decode(service.name(), entry.key().substring(prefix.length()), entry.value()).stream())
+                    .flatMap(entry -> layout
+                            .decode(service.name(), entry.key().substring(prefix.length()), entry.value()).stream())
                     .distinct().toList();
         } catch (EtcdException e) {
             throw new IOException(e.getMessage(), e);

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the instances of the services in use, so that only the first call to a service waits for the registry. Each service is polled on a
- * virtual thread: unlike a watch, a poll cannot miss a change after a compaction, an expired token or a restored registry. Thread-safe.
+ * virtual thread, which works alike for every registry and also detects outages. Thread-safe.
  */
 final class InstanceCache implements AutoCloseable {
 
@@ -52,7 +52,8 @@ final class InstanceCache implements AutoCloseable {
         Poller poller = pollers.get(service);
         if (poller == null) {
             if (pollers.size() >= MAX_SERVICES) {
-                pollers.values().stream().min(Comparator.comparing(Poller::hasInstances).thenComparingLong(one -> one.usedNanos))
+                pollers.values().stream()
+                        .min(Comparator.comparing(Poller::hasInstances).thenComparingLong(one -> one.usedNanos))
                         .ifPresent(evicted -> pollers.remove(evicted.service));
             }
             poller = new Poller(service);

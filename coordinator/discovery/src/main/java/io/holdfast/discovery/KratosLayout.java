@@ -28,7 +28,8 @@ final class KratosLayout implements EtcdLayout {
 
     @Override
     public String encode(String service, String id, List<String> endpoints) {
-        ObjectNode instance = JSON.createObjectNode().put("id", id).put("name", service).put("version", "").putNull("metadata");
+        ObjectNode instance = JSON.createObjectNode().put("id", id).put("name", service).put("version", "")
+                .putNull("metadata");
         endpoints.forEach(instance.putArray("endpoints")::add);
         return instance.toString();
     }
@@ -51,7 +52,8 @@ final class KratosLayout implements EtcdLayout {
         Matcher parts = GRPC.matcher(url);
         boolean tls = url.startsWith("grpcs:") || url.contains("isSecure=true");
         return parts.matches()
-                ? ServiceEndpoint.parse(parts.group(1)).map(plain -> new ServiceEndpoint(plain.host(), plain.port(), tls, 1))
+                ? ServiceEndpoint.parse(parts.group(1))
+                        .map(plain -> new ServiceEndpoint(plain.host(), plain.port(), tls, 1))
                 : Optional.empty();
     }
 }

@@ -84,7 +84,8 @@ final class NacosRegistry implements Registry {
 
     private static Optional<ServiceEndpoint> endpoint(Instance instance) {
         String ip = instance.getIp();
-        return ServiceEndpoint.parse((ip.contains(":") && !ip.startsWith("[") ? "[" + ip + "]" : ip) + ":" + instance.getPort())
+        return ServiceEndpoint
+                .parse((ip.contains(":") && !ip.startsWith("[") ? "[" + ip + "]" : ip) + ":" + instance.getPort())
                 .map(parsed -> new ServiceEndpoint(parsed.host(), parsed.port(), false, instance.getWeight()));
     }
 
@@ -126,7 +127,8 @@ final class NacosRegistry implements Registry {
     private IOException failure(NacosException e) {
         return new IOException(config.target + ": " + switch (e.getErrCode()) {
             case NacosException.NO_RIGHT -> "access denied; check the user and password";
-            case NacosException.CLIENT_DISCONNECT -> "not connected; the gRPC port (this port + 1000) must be reachable too";
+            case NacosException.CLIENT_DISCONNECT ->
+                "not connected; the gRPC port (this port + 1000) must be reachable too";
             default -> "the request failed with Nacos error " + e.getErrCode();
         });
     }

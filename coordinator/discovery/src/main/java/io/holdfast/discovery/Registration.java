@@ -72,7 +72,9 @@ final class Registration {
                 registry.deregister();
             }
             if (state != wanted) {
-                LOG.info(wanted == State.REGISTERED ? "registered in the service registry" : "left the service registry");
+                LOG.info(wanted == State.REGISTERED
+                        ? "registered in the service registry"
+                        : "left the service registry");
             }
             state = wanted;
         } catch (IOException | RuntimeException e) {

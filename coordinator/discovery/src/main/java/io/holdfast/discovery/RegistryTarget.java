@@ -91,7 +91,8 @@ record RegistryTarget(String scheme, List<ServiceEndpoint> hosts, List<ServiceEn
         String credentials = parameters.containsKey("user") ? encoded("user") + ":" + encoded("password") + "@" : "";
         String files = Stream.of("ca", "cert", "key").filter(parameters::containsKey)
                 .map(file -> file + "=" + encoded(file)).collect(Collectors.joining("&"));
-        return EtcdAddress.parse((scheme.equals("etcds") ? "etcds://" : "etcd://") + credentials + authority() + "?" + files,
+        return EtcdAddress.parse(
+                (scheme.equals("etcds") ? "etcds://" : "etcd://") + credentials + authority() + "?" + files,
                 System::getenv);
     }
 

@@ -37,7 +37,8 @@ public record ServiceEndpoint(String host, int port, boolean tls, double weight)
 
     /** Parses a comma-separated list; empty if any element is malformed. */
     static Optional<List<ServiceEndpoint>> parseAll(String text, int defaultPort) {
-        List<Optional<ServiceEndpoint>> all = Stream.of(text.split(",", -1)).map(one -> parse(one, defaultPort)).toList();
+        List<Optional<ServiceEndpoint>> all = Stream.of(text.split(",", -1)).map(one -> parse(one, defaultPort))
+                .toList();
         return all.contains(Optional.<ServiceEndpoint>empty())
                 ? Optional.empty()
                 : Optional.of(all.stream().flatMap(Optional::stream).toList());

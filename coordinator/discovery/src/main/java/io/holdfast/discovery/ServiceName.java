@@ -12,7 +12,8 @@ record ServiceName(String name, String group, List<String> clusters) {
     static final String DEFAULT_CLUSTER = "DEFAULT";
 
     static ServiceName of(ServiceAddress address) {
-        List<String> clusters = address.parameters("clusters").flatMap(list -> Stream.of(decode(list).split(",", -1))).toList();
+        List<String> clusters = address.parameters("clusters").flatMap(list -> Stream.of(decode(list).split(",", -1)))
+                .toList();
         return new ServiceName(address.service(), decode(address.group()),
                 clusters.isEmpty() ? List.of(DEFAULT_CLUSTER) : clusters);
     }

@@ -13,10 +13,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DiscoveryConfigTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"etcd://u:s3cret%2F+@@127.0.0.1:1/dtm", "discov://127.0.0.1:1/dtm?user=u&password=s3cret/%2B@"})
+    @ValueSource(strings = {"etcd://u:s3cret%2F+@@127.0.0.1:1/dtm",
+            "discov://127.0.0.1:1/dtm?user=u&password=s3cret/%2B@"})
     void credentialsAreDecodedButNotShown(String target) {
         DiscoveryConfig config = Objects.requireNonNull(DiscoveryConfig.parse("dtm-driver-gozero", target, null));
-        assertThat(config.target.toEtcdAddress().credentials()).isEqualTo(new EtcdAddress.Credentials("u", "s3cret/+@"));
+        assertThat(config.target.toEtcdAddress().credentials())
+                .isEqualTo(new EtcdAddress.Credentials("u", "s3cret/+@"));
         assertThat(config).hasToString("go-zero at " + config.target.scheme() + "://127.0.0.1:1");
         assertThat(config.arguments().toString()).doesNotContain("s3cret");
     }

@@ -35,7 +35,8 @@ class RealRegistriesTest {
             go-zero | etcd:///      | stock                | 127.0.0.1:%d
             kratos  | discovery:/// | /microservices/stock | {"name":"stock","endpoints":["http://127.0.0.1:9","grpc://127.0.0.1:%d?isSecure=false"]}
             """)
-    void etcdEntriesAreResolvedRestoredAndRemoved(String driver, String scheme, String key, String value) throws Exception {
+    void etcdEntriesAreResolvedRestoredAndRemoved(String driver, String scheme, String key, String value)
+            throws Exception {
         Components.require(EtcdServer.programs());
         try (OwnSite site = OwnSite.create("discovery")) {
             EtcdServer etcd = EtcdServer.start(site);
@@ -96,8 +97,10 @@ class RealRegistriesTest {
         ProcessBuilder builder = new ProcessBuilder(program).directory(directory.toFile()).redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile());
         builder.environment().putAll(Map.of("RNACOS_SDK_HOST", "127.0.0.1", "RNACOS_HTTP_PORT", "" + port,
-                "RNACOS_HTTP_CONSOLE_PORT", "" + FreePort.choose(), "RNACOS_DATA_DIR", directory.resolve("data").toString(),
-                "RNACOS_ENABLE_OPEN_API_AUTH", "true", "RNACOS_INIT_ADMIN_USERNAME", "user", "RNACOS_INIT_ADMIN_PASSWORD", "s3cret"));
+                "RNACOS_HTTP_CONSOLE_PORT", "" + FreePort.choose(), "RNACOS_DATA_DIR",
+                directory.resolve("data").toString(),
+                "RNACOS_ENABLE_OPEN_API_AUTH", "true", "RNACOS_INIT_ADMIN_USERNAME", "user",
+                "RNACOS_INIT_ADMIN_PASSWORD", "s3cret"));
         return builder.start();
     }
 

@@ -53,7 +53,8 @@ class RegistryOutageTest {
     void registrationFollowsReadinessAndIsRetried() {
         AtomicBoolean ready = new AtomicBoolean();
         AtomicInteger rounds = new AtomicInteger();
-        Registration registration = new Registration(registry, () -> rounds.incrementAndGet() > 0 && ready.get(), INTERVAL);
+        Registration registration = new Registration(registry, () -> rounds.incrementAndGet() > 0 && ready.get(),
+                INTERVAL);
         registry.down = true;
         registration.start();
         await("readiness checks", () -> rounds.get() > 3);

@@ -196,7 +196,8 @@ public final class ServerCommand implements Callable<Integer> {
         try (StopSignal stop = new StopSignal();
                 ServerMetrics metrics = new ServerMetrics();
                 Discovery discovery = new Discovery(settings.discovery());
-                AddressGuard guard = new AddressGuard(AllowList.parse(settings.allow()), NameResolver.SYSTEM, discovery);
+                AddressGuard guard = new AddressGuard(AllowList.parse(settings.allow()), NameResolver.SYSTEM,
+                        discovery);
                 HttpParticipants participants = new HttpParticipants(guard, metrics.registry())) {
             WorkerPool workers = new WorkerPool(participants, settings.workers().required());
             if (settings.workers().isPaused()) {
@@ -294,7 +295,8 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     /** Waits until the engine fails or the process is asked to stop. */
-    private int untilTold(StopSignal stop, HttpServer server, RunningEngine running, Discovery discovery) throws InterruptedException {
+    private int untilTold(StopSignal stop, HttpServer server, RunningEngine running, Discovery discovery)
+            throws InterruptedException {
         var unused = running.failure().whenComplete((nothing, failure) -> {
             if (failure != null) {
                 stop.tell();

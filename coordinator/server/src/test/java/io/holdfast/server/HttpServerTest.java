@@ -56,7 +56,8 @@ class HttpServerTest {
     void aSecondPortTakesTheSameRequests() throws Exception {
         int second = FreePort.choose();
         ServerConfig config = new ServerConfig(Path.of("unused"), "127.0.0.1", 0, AllowList.LOOPBACK, null, null, false,
-                Limits.DEFAULT, SnapshotOptions.DEFAULT, 1 << 20, 0, null, null, WorkersConfig.NONE, false, null, second, 0, TrustedNetworks.NONE);
+                Limits.DEFAULT, SnapshotOptions.DEFAULT, 1 << 20, 0, null, null, WorkersConfig.NONE, false, null,
+                second, 0, TrustedNetworks.NONE);
         try (ServerMetrics metrics = new ServerMetrics();
                 AddressGuard guard = new AddressGuard(AllowList.parse(AllowList.LOOPBACK), NameResolver.SYSTEM);
                 HttpServer server = new HttpServer(config, metrics, guard, NO_WORKERS);

@@ -1,6 +1,8 @@
 package io.holdfast.move;
 
 import io.holdfast.config.ConfigException;
+import io.holdfast.discovery.Discovery;
+import io.holdfast.discovery.DiscoveryOptions;
 import io.holdfast.move.route.RouteServer;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.web.RouteListenOptions;
@@ -12,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -44,6 +47,12 @@ public final class RouteCommand implements Callable<Integer> {
     @Option(names = "--retired", paramLabel = "UPSTREAM", description = "An engine that is gone permanently and whose gids clients no longer retry. Repeatable.")
     private List<String> retired = new ArrayList<>();
 
+    @Mixin
+    private final DiscoveryOptions registry = new DiscoveryOptions();
+
+    @Option(names = "--discovery-endpoint", paramLabel = "HOST:PORT", description = DiscoveryOptions.ENDPOINT_HELP)
+    private @Nullable String discoveryEndpoint;
+
     /** For the command line. */
     public RouteCommand() {
     }
@@ -55,9 +64,15 @@ public final class RouteCommand implements Callable<Integer> {
             throw options
                     .usage("--journal-connections is " + connections + "; allowed: " + MIN_CONNECTIONS + " or more");
         }
+        if (registry.driver() != null && discoveryEndpoint == null) {
+            throw options.usage(
+                    "--discovery-driver requires --discovery-endpoint: the proxy uses the registry only to register");
+        }
         CountDownLatch stopping = new CountDownLatch(1);
         CompletableFuture<Void> stopped = new CompletableFuture<>();
-        try (Context context = options.open(); RouteServer server = open(context)) {
+        try (Discovery discovery = new Discovery(registry.config(discoveryEndpoint));
+                Context context = options.open();
+                RouteServer server = open(context)) {
             // The JVM ends as soon as the hook returns.
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 stopping.countDown();
@@ -65,7 +80,9 @@ public final class RouteCommand implements Callable<Integer> {
             }));
             options.print(List.of("routing " + context.settings().service() + " at " + server.url()),
                     new Listening(server.url()));
+            discovery.register(() -> true);
             stopping.await();
+            discovery.deregister();
             server.drain(delay);
             return ExitCode.OK;
         } catch (ConfigException e) {

@@ -58,7 +58,8 @@ public record ServiceAddress(Kind kind, String registry, String service, String 
 
     /** Returns the kind of a possibly malformed address; null if it is no service address. Allocates nothing for ordinary addresses. */
     public static @Nullable Kind kindOf(String url) {
-        if (url.startsWith("http") || url.startsWith("grpc") || url.startsWith("branch:") || url.startsWith("jsonrpc")) {
+        if (url.startsWith("http") || url.startsWith("grpc") || url.startsWith("branch:")
+                || url.startsWith("jsonrpc")) {
             return null;
         }
         String scheme = scheme(url);

@@ -63,7 +63,7 @@ public record ParsedUrl(Protocol protocol, boolean tls, String host, int port, S
         boolean mayHoldSecret = !unsupported.isEmpty() && firstOf(text, 0, "@?") < text.length();
         throw malformed(mayHoldSecret ? unsupported + "://..." : text,
                 (unsupported.isEmpty() ? "" : "the scheme " + unsupported + " is not supported; ")
-                + "it must begin with http:// or https://, with grpc:// or grpcs:// for gRPC, or with jsonrpc:// or"
+                        + "it must begin with http:// or https://, with grpc:// or grpcs:// for gRPC, or with jsonrpc:// or"
                         + " jsonrpcs:// for JSON-RPC");
     }
 

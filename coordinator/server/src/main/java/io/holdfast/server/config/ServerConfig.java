@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 public record ServerConfig(Path data, String listen, int port, List<String> allow, @Nullable AccessToken token,
         @Nullable Tls tls, boolean insecure, Limits limits, SnapshotOptions snapshots, int maxRequestBytes,
         int drainMillis,
-        @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers, boolean mustExist, @Nullable DiscoveryConfig discovery,
+        @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers, boolean mustExist,
+        @Nullable DiscoveryConfig discovery,
         int dtmGrpcPort, int dtmXaRepeatMillis, TrustedNetworks trusted) {
 
     public static final int DEFAULT_PORT = 36_789;
@@ -121,7 +122,8 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         return (token == null) == (other.token == null) && (tls == null) == (other.tls == null)
                 && new ServerConfig(other.data, other.listen, other.port, other.allow, token, tls, other.insecure,
                         other.limits, other.snapshots, other.maxRequestBytes, other.drainMillis, other.backups,
-                        other.cluster, other.workers, other.mustExist, other.discovery, other.dtmGrpcPort, other.dtmXaRepeatMillis,
+                        other.cluster, other.workers, other.mustExist, other.discovery, other.dtmGrpcPort,
+                        other.dtmXaRepeatMillis,
                         other.trusted)
                         .equals(this);
     }

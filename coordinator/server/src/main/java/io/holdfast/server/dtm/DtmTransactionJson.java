@@ -135,9 +135,10 @@ final class DtmTransactionJson {
         return transaction.kind() == TransactionKind.WORKFLOW
                 && ServiceAddress.isGrpc(callbackUrl(transaction))
                 || transaction.branches().stream().anyMatch(
-                        branch -> ServiceAddress.isGrpc(branch.forwardUrl()) || ServiceAddress.isGrpc(branch.backwardUrl()))
-                                ? DtmRequest.GRPC
-                                : DtmRequest.HTTP;
+                        branch -> ServiceAddress.isGrpc(branch.forwardUrl())
+                                || ServiceAddress.isGrpc(branch.backwardUrl()))
+                                        ? DtmRequest.GRPC
+                                        : DtmRequest.HTTP;
     }
 
     private static ArrayNode steps(List<Branch> branches) {

@@ -66,7 +66,8 @@ public final class AddressGuard implements AutoCloseable {
                         if (ServiceAddress.isGrpc(text)) {
                             GrpcExchange.requireCarried(gid, branch.branchId());
                         }
-                        all = all.thenCombine(checkInstances(service), (earlier, later) -> earlier != null ? earlier : later);
+                        all = all.thenCombine(checkInstances(service),
+                                (earlier, later) -> earlier != null ? earlier : later);
                     } else if (BranchAddress.hasScheme(text)) {
                         requireWellFormed(text);
                     } else if (!text.isEmpty()) {

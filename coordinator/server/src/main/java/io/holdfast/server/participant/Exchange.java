@@ -46,7 +46,8 @@ final class Exchange implements Attempt {
      * @param result  receives the outcome, unless it has one already
      * @param hangsUp whether the connection ends as soon as the request is sent
      */
-    Exchange(Call call, ParticipantUrl url, long startNanos, AddressGuard guard, Connections connections, CompletableFuture<Result> result, boolean hangsUp) {
+    Exchange(Call call, ParticipantUrl url, long startNanos, AddressGuard guard, Connections connections,
+            CompletableFuture<Result> result, boolean hangsUp) {
         this.call = call;
         this.url = url;
         this.startNanos = startNanos;

@@ -104,7 +104,8 @@ public final class HttpParticipants implements Participants, AutoCloseable {
         try {
             ServiceLookup service = guard.lookUp(call.url());
             exchange = service == null
-                    ? new Exchange(call, ParticipantUrl.parse(call.url()), startNanos, guard, connections, result, hangsUp)
+                    ? new Exchange(call, ParticipantUrl.parse(call.url()), startNanos, guard, connections, result,
+                            hangsUp)
                     : new ServiceExchange(call, service, guard, connections, result, hangsUp);
         } catch (AddressRejected e) {
             report(call, CallFailure.of(e), startNanos, whenDone);

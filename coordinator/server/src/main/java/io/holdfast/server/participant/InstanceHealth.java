@@ -27,7 +27,8 @@ final class InstanceHealth {
     /** Returns a weighted random order, with recently failed instances last. */
     List<ServiceEndpoint> order(List<ServiceEndpoint> instances) {
         return instances.stream()
-                .map(one -> new Ranked(one, avoidedNanos(one), ThreadLocalRandom.current().nextExponential() / one.weight()))
+                .map(one -> new Ranked(one, avoidedNanos(one),
+                        ThreadLocalRandom.current().nextExponential() / one.weight()))
                 .sorted(Comparator.comparingLong(Ranked::avoidedNanos).thenComparingDouble(Ranked::draw))
                 .map(Ranked::instance).toList();
     }

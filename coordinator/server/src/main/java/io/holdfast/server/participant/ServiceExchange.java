@@ -48,7 +48,9 @@ final class ServiceExchange implements Attempt {
     @Override
     public Result.Unknown late() {
         Exchange exchange = current;
-        return exchange != null ? exchange.late() : notConnected("no instance was found within " + call.timeoutMillis() + " ms");
+        return exchange != null
+                ? exchange.late()
+                : notConnected("no instance was found within " + call.timeoutMillis() + " ms");
     }
 
     private Result.Unknown notConnected(String why) {
@@ -86,7 +88,8 @@ final class ServiceExchange implements Attempt {
                 .thenApply(address -> true).completeOnTimeout(false, probeMillis, TimeUnit.MILLISECONDS)
                 .thenCompose(accepts -> accepts
                         ? send(url)
-                        : CompletableFuture.<Result>completedFuture(notConnected(instance.authority() + " does not respond")));
+                        : CompletableFuture
+                                .<Result>completedFuture(notConnected(instance.authority() + " does not respond")));
     }
 
     private CompletableFuture<Result> send(ParticipantUrl url) {

@@ -28,14 +28,16 @@ record ServiceLookup(ServiceAddress address, CompletableFuture<List<ServiceEndpo
         if (address == null) {
             // The URL is not quoted, because it can contain a password.
             throw new AddressRejected(ErrorCode.INVALID, "a url with the scheme " + ServiceAddress.scheme(url)
-                    + " must have the form " + kind.syntax() + ", without credentials and with at most 2048 characters");
+                    + " must have the form " + kind.syntax()
+                    + ", without credentials and with at most 2048 characters");
         }
         // A malformed path is rejected even if the service has no instance yet.
         ParticipantUrl unused = url(address, "instance:1", false);
         try {
             return new ServiceLookup(address, discovery.instances(address));
         } catch (IllegalArgumentException e) {
-            throw new AddressRejected(ErrorCode.INVALID, "url " + ApiProblem.shown(url.split("\\?", 2)[0]) + ": " + e.getMessage());
+            throw new AddressRejected(ErrorCode.INVALID,
+                    "url " + ApiProblem.shown(url.split("\\?", 2)[0]) + ": " + e.getMessage());
         }
     }
 

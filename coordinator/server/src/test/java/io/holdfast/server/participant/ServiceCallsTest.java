@@ -65,7 +65,8 @@ class ServiceCallsTest {
 
     @Test
     void rejectionIsNotSentToAnotherInstance() {
-        assertThat(call(direct(instance("127.0.0.1", "a", 10), instance("127.0.0.1", "b", 10)))).isInstanceOf(Result.Failure.class);
+        assertThat(call(direct(instance("127.0.0.1", "a", 10), instance("127.0.0.1", "b", 10))))
+                .isInstanceOf(Result.Failure.class);
         assertThat(called).hasSize(1);
     }
 
@@ -90,10 +91,13 @@ class ServiceCallsTest {
             String configured = "127.0.0.1:" + FreePort.choose();
             String foreign = "127.0.0.1:" + other.getLocalPort();
             String alias = "localhost:" + other.getLocalPort();
-            try (Discovery discovery = new Discovery(DiscoveryConfig.parse("go-zero", "etcd://" + configured + "?aliases=" + alias, null));
+            try (Discovery discovery = new Discovery(
+                    DiscoveryConfig.parse("go-zero", "etcd://" + configured + "?aliases=" + alias, null));
                     AddressGuard withRegistry = new AddressGuard(ALLOWED, NAMES, discovery)) {
-                assertThat(check(withRegistry, "etcd://" + foreign + "/stock/a.B/C")).hasMessageContaining("is not configured");
-                assertThat(check(withRegistry, "etcd://" + configured + "," + foreign + "/stock/a.B/C")).hasMessageContaining("is not configured");
+                assertThat(check(withRegistry, "etcd://" + foreign + "/stock/a.B/C"))
+                        .hasMessageContaining("is not configured");
+                assertThat(check(withRegistry, "etcd://" + configured + "," + foreign + "/stock/a.B/C"))
+                        .hasMessageContaining("is not configured");
                 assertThat(check(withRegistry, "discovery:///stock/a.B/C")).hasMessageContaining("kratos");
                 assertThat(check(withRegistry, "etcd://" + alias + "/stock/a.B/C")).isNull();
             }
@@ -132,10 +136,11 @@ class ServiceCallsTest {
     }
 
     private String instance(String host, String name, int grpcStatus) {
-        Server server = Server.builder().http(new InetSocketAddress(InetAddress.ofLiteral(host), 0)).service("/a.B/C", (context, request) -> {
-            called.add(name);
-            return HttpResponse.of(ResponseHeaders.of(HttpStatus.OK, "grpc-status", grpcStatus));
-        }).build();
+        Server server = Server.builder().http(new InetSocketAddress(InetAddress.ofLiteral(host), 0))
+                .service("/a.B/C", (context, request) -> {
+                    called.add(name);
+                    return HttpResponse.of(ResponseHeaders.of(HttpStatus.OK, "grpc-status", grpcStatus));
+                }).build();
         server.start().join();
         servers.add(server);
         return host + ":" + server.activeLocalPort();
@@ -151,7 +156,8 @@ class ServiceCallsTest {
 
     private Result call(String url) {
         CompletableFuture<Result> result = new CompletableFuture<>();
-        participants.call(new Call("g1", Mode.TCC, "01", Operation.CONFIRM, url, Payload.EMPTY, List.of(), 20_000, "", "dtm-http", "1.1"), result::complete);
+        participants.call(new Call("g1", Mode.TCC, "01", Operation.CONFIRM, url, Payload.EMPTY, List.of(), 20_000, "",
+                "dtm-http", "1.1"), result::complete);
         return result.join();
     }
 }
