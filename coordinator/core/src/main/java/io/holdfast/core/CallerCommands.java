@@ -63,6 +63,9 @@ final class CallerCommands {
                     "messages and workflows require this version on every node of the cluster: upgrade the others",
                     null);
         }
+        if (begin.neededVersion() > activeVersion) {
+            return Reply.refused(ErrorCode.UNSUPPORTED, "the active rules do not support imports", null);
+        }
         problem = shapeProblem(begin);
         if (!problem.isEmpty()) {
             return Reply.refused(ErrorCode.INVALID, problem, null);
@@ -83,6 +86,9 @@ final class CallerCommands {
                 begin.deadlineMillis(), deadlineAt(begin.deadlineMillis()), shared(begin.policy()), begin.order(),
                 begin.attributes(), begin.kindTerms()), ledger.nowMillis(), ledger.wallMillis());
         addBranches(draft, begin.branches(), false);
+        if (begin.imported() != null) {
+            begin.imported().applyTo(draft, ledger.nowMillis(), ledger.wallMillis());
+        }
         Protocol.of(begin.mode()).advance(draft);
         return new Reply.Done(ledger.create(draft).now, true);
     }
@@ -335,7 +341,8 @@ final class CallerCommands {
         if (twice != null) {
             return "branch " + twice + " is named twice";
         }
-        return begin.order().problem(begin.branches().size());
+        String problem = begin.imported() == null ? "" : begin.imported().problem(begin);
+        return problem.isEmpty() ? begin.order().problem(begin.branches().size()) : problem;
     }
 
     private static @Nullable String namedTwice(List<BranchSpec> specs) {

@@ -43,11 +43,19 @@ public sealed interface Command {
      * @param lookedAt       the engine found no transaction with this gid in the archive, which it searched up to this
      *                       entry. If the core has evicted a transaction that finished later, it replies
      *                       {@link Reply.LookAgain}
+     * @param imported       the progress that another coordinator has made; null for a new transaction
      */
     record Begin(String gid, Mode mode, long deadlineMillis, CallPolicy policy, SagaOrder order, Attributes attributes,
-            List<BranchSpec> branches, long lookedAt, KindTerms kindTerms) implements Command {
+            List<BranchSpec> branches, long lookedAt, KindTerms kindTerms,
+            @Nullable Imported imported) implements Command {
         public Begin {
             branches = List.copyOf(branches);
+        }
+
+        /** Begins a new transaction. */
+        public Begin(String gid, Mode mode, long deadlineMillis, CallPolicy policy, SagaOrder order,
+                Attributes attributes, List<BranchSpec> branches, long lookedAt, KindTerms kindTerms) {
+            this(gid, mode, deadlineMillis, policy, order, attributes, branches, lookedAt, kindTerms, null);
         }
 
         /** Begins a plain TCC or Saga. */
@@ -63,11 +71,22 @@ public sealed interface Command {
         }
 
         public Begin withLookedAt(long sequence) {
-            return new Begin(gid, mode, deadlineMillis, policy, order, attributes, branches, sequence, kindTerms);
+            return new Begin(gid, mode, deadlineMillis, policy, order, attributes, branches, sequence, kindTerms,
+                    imported);
         }
 
         public Begin as(KindTerms terms) {
-            return new Begin(gid, mode, deadlineMillis, policy, order, attributes, branches, lookedAt, terms);
+            return new Begin(gid, mode, deadlineMillis, policy, order, attributes, branches, lookedAt, terms, imported);
+        }
+
+        public Begin continuing(Imported progress) {
+            return new Begin(gid, mode, deadlineMillis, policy, order, attributes, branches, lookedAt, kindTerms,
+                    progress);
+        }
+
+        @Override
+        public int neededVersion() {
+            return imported == null ? 1 : Imported.SINCE_VERSION;
         }
     }
 

@@ -148,6 +148,10 @@ final class Draft {
         progress();
     }
 
+    void failedAttempts(int count) {
+        failedAttempts = count;
+    }
+
     int countFailedAttempt() {
         return ++failedAttempts;
     }

@@ -91,6 +91,16 @@ final class Saga implements Protocol {
         }
     }
 
+    /** Another coordinator may have called any action whose predecessors had succeeded, so these need their compensation too. */
+    static void abandonUnrecordedActions(Draft draft) {
+        for (int i = 0; i < draft.branchCount(); i++) {
+            Branch branch = draft.branch(i);
+            if (branch.forward() == Progress.IDLE && mayStart(draft, i)) {
+                draft.replaceBranch(i, branch.withForward(Progress.ABANDONED, 0));
+            }
+        }
+    }
+
     private static void abandonRunningActions(Draft draft) {
         for (int i = 0; i < draft.branchCount(); i++) {
             Branch branch = draft.branch(i);

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which actions of a Saga wait for which others. For TCC only a graph counts, and only for its Confirms.
+ * Which actions of a Saga wait for which others. For TCC only a graph counts, and it orders Confirms and Cancels alike.
  * <p>
  * Sequential: each waits for the one before it. Concurrent: action <em>i</em> waits for the actions that
  * {@code predecessors.get(i)} names by index; a missing or empty list waits for none. Compensations run in the reverse order.

@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * TCC: after the decision, every registered branch is owed its Confirm or Cancel at the same time. A participant that
- * is down does not delay the other branches. Confirms with an order of their own wait for each other: so messages are sent.
+ * is down does not delay the other branches. Messages and imported transactions have an order, in which the calls wait for each other.
  */
 final class Tcc implements Protocol {
 
@@ -27,7 +27,7 @@ final class Tcc implements Protocol {
     }
 
     private static void advance(Draft draft, Operation operation, Event whenAllDone) {
-        boolean isOrdered = operation == Operation.CONFIRM && draft.terms.order().concurrent();
+        boolean isOrdered = draft.terms.order().concurrent();
         boolean again = true;
         boolean allDone = true;
         // A Confirm with nothing to call is done at once and may free the next one, hence the loop.
@@ -36,7 +36,7 @@ final class Tcc implements Protocol {
             allDone = true;
             for (int i = 0; i < draft.branchCount(); i++) {
                 Progress progress = draft.branch(i).progress(operation);
-                if (progress == Progress.IDLE && (!isOrdered || mayConfirm(draft, i))) {
+                if (progress == Progress.IDLE && (!isOrdered || mayCall(draft, i, operation))) {
                     boolean isDone = !draft.owe(i, operation);
                     again |= isOrdered && isDone;
                     allDone &= isDone;
@@ -50,11 +50,11 @@ final class Tcc implements Protocol {
         }
     }
 
-    private static boolean mayConfirm(Draft draft, int index) {
+    private static boolean mayCall(Draft draft, int index, Operation operation) {
         List<List<Integer>> predecessors = draft.terms.order().predecessors();
         if (index < predecessors.size()) {
             for (int earlier : predecessors.get(index)) {
-                if (draft.branch(earlier).forward() != Progress.DONE) {
+                if (draft.branch(earlier).progress(operation) != Progress.DONE) {
                     return false;
                 }
             }

@@ -44,6 +44,13 @@ public record TransactionSpec(String gid, Mode mode, long createdSequence, long 
                 policy, order, attributes, changed);
     }
 
+    /** These terms for a transaction that began elsewhere. A deadline that has already expired passes next. */
+    TransactionSpec begunEarlier(long ageMillis, long nowMillis) {
+        return new TransactionSpec(gid, mode, createdSequence, createdWallMillis - ageMillis, deadlineMillis,
+                deadlineAtMillis == 0 ? 0 : Math.max(nowMillis + 1, deadlineAtMillis - ageMillis), policy, order,
+                attributes, kindTerms);
+    }
+
     TransactionSpec withoutDeadline() {
         return new TransactionSpec(gid, mode, createdSequence, createdWallMillis, deadlineMillis, 0, policy, order,
                 attributes, kindTerms);

@@ -90,9 +90,11 @@ final class Model {
             Set<Integer> waitsFor = new HashSet<>();
             for (int other : among) {
                 boolean before = begin.order().concurrent()
-                        ? forward ? predecessors(index).contains(other) : predecessors(other).contains(index)
+                        ? forward || !isSaga()
+                                ? predecessors(index).contains(other)
+                                : predecessors(other).contains(index)
                         : forward ? other < index : other > index;
-                if (before && (isSaga() || forward && begin.order().concurrent())) {
+                if (before && (isSaga() || begin.order().concurrent())) {
                     waitsFor.add(other);
                 }
             }

@@ -45,7 +45,7 @@ final class EarlierRules {
                                     + " so it was not applied. Upgrade all nodes, and start those that are down",
                             null));
         }
-        if (command instanceof Command.Begin begin) {
+        if (command instanceof Command.Begin begin && begin.imported() == null) {
             Attributes attributes = LegacyKinds.annotated(begin);
             // Exactly the terms that a node derives from the snapshot of an earlier release.
             return log.apply(new Command.Begin(begin.gid(), begin.mode(), begin.deadlineMillis(), begin.policy(),
@@ -64,7 +64,8 @@ final class EarlierRules {
 
     private static int neededVersion(Command command) {
         boolean isTranslated = command instanceof Command.Resolve || command instanceof Command.RecordStep
-                || command instanceof Command.Begin begin && begin.kindTerms() instanceof KindTerms.Owned;
+                || command instanceof Command.Begin begin && begin.imported() == null
+                        && begin.kindTerms() instanceof KindTerms.Owned;
         return isTranslated ? MESSAGES_SINCE_VERSION : command.neededVersion();
     }
 

@@ -59,7 +59,17 @@ final class SimClient {
     }
 
     void start() {
-        send(deal.begin(), reply -> {
+        if (deal.isImported) {
+            world.participants.deliver(Network.APPLICATIONS, deal.gid, SimTransaction.branchId(0), Operation.ACTION,
+                    TRY_TIMEOUT_MILLIS,
+                    result -> begin(deal.imported(result instanceof Participants.Result.Success)));
+        } else {
+            begin(deal.begin());
+        }
+    }
+
+    private void begin(Command.Begin begin) {
+        send(begin, reply -> {
             if (deal.mode == Mode.SAGA) {
                 for (int index = 0; index < deal.branchCount; index++) {
                     binder.race(deal, index);

@@ -9,6 +9,7 @@ import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
+import io.holdfast.core.Imported;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.SagaOrder;
@@ -23,6 +24,7 @@ final class SimTransaction {
 
     private static final int MAX_BRANCHES = 4;
     private static final int JOINED_ONE_IN = 3;
+    private static final int IMPORTED_ONE_IN = 4;
     private static final int MESSAGE_ONE_IN = 5;
     private static final int BRANCH_ADDRESSES_ONE_IN = 4;
 
@@ -53,6 +55,8 @@ final class SimTransaction {
     private final boolean hot;
     /** Whether other services than the one that decides call the Trys. */
     final boolean isJoined;
+    /** Whether another coordinator runs the first action of this Saga and then hands it over. */
+    final boolean isImported;
 
     /**
      * @param hot          whether all branches are at the same host
@@ -74,6 +78,7 @@ final class SimTransaction {
         this.hot = hot;
         this.isJoined = (kind == Kind.TCC || kind == Kind.PREPARED_TCC) && number % JOINED_ONE_IN == 0;
         boolean saga = kind == Kind.SAGA;
+        this.isImported = saga && withMessages && number % IMPORTED_ONE_IN == 3;
         this.policy = new CallPolicy(1_000, 200, 5_000, 500, saga && random.nextInt(4) == 0 ? 3 : 0);
         boolean concurrent = random.nextBoolean();
         this.order = switch (kind) {
@@ -106,6 +111,14 @@ final class SimTransaction {
         return new Command.Begin(gid, mode, deadlineMillis, policy, order,
                 new Attributes(wire, "", "key-" + gid, customData, List.of(), false),
                 kind == Kind.SAGA || kind == Kind.MESSAGE ? specs(0, branchCount) : List.of()).as(kindTerms());
+    }
+
+    Command.Begin imported(boolean firstActionDone) {
+        List<Imported.BranchProgress> progress = new ArrayList<>();
+        for (int i = 0; i < branchCount; i++) {
+            progress.add(new Imported.BranchProgress(i == 0 && firstActionDone, false, false, null));
+        }
+        return begin().continuing(new Imported(deadlineMillis / 2, null, "", policy.retryLimit() / 2, progress));
     }
 
     private KindTerms kindTerms() {

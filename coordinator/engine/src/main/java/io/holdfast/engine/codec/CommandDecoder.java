@@ -91,7 +91,7 @@ final class CommandDecoder {
                 from.getKindValue() == 0 ? null : KindCodec.kind(from.getKindValue()));
     }
 
-    private static Decision decision(io.holdfast.wire.log.v1.Decision from) throws InvalidProtocolBufferException {
+    static Decision decision(io.holdfast.wire.log.v1.Decision from) throws InvalidProtocolBufferException {
         return switch (from) {
             case DECISION_CONFIRM -> Decision.CONFIRM;
             case DECISION_CANCEL -> Decision.CANCEL;

@@ -104,6 +104,9 @@ public final class CommandEncoder {
         if (!begin.kindTerms().equals(KindTerms.of(begin.mode()))) {
             to.setKindTerms(KindCodec.encode(begin.kindTerms()));
         }
+        if (begin.imported() != null) {
+            to.setImported(ImportCodec.encode(begin.imported()));
+        }
         for (BranchSpec spec : begin.branches()) {
             to.addBranches(branch(spec));
         }
@@ -221,7 +224,7 @@ public final class CommandEncoder {
         };
     }
 
-    private static Decision decision(io.holdfast.api.Decision decision) {
+    static Decision decision(io.holdfast.api.Decision decision) {
         return switch (decision) {
             case CONFIRM -> Decision.DECISION_CONFIRM;
             case CANCEL -> Decision.DECISION_CANCEL;

@@ -7,6 +7,7 @@ import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command;
 import io.holdfast.core.Entry;
+import io.holdfast.core.Imported;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.SagaOrder;
@@ -85,6 +86,7 @@ public final class EntryReader {
         List<BranchSpec> branches = new ArrayList<>(2);
         long lookedAt = 0;
         KindTerms kindTerms = null;
+        Imported imported = null;
         for (int field = in.nextField(); field != 0; field = in.nextField()) {
             switch (field) {
                 case Begin.GID_FIELD_NUMBER -> gid = in.text();
@@ -98,13 +100,15 @@ public final class EntryReader {
                 case Begin.BRANCHES_FIELD_NUMBER -> branches.add(branch());
                 case Begin.LOOKED_AT_FIELD_NUMBER -> lookedAt = in.int64();
                 case Begin.KIND_TERMS_FIELD_NUMBER -> kindTerms = KindCodec.terms(in.bytes());
+                case Begin.IMPORTED_FIELD_NUMBER ->
+                    imported = ImportCodec.decode(io.holdfast.wire.log.v1.Imported.parseFrom(in.bytes()));
                 default -> in.skip();
             }
         }
         in.leave(outer);
         return new Command.Begin(gid, CommandDecoder.mode(mode), deadlineMillis,
                 policy, order, attributes, branches, lookedAt,
-                KindCodec.orImplied(kindTerms, CommandDecoder.mode(mode), attributes));
+                KindCodec.orImplied(kindTerms, CommandDecoder.mode(mode), attributes), imported);
     }
 
     private Command register() throws IOException {

@@ -52,6 +52,12 @@ public final class WellFormed {
         if (problem == null && begin.kindTerms() instanceof KindTerms.Owned owned) {
             problem = first("callback URL", owned.callback().url());
         }
+        if (problem == null && begin.imported() != null) {
+            problem = first("reason", begin.imported().reason());
+            for (var branch : begin.imported().branches()) {
+                problem = problem == null && branch.step() != null ? first("step id", branch.step().id()) : problem;
+            }
+        }
         for (int i = 0; problem == null && i < attributes.labels().size(); i++) {
             var label = attributes.labels().get(i);
             problem = first("label name", label.name(), "label value", label.value());

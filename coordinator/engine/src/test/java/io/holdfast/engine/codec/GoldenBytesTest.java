@@ -11,6 +11,7 @@ import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
+import io.holdfast.core.Imported;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Limits;
 import io.holdfast.core.Payload;
@@ -120,6 +121,10 @@ class GoldenBytesTest {
         meant.put("begin-xa", begin.as(KindTerms.XA));
         meant.put("begin-message", begin.as(new KindTerms.Message(callback, 2_000, 7, 9_000)));
         meant.put("begin-workflow", begin.as(new KindTerms.Workflow(callback, "42")));
+        meant.put("begin-imported",
+                begin.continuing(new Imported(5, Decision.CANCEL, "r", 3,
+                        List.of(new Imported.BranchProgress(true, false, true, null), new Imported.BranchProgress(false,
+                                true, false, new WorkflowStep("01", WorkflowStep.Phase.ROLLBACK, true))))));
         meant.put("register-xa", new Command.Register("g", List.of(), false, List.of(), TransactionKind.XA));
         meant.put("decide-saga", new Command.Decide("g", Decision.CANCEL, "", List.of(), Command.CallChanges.NONE,
                 List.of(), TransactionKind.SAGA));
