@@ -140,7 +140,7 @@ public final class HttpServer implements AutoCloseable {
         BindableService dtm = new DtmEndpoints(entrance, guard, config.limits().maxBranches(),
                 config.dtmXaRepeatMillis())
                 .bind(builder);
-        new MigrationEndpoints(entrance, guard).bind(builder);
+        new MigrationEndpoints(entrance, guard, config.limits().maxBranches()).bind(builder);
         backups = new BackupEndpoints(config);
         backups.bind(builder, traffic, metrics);
         NativeApi api = new NativeApi(lifecycle, guard, config.limits().maxBranches(),

@@ -81,7 +81,7 @@ final class DtmWorkflow {
                         }));
     }
 
-    private static Command.Begin begin(DtmRequest request) throws DtmProblem {
+    static Command.Begin begin(DtmRequest request) throws DtmProblem {
         DtmBody body = request.body();
         DtmOptions options = DtmOptions.of(Mode.TCC, request);
         CallPolicy given = options.policy();

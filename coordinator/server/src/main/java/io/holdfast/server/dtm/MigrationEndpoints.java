@@ -31,8 +31,10 @@ public final class MigrationEndpoints {
 
     private final Entrance entrance;
     private final AddressGuard guard;
+    private final DtmImport imports;
 
-    public MigrationEndpoints(Entrance entrance, AddressGuard guard) {
+    public MigrationEndpoints(Entrance entrance, AddressGuard guard, int maxBranches) {
+        this.imports = new DtmImport(guard, maxBranches);
         this.entrance = entrance;
         this.guard = guard;
     }
@@ -40,8 +42,11 @@ public final class MigrationEndpoints {
     /** Adds the endpoints to a server. */
     public void bind(ServerBuilder server) {
         Endpoints endpoints = new Endpoints(server, entrance, "migration_",
-                failure -> failure instanceof DtmProblem problem ? DtmHttp.response(new DtmResult.Refused(problem)) : null);
+                failure -> failure instanceof DtmProblem problem
+                        ? DtmHttp.response(new DtmResult.Refused(problem))
+                        : null);
         endpoints.post(PREFIX + "addresses", "addresses", this::checkAddresses);
+        endpoints.post(PREFIX + "import", "import", request -> imports.run(request).thenApply(DtmHttp::response));
     }
 
     private CompletableFuture<AggregatedHttpResponse> checkAddresses(Endpoints.Request request) throws DtmProblem {
