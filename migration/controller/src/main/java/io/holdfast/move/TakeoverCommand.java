@@ -1,22 +1,32 @@
 package io.holdfast.move;
 
+import io.holdfast.move.dtm.DtmClient;
+import io.holdfast.move.settings.Settings;
+import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.move.takeover.Takeover;
 import io.holdfast.move.takeover.Takeover.Open;
+import io.holdfast.move.takeover.Takeover.Result;
+import io.holdfast.move.takeover.TakeoverJournal;
+import io.holdfast.move.topics.Topics;
 import io.holdfast.router.engine.EngineException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Lists or moves what dtm does not finish. */
+/** Lists or transfers the transactions that dtm does not finish. */
 @Command(name = "takeover", description = "Triggers a retry of dtm's unfinished transactions and lists those that remain. With --do, transfers them to Holdfast.", mixinStandardHelpOptions = true)
 final class TakeoverCommand implements Callable<Integer> {
 
     private static final long WOKEN_MILLIS = 5_000;
+    private static final String NONE = "dtm has no unfinished transactions.";
 
     record Listing(List<Entry> unfinished) {}
 
@@ -28,49 +38,79 @@ final class TakeoverCommand implements Callable<Integer> {
     @Option(names = "--do", description = "Transfers the transactions. If interrupted, run it again to resume.")
     private boolean isDone;
 
+    @Option(names = "--from", paramLabel = "NAME", description = "The source upstream. Default: the old engine.")
+    private @Nullable String from;
+
+    @Option(names = "--all-workflows", description = "Includes workflows that the proxy has not seen.")
+    private boolean allWorkflows;
+
     @Override
     public Integer call() throws EngineException, InterruptedException {
         try (Context context = options.open()) {
-            if (context.settings().old().isReading()) {
+            UpstreamSettings source = source(context.settings());
+            UpstreamSettings target = context.settings().fresh();
+            if (source.isReading()) {
                 throw new MoveException("takeover requires dtm, but the old engine is read-only (old.reading). Let "
-                        + context.settings().old().name() + " finish its own transactions");
+                        + source.name() + " finish its own transactions");
             }
-            Takeover takeover = new Takeover(context.oldTransactions(), context.freshTransactions(),
-                    context.evidence(), context.records(), context.settings().old().name(),
-                    context.settings().fresh().name());
-            List<Open> open = takeover.list();
-            if (!isDone) {
-                if (!open.isEmpty()) {
-                    takeover.wake(open);
-                    Thread.sleep(WOKEN_MILLIS);
-                    open = takeover.list();
-                }
-                List<String> lines = new ArrayList<>();
-                open.forEach(one -> lines.add(one.gid() + "   " + one.text()));
-                lines.add(open.isEmpty()
-                        ? "dtm has no unfinished transactions."
-                        : open.size()
-                                + " transactions are unfinished. Fix the participants, or transfer the "
-                                + "transactions: holdfast migrate takeover --do");
-                options.print(lines, new Listing(
-                        open.stream().map(one -> new Entry(one.gid(), one.isMovable(), one.text())).toList()));
-                return open.isEmpty() ? ExitCode.OK : MoveCommand.FOUND;
-            }
-            Map<String, String> ended = takeover.take(open);
-            List<String> lines = new ArrayList<>();
-            ended.forEach((gid, how) -> lines.add(gid + "   " + how));
-            List<Open> left = open.stream().filter(one -> !one.isMovable()).toList();
-            left.forEach(one -> {
-                ended.put(one.gid(), one.text());
-                lines.add(one.gid() + "   skipped: " + one.text());
-            });
-            lines.add(ended.isEmpty()
-                    ? "dtm has no unfinished transactions."
-                    : ended.size() - left.size() + " processed, " + left.size() + " left on dtm");
-            options.print(lines, ended);
-            return ended.values().stream().allMatch(how -> how.equals("moved") || how.equals("ended by dtm"))
-                    ? ExitCode.OK
-                    : MoveCommand.FOUND;
+            DtmClient dtm = context.transactions(source);
+            DtmClient holdfast = context.transactions(target);
+            Takeover takeover = new Takeover(dtm, holdfast,
+                    new TakeoverJournal(context.evidence(), context.records(), source.name(), target.name()),
+                    allWorkflows);
+            boolean isComplete = isDone ? transfer(takeover, new Topics(dtm, holdfast)) : list(takeover);
+            return isComplete ? ExitCode.OK : MoveCommand.FOUND;
         }
+    }
+
+    private UpstreamSettings source(Settings settings) {
+        List<UpstreamSettings> sources = settings.all().stream().filter(one -> !one.equals(settings.fresh())).toList();
+        return sources.stream().filter(one -> from == null || one.name().equals(from)).findFirst().orElseThrow(
+                () -> new MoveException("--from " + from + " is not a source upstream; allowed: "
+                        + sources.stream().map(UpstreamSettings::name).collect(Collectors.joining(", "))));
+    }
+
+    private boolean list(Takeover takeover) throws EngineException, InterruptedException {
+        List<Open> open = takeover.list();
+        if (!open.isEmpty()) {
+            takeover.wake(open);
+            Thread.sleep(WOKEN_MILLIS);
+            open = takeover.list();
+        }
+        List<String> lines = new ArrayList<>();
+        open.forEach(one -> lines.add(one.gid() + "   " + one.text()));
+        lines.add(open.isEmpty()
+                ? NONE
+                : open.size()
+                        + " transactions are unfinished. Fix the participants, or transfer the transactions: holdfast migrate takeover --do");
+        options.print(lines,
+                new Listing(open.stream().map(one -> new Entry(one.gid(), one.isMovable(), one.text())).toList()));
+        return open.isEmpty();
+    }
+
+    private boolean transfer(Takeover takeover, Topics topics) throws EngineException, InterruptedException {
+        Topics.Copied copied = topics.copy();
+        List<String> lines = new ArrayList<>(copied.problems());
+        Map<String, String> document = new LinkedHashMap<>();
+        if (copied.count() > 0) {
+            lines.add("Copied " + copied.count() + " topic subscriptions.");
+        }
+        if (!copied.problems().isEmpty()) {
+            document.put("topic://", String.join("; ", copied.problems()));
+        }
+        Map<String, Result> results = takeover.takeAll();
+        results.forEach((gid, result) -> {
+            document.put(gid, result.text());
+            lines.add(gid + "   " + (result.kind() == Result.Kind.SKIPPED ? "skipped: " : "") + result.text());
+        });
+        long done = results.values().stream().filter(result -> result.kind() == Result.Kind.DONE).count();
+        long skipped = results.values().stream().filter(result -> result.kind() == Result.Kind.SKIPPED).count();
+        long incomplete = results.size() - done - skipped;
+        lines.add(results.isEmpty()
+                ? NONE
+                : done + " processed, " + skipped + " left on dtm"
+                        + (incomplete == 0 ? "" : ", " + incomplete + " incomplete"));
+        options.print(lines, document);
+        return done == results.size() && copied.problems().isEmpty();
     }
 }

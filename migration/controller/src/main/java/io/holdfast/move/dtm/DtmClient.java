@@ -1,11 +1,13 @@
 package io.holdfast.move.dtm;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.holdfast.move.json.JsonCodec;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.engine.Http;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -28,6 +30,9 @@ public final class DtmClient {
 
     /** A response with the time of the engine's clock, which may differ from ours. */
     public record Timed<T>(T value, long atMillis) {}
+
+    @JsonNaming(SnakeCaseStrategy.class)
+    record Import(JsonNode transaction, JsonNode branches, String sourceTime, boolean dryRun) {}
 
     record Values(List<Value> kv) {}
 
@@ -60,12 +65,7 @@ public final class DtmClient {
 
     /** Returns a transaction with its branches. */
     public DtmDetails query(String gid) throws EngineException {
-        return timedQuery(gid).value();
-    }
-
-    /** Returns a transaction with its branches, and the time of the response. */
-    public Timed<DtmDetails> timedQuery(String gid) throws EngineException {
-        return get("query?gid=" + Http.encoded(gid), DtmDetails.class);
+        return get("query?gid=" + Http.encoded(gid), DtmDetails.class).value();
     }
 
     /** Returns whether a transaction belongs to one of the service's flows. */
@@ -134,21 +134,48 @@ public final class DtmClient {
         List<String> all = addresses.stream().distinct().toList();
         Map<String, String> rejected = new LinkedHashMap<>();
         for (int from = 0; from < all.size(); from += PAGE_SIZE) {
-            migration("addresses", Map.of("addresses", all.subList(from, Math.min(all.size(), from + PAGE_SIZE))),
-                    Rejections.class)
+            Http.Answer response = migration("addresses",
+                    Map.of("addresses", all.subList(from, Math.min(all.size(), from + PAGE_SIZE))));
+            parse(MIGRATION + "addresses", successful(response).text(), Rejections.class)
                     .rejected().forEach(one -> rejected.put(one.address(), one.message()));
         }
         return rejected;
     }
 
-    private <T extends Record> T migration(String endpoint, Object request, Class<T> type) throws EngineException {
+    /** Returns everything that the engine reports about a transaction. */
+    public DtmSnapshot snapshot(String gid) throws EngineException {
+        Timed<DtmSnapshot.Json> response = get("query?gid=" + Http.encoded(gid), DtmSnapshot.Json.class);
+        return new DtmSnapshot(response.value(), response.atMillis());
+    }
+
+    /** Makes a dry run of {@link #importTransaction}, and returns the reason if Holdfast rejects it. */
+    public Optional<String> importRejection(DtmSnapshot snapshot) throws EngineException {
+        Http.Answer response = sendImport(snapshot, true);
+        if (response.status() / 100 == 4) {
+            return Optional.of(parse(MIGRATION + "import", response.text(), Rejection.class).message());
+        }
+        successful(response);
+        return Optional.empty();
+    }
+
+    /** Makes Holdfast continue a transaction of another engine. Atomic and idempotent. */
+    public void importTransaction(DtmSnapshot snapshot) throws EngineException {
+        successful(sendImport(snapshot, false));
+    }
+
+    private Http.Answer sendImport(DtmSnapshot snapshot, boolean isDryRun) throws EngineException {
+        return migration("import", new Import(snapshot.json().transaction(), snapshot.json().branches(),
+                Instant.ofEpochMilli(snapshot.atMillis()).toString(), isDryRun));
+    }
+
+    private Http.Answer migration(String endpoint, Object request) throws EngineException {
         String path = MIGRATION + endpoint;
         Http.Answer response = http.postJson(path, JsonCodec.write(request));
         if (response.status() == 404) {
             throw new EngineException(
                     url() + " does not serve " + path + ": the new engine must be a Holdfast server of this release");
         }
-        return parse(path, successful(response).text(), type);
+        return response;
     }
 
     private <T extends Record> Timed<T> get(String path, Class<T> type) throws EngineException {

@@ -1,221 +1,240 @@
 package io.holdfast.move.takeover;
 
-import io.holdfast.move.data.Evidence;
-import io.holdfast.move.data.Records;
 import io.holdfast.move.dtm.DtmClient;
-import io.holdfast.move.dtm.DtmDetails;
 import io.holdfast.move.dtm.DtmRequest;
-import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.router.engine.EngineException;
-import io.holdfast.router.engine.Http;
-import io.holdfast.router.journal.JournalId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves what dtm does not finish. Each step can be repeated; the journal notes how far it is. Holdfast then does what dtm does after a
- * restart: it repeats what is not recorded as done, under the same ids.
+ * Transfers unfinished transactions from dtm to Holdfast: validate, note in the journal, stop, import, pin. Every step is idempotent, so a
+ * run can be killed at any point. Like dtm after a restart, Holdfast repeats the calls that are not recorded as done.
  */
 public final class Takeover {
 
     private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
-    private static final int AT_ONCE = 16;
-    private static final long LOOK_MILLIS = 200;
-    /** A stop that came into a pass is undone or followed by calls within this time. */
-    private static final long AFTER_STOP_MILLIS = 5_000;
-    /** Participants that answer "ongoing" leave no visible pause. After this time it is stopped without one. */
-    private static final long WAIT_MILLIS = 90_000;
+    private static final int CONCURRENCY = 16;
+    private static final long POLL_MILLIS = 200;
+    /** On BoltDB, a running pass undoes a stop. */
+    private static final int MAX_STOPS = 5;
+
+    /**
+     * @param forRest   the limit for finding a pause between two passes. Participants that respond "ongoing" leave none that is visible
+     * @param afterStop the minimum time in which dtm's late writes arrive
+     */
+    record Waits(Duration forRest, Duration afterStop) {}
+
+    /** An unfinished transaction, with its pending calls or the reason why it cannot be moved. */
+    public record Open(String gid, boolean isMovable, String text) {}
+
+    /** What became of a transaction. */
+    public record Result(Kind kind, String text) {
+
+        static final Result MOVED = new Result(Kind.DONE, "moved");
+        static final Result ENDED = new Result(Kind.DONE, "ended by dtm");
+
+        /** A skipped transaction continues on dtm. An incomplete one may be stopped, and needs another run. */
+        public enum Kind {
+            DONE, SKIPPED, INCOMPLETE
+        }
+    }
 
     private final DtmClient dtm;
     private final DtmClient holdfast;
-    private final Evidence evidence;
-    private final Records records;
-    private final String old;
-    private final String fresh;
-    private final Semaphore turns = new Semaphore(AT_ONCE);
+    private final TakeoverJournal journal;
+    private final boolean allWorkflows;
+    private final Waits waits;
 
-    /**
-     * @param holdfast with a token that may begin transactions
-     * @param old      name of the upstream in the journal
-     * @param fresh    name of the new one
-     */
-    public Takeover(DtmClient dtm, DtmClient holdfast, Evidence evidence, Records records, String old, String fresh) {
-        this.dtm = dtm;
-        this.holdfast = holdfast;
-        this.evidence = evidence;
-        this.records = records;
-        this.old = old;
-        this.fresh = fresh;
+    /** @param allWorkflows whether to include workflows whose client is not known to use the proxy */
+    public Takeover(DtmClient dtm, DtmClient holdfast, TakeoverJournal journal, boolean allWorkflows) {
+        this(dtm, holdfast, journal, allWorkflows, new Waits(Duration.ofSeconds(90), Duration.ofSeconds(5)));
     }
 
-    /**
-     * A transaction that dtm has not ended.
-     *
-     * @param isMovable whether {@link #take} can move it
-     */
-    public record Open(String gid, boolean isMovable, String text) {}
+    Takeover(DtmClient dtm, DtmClient holdfast, TakeoverJournal journal, boolean allWorkflows, Waits waits) {
+        this.dtm = dtm;
+        this.holdfast = holdfast;
+        this.journal = journal;
+        this.allWorkflows = allWorkflows;
+        this.waits = waits;
+    }
 
-    /** What dtm has not ended, after it was told to try again at once. */
+    /** Lists dtm's unfinished transactions and the incomplete takeovers. Changes nothing. */
     public List<Open> list() throws EngineException {
         List<Open> open = new ArrayList<>();
-        long now = dtm.nowMillis();
-        for (DtmTransaction transaction : dtm.unfinished()) {
-            open.add(open(transaction.gid(), now));
+        for (String gid : gids()) {
+            Unfinished transaction = read(gid);
+            if (transaction.isOpen()) {
+                open.add(describe(transaction));
+            } else if (journal.notedStatus(gid).isPresent()) {
+                open.add(new Open(gid, true, "stopped on dtm by an incomplete takeover"));
+            }
         }
         return open;
     }
 
-    private Open open(String gid, long nowMillis) throws EngineException {
-        DtmDetails found = dtm.query(gid);
-        Unfinished transaction = new Unfinished(found);
-        String obstacle = transaction.obstacle(nowMillis);
-        if (obstacle == null && evidence.find(JournalId.ofGid(gid)) == null && !dtm.belongsToService(gid)) {
-            obstacle = "belongs to another service: its first step is not in old.flows";
+    private Open describe(Unfinished transaction) {
+        try {
+            Optional<String> obstacle = obstacle(transaction);
+            return new Open(transaction.gid(), obstacle.isEmpty(), obstacle.orElseGet(transaction::trouble));
+        } catch (EngineException e) {
+            return new Open(transaction.gid(), false, "cannot be validated: " + e.getMessage());
         }
-        return new Open(gid, obstacle == null, obstacle == null ? transaction.trouble() : obstacle);
     }
 
-    /** Tells dtm to make the next pass of each now: its pauses double without limit. */
+    /** Makes dtm retry now, because its backoff has no limit. */
     public void wake(List<Open> open) throws EngineException {
         for (Open one : open) {
-            dtm.send(new DtmRequest.RetryNow(one.gid()));
+            Unfinished transaction = read(one.gid());
+            // On Redis, the request could overwrite a concurrent stop.
+            if (transaction.mayBeWoken() && journal.notedStatus(one.gid()).isEmpty()) {
+                dtm.send(new DtmRequest.RetryNow(one.gid()));
+            }
         }
     }
 
-    /**
-     * Moves transactions, and goes on with those that an earlier run has begun to move.
-     *
-     * @return what became of each
-     */
-    public Map<String, String> take(List<Open> open) throws EngineException, InterruptedException {
-        Map<String, String> ended = new LinkedHashMap<>();
-        List<Open> next = open;
-        do {
-            ended.putAll(takeListed(next));
-            // On Redis dtm leaves some out of its list while it has many.
-            next = list().stream().filter(one -> one.isMovable() && !ended.containsKey(one.gid())).toList();
-        } while (!next.isEmpty());
-        return ended;
-    }
-
-    private Map<String, String> takeListed(List<Open> open) throws InterruptedException {
-        List<String> gids = new ArrayList<>(open.stream().filter(Open::isMovable).map(Open::gid).toList());
-        evidence.taken(old).stream().filter(gid -> !gids.contains(gid)).forEach(gids::add);
-        Map<String, Future<String>> running = new LinkedHashMap<>();
-        Map<String, String> ended = new LinkedHashMap<>();
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (String gid : gids) {
-                running.put(gid, threads.submit(() -> {
-                    turns.acquire();
-                    try {
-                        return take(gid);
-                    } finally {
-                        turns.release();
-                    }
-                }));
-            }
-            for (Map.Entry<String, Future<String>> one : running.entrySet()) {
-                try {
-                    ended.put(one.getKey(), one.getValue().get());
-                } catch (ExecutionException e) {
-                    Throwable cause = e.getCause() == null ? e : e.getCause();
-                    LOG.warn("takeover of {} is incomplete", one.getKey(), cause);
-                    ended.put(one.getKey(), "not moved yet: " + cause.getMessage() + ". Run the command again");
+    /** Transfers all transactions that can be moved, and resumes incomplete takeovers. Returns the result for each gid. */
+    public Map<String, Result> takeAll() throws EngineException, InterruptedException {
+        Map<String, Result> results = new LinkedHashMap<>();
+        try (ExecutorService threads = Executors.newFixedThreadPool(CONCURRENCY)) {
+            // On Redis, a long list omits transactions.
+            boolean hasMoved = true;
+            while (hasMoved) {
+                Map<String, Future<Result>> running = new LinkedHashMap<>();
+                gids().stream().filter(gid -> !results.containsKey(gid))
+                        .forEach(gid -> running.put(gid, threads.submit(() -> take(gid))));
+                hasMoved = false;
+                for (Map.Entry<String, Future<Result>> one : running.entrySet()) {
+                    Result result = await(one.getKey(), one.getValue());
+                    results.put(one.getKey(), result);
+                    hasMoved |= result.equals(Result.MOVED);
                 }
             }
         }
-        return ended;
+        return results;
     }
 
-    private String take(String gid) throws EngineException, InterruptedException {
-        String id = JournalId.ofGid(gid);
-        String decision = note(id, gid);
-        if (decision.isEmpty()) {
-            return "ended by dtm";
+    private static Result await(String gid, Future<Result> running) throws InterruptedException {
+        try {
+            return running.get();
+        } catch (ExecutionException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            LOG.debug("takeover of {} is incomplete", gid, cause);
+            return new Result(Result.Kind.INCOMPLETE,
+                    "not moved yet: " + cause.getMessage() + ". Run the command again");
         }
-        Unfinished stopped = stop(gid, decision);
+    }
+
+    private Set<String> gids() throws EngineException {
+        Set<String> gids = new LinkedHashSet<>(journal.incomplete());
+        dtm.unfinished().forEach(transaction -> gids.add(transaction.gid()));
+        return gids;
+    }
+
+    private Unfinished read(String gid) throws EngineException {
+        return new Unfinished(dtm.snapshot(gid));
+    }
+
+    private Optional<String> obstacle(Unfinished transaction) throws EngineException {
+        String gid = transaction.gid();
+        if (transaction.obstacle().isPresent()) {
+            return transaction.obstacle();
+        }
+        if (!journal.has(gid) && !dtm.belongsToService(gid)) {
+            return Optional.of("belongs to another service: its first step is not in old.flows");
+        }
+        if (journal.isElsewhere(gid)) {
+            return Optional.of("the journal assigns its gid to another upstream");
+        }
+        if (transaction.isWorkflow() && !allWorkflows && !journal.isRouted(gid)) {
+            return Optional.of(
+                    "the workflow's client may still use dtm: point it at the proxy or at Holdfast, then pass --all-workflows");
+        }
+        return holdfast.importRejection(transaction.toImport(transaction.status()))
+                .map(reason -> "Holdfast would reject it: " + reason);
+    }
+
+    private Result take(String gid) throws EngineException, InterruptedException {
+        for (int stops = 0; stops < MAX_STOPS; stops++) {
+            Unfinished transaction = read(gid);
+            Optional<String> obstacle = transaction.isOpen() ? obstacle(transaction) : Optional.empty();
+            if (transaction.isOpen() && obstacle.isEmpty() && !transaction.isResting()) {
+                transaction = awaitRest(gid);
+                obstacle = transaction.isOpen() ? obstacle(transaction) : Optional.empty();
+            }
+            if (obstacle.isPresent()) {
+                return skip(gid, obstacle.get());
+            }
+            if (transaction.isOpen()) {
+                journal.note(gid, transaction.status());
+                // Validation and the note take time, in which a pass may have begun.
+                transaction = read(gid);
+                if (transaction.needsRest() && !transaction.isResting()) {
+                    return skip(gid,
+                            "dtm did not pause between its retries, and this Saga cannot be stopped safely during one");
+                }
+                dtm.send(new DtmRequest.ForceStop(gid));
+            }
+            Optional<String> noted = journal.notedStatus(gid);
+            if (noted.isEmpty() && !transaction.isOpen()) {
+                return journal.isElsewhere(gid) ? Result.MOVED : Result.ENDED;
+            }
+            boolean wasResting = transaction.isOpen() && transaction.isResting();
+            Thread.sleep(Math.max(waits.afterStop().toMillis(), wasResting ? 0 : read(gid).remainingPassMillis()));
+            Unfinished stopped = read(gid);
+            if (!stopped.isOpen()) {
+                return transfer(gid, stopped, transaction.isOpen() ? transaction.status() : noted.orElseThrow());
+            }
+            LOG.info("dtm resumed {}; stopping it again", gid);
+        }
+        throw new IllegalStateException("dtm is still processing it after " + MAX_STOPS + " forceStop requests");
+    }
+
+    /** Removes the note of this or an interrupted run, unless that run has stopped or imported the transaction. */
+    private Result skip(String gid, String reason) throws EngineException {
+        if (journal.notedStatus(gid).isPresent()) {
+            if (holdfast.query(gid).isKnown() || !read(gid).isOpen()) {
+                throw new IllegalStateException(reason);
+            }
+            journal.release(gid);
+        }
+        return new Result(Result.Kind.SKIPPED, reason);
+    }
+
+    private Result transfer(String gid, Unfinished stopped, String noted) throws EngineException {
         if (!stopped.isKnown()) {
             throw new IllegalStateException(
-                    "dtm no longer has the transaction, so its pending calls are unknown. Review"
-                            + " the business data, then run: holdfast migrate settle GID --reason TEXT");
+                    "dtm no longer has the transaction, so its pending calls are unknown. Review the business data, then run: holdfast migrate settle GID --reason TEXT");
         }
-        if (stopped.isFinished(decision)) {
-            records.update("update holdfast_journal set taken = null where id = ?", id);
-            return "ended by dtm";
+        if (stopped.isFinished(noted)) {
+            journal.release(gid);
+            return Result.ENDED;
         }
-        for (DtmRequest request : stopped.requests(decision, holdfast.url())) {
-            Http.Answer answer = holdfast.send(request);
-            // 409 is said of what an earlier run has begun or ended there.
-            if (!answer.isSuccess() && answer.status() != 409) {
-                throw new IllegalStateException("Holdfast rejected " + request.endpoint() + ": " + answer.text());
-            }
-        }
-        if (!holdfast.query(gid).isKnown()) {
-            throw new IllegalStateException("Holdfast has no record of the transaction after the transfer");
-        }
-        // Another run of this command may have noted it.
-        records.update("update holdfast_journal set taken = null, left_upstream = upstream, upstream = ? where id = ?"
-                + " and upstream = ?", fresh, id, old);
-        return "moved";
+        holdfast.importTransaction(stopped.toImport(noted));
+        journal.complete(gid);
+        return Result.MOVED;
     }
 
-    /** Notes the decision, which dtm cannot change any more. Returns it; empty if dtm has ended the transaction. */
-    private String note(String id, String gid) throws EngineException {
-        List<String> taken = evidence.rows("select taken from holdfast_journal where id = ? and taken is not null",
-                row -> row.getString(1), id);
-        if (!taken.isEmpty()) {
-            return taken.getFirst();
+    /** Returns the transaction once it is resting or has ended, or at the time limit. */
+    private Unfinished awaitRest(String gid) throws EngineException, InterruptedException {
+        long end = System.nanoTime() + waits.forRest().toNanos();
+        Unfinished transaction = read(gid);
+        while (transaction.isOpen() && !transaction.isResting() && System.nanoTime() - end < 0) {
+            Thread.sleep(POLL_MILLIS);
+            transaction = read(gid);
         }
-        Unfinished now = new Unfinished(dtm.query(gid));
-        if (!now.isOpen()) {
-            return "";
-        }
-        if (evidence.find(id) == null) {
-            records.adopt(id, gid, old);
-        }
-        if (records.update("update holdfast_journal set taken = ? where id = ? and upstream = ?", now.status(), id,
-                old) != 1) {
-            // Without the note a killed run could not be continued.
-            throw new IllegalStateException("its journal entry is missing or belongs to another upstream");
-        }
-        return now.status();
-    }
-
-    /** Stops it between two passes, so that no call is on its way. Returns it as it was left. */
-    private Unfinished stop(String gid, String decision) throws EngineException, InterruptedException {
-        while (true) {
-            boolean isResting = awaitRest(gid);
-            dtm.send(new DtmRequest.ForceStop(gid));
-            Unfinished now = new Unfinished(dtm.query(gid));
-            Thread.sleep(isResting ? AFTER_STOP_MILLIS : now.longestPassMillis());
-            Unfinished later = new Unfinished(dtm.query(gid));
-            if (!later.isOpen()) {
-                return later;
-            }
-            LOG.info("dtm resumed {} ({}); stopping it again", gid, decision);
-        }
-    }
-
-    /** Returns false if no pause was seen for long. */
-    private boolean awaitRest(String gid) throws EngineException, InterruptedException {
-        long end = System.nanoTime() + WAIT_MILLIS * 1_000_000;
-        while (System.nanoTime() - end < 0) {
-            DtmClient.Timed<DtmDetails> answer = dtm.timedQuery(gid);
-            Unfinished now = new Unfinished(answer.value());
-            if (!now.isOpen() || now.isResting(answer.atMillis())) {
-                return true;
-            }
-            Thread.sleep(LOOK_MILLIS);
-        }
-        return false;
+        return transaction;
     }
 }

@@ -1,61 +1,55 @@
 package io.holdfast.move.takeover;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.holdfast.move.dtm.DtmDetails;
-import io.holdfast.move.dtm.DtmOptions;
-import io.holdfast.move.dtm.DtmRequest;
+import io.holdfast.move.dtm.DtmDetails.Branch;
+import io.holdfast.move.dtm.DtmSnapshot;
 import io.holdfast.move.dtm.DtmTransaction;
-import io.holdfast.move.dtm.DtmTransaction.SagaStep;
 import io.holdfast.move.json.JsonCodec;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A transaction as dtm's {@code query} shows it: what is owed, and whether dtm works at it now. Immutable. */
+/** Interprets a transaction on dtm: which calls are pending, and whether it can be stopped safely. Immutable. */
 final class Unfinished {
 
+    private static final String PREPARED = "prepared";
+    private static final String SUBMITTED = "submitted";
+    private static final String ABORTING = "aborting";
     private static final String DONE = "succeed";
-    /** dtm's first pause, {@code RetryInterval}. Transactions may have a longer one. */
-    private static final long FIRST_PAUSE_SECONDS = 10;
+    /** The rollback reason that {@code forceStop} sets if the source is a Holdfast. dtm sets none. */
+    private static final String STOP_REASON = "forceStop on the dtm wire";
+    /** dtm's default {@code RetryInterval}. */
+    private static final long RETRY_SECONDS = 10;
+    /** dtm's default {@code RequestTimeout}. */
     private static final long CALL_SECONDS = 3;
-    /** dtm ends each pass after this time. */
+    /** dtm starts no call of a Saga later than this in a pass. */
     private static final long PASS_SECONDS = 6;
+    private static final long MIN_LONGEST_PASS_SECONDS = 30;
     /** The next pass must be so far away that a stop arrives before it. */
-    private static final long AWAY_MILLIS = 3_000;
-    private static final long SAME_MILLIS = 1_100;
-    private static final long YOUNG_MILLIS = 120_000;
-    /** For a decided TCC the deadline has no meaning; it must only not pass while the branches are registered. */
-    private static final int LONG_SECONDS = 3_600;
+    private static final long MARGIN_MILLIS = 3_000;
+    /** SQL stores round timestamps to seconds. */
+    private static final long ROUNDING_MILLIS = 1_100;
+    /** The caller of a more recent transaction may still be waiting for it. */
+    private static final long MIN_AGE_MILLIS = 120_000;
 
-    private record Call(String status, String url, String body) {
+    /** The options that determine dtm's timing, in seconds. */
+    @JsonNaming(SnakeCaseStrategy.class)
+    record Options(long requestTimeout, long retryInterval, long timeoutToFail, long retryLimit, boolean concurrent) {}
 
-        boolean isDone() {
-            return status.equals(DONE);
-        }
+    /** The part of the custom data that dtm interprets. */
+    record Layout(boolean concurrent, @Nullable JsonNode orders, long delay) {
 
-        String left() {
-            return isDone() ? "" : url;
-        }
-    }
-
-    /** The part of a Saga's custom data that dtm interprets. Callers may store any other text there. */
-    record SagaLayout(@Nullable JsonNode concurrent, @Nullable JsonNode orders) {
-        static final SagaLayout SEQUENTIAL = new SagaLayout(null, null);
-
-        boolean isConcurrent() {
-            return concurrent != null && concurrent.booleanValue();
-        }
-
-        /** Returns the indexes of the steps that must succeed before this one starts. */
+        /** Returns the indexes of the Saga steps that must succeed before this one starts. */
         IntStream predecessors(int step) {
-            if (!isConcurrent()) {
-                return IntStream.range(0, step);
+            if (!concurrent) {
+                return IntStream.range(Math.max(0, step - 1), step);
             }
             return orders == null
                     ? IntStream.empty()
@@ -63,33 +57,28 @@ final class Unfinished {
         }
     }
 
+    private final DtmSnapshot snapshot;
     private final DtmTransaction transaction;
-    private final DtmOptions options;
-    private final SagaLayout layout;
-    private final Map<String, Call> calls = new HashMap<>();
-    private final List<String> branches;
+    private final List<Branch> rows;
+    private final Options options;
+    private final Layout layout;
 
-    Unfinished(DtmDetails found) {
-        transaction = found.transaction();
-        options = parse(transaction.options(), DtmOptions.class, DtmOptions.NONE);
-        layout = parse(transaction.customData(), SagaLayout.class, SagaLayout.SEQUENTIAL);
-        for (DtmDetails.Branch branch : found.branches()) {
-            calls.put(branch.branchId() + " " + branch.op(), new Call(branch.status(), branch.url(),
-                    new String(Base64.getDecoder().decode(branch.binData()), StandardCharsets.UTF_8)));
-        }
-        branches = found.branches().stream().map(DtmDetails.Branch::branchId).distinct().sorted().toList();
+    Unfinished(DtmSnapshot snapshot) {
+        DtmDetails details = snapshot.details();
+        this.snapshot = snapshot;
+        transaction = details.transaction();
+        rows = details.branches();
+        options = parse(transaction.options(), Options.class, new Options(0, 0, 0, 0, false));
+        layout = parse(transaction.customData(), Layout.class, new Layout(false, null, 0));
     }
 
+    /** The dry run rejects malformed text wherever dtm would interpret it. */
     private static <T extends Record> T parse(String json, Class<T> type, T otherwise) {
         try {
-            return JsonCodec.read(json, type);
+            return JsonCodec.readIgnoringCase(json, type);
         } catch (IOException e) {
             return otherwise;
         }
-    }
-
-    private Call call(String branch, String operation) {
-        return calls.getOrDefault(branch + " " + operation, new Call(DONE, "", ""));
     }
 
     String gid() {
@@ -100,156 +89,170 @@ final class Unfinished {
         return transaction.status();
     }
 
-    boolean isTcc() {
-        return transaction.transType().equals("tcc");
-    }
-
-    /** Whether the engine has it. */
     boolean isKnown() {
         return !gid().isEmpty();
     }
 
-    /** Whether dtm still works at it. */
     boolean isOpen() {
         return DtmTransaction.OPEN_STATUSES.contains(status());
     }
 
-    private static long seconds(@Nullable JsonNode option, long otherwise) {
-        return option != null && option.longValue() > 0 ? option.longValue() : otherwise;
+    boolean isWorkflow() {
+        return is("workflow");
     }
 
-    private static long time(String timestamp) {
-        return DtmTransaction.epochMillis(timestamp).orElse(0);
+    private boolean is(String type) {
+        return transaction.transType().equals(type);
     }
 
-    /** How long one pass over it can take, in milliseconds. */
-    long longestPassMillis() {
-        return Math.max(30, (branches.size() + 1) * seconds(options.requestTimeout(), CALL_SECONDS)) * 1_000;
+    private String reason() {
+        return transaction.rollbackReason().equals(STOP_REASON) ? "" : transaction.rollbackReason();
     }
 
-    /** Why it cannot be moved; null if it can. */
-    @Nullable
-    String obstacle(long nowMillis) {
-        String type = transaction.transType();
-        if (!type.equals("saga") && !type.equals("tcc")) {
-            return "type " + type + " is not supported and must finish on dtm";
+    private long millisSince(String timestamp) {
+        return snapshot.atMillis() - DtmTransaction.epochMillis(timestamp).orElse(0);
+    }
+
+    private long ageMillis() {
+        return millisSince(transaction.createTime());
+    }
+
+    private List<Branch> rows(String operation) {
+        return rows.stream().filter(row -> row.op().equals(operation)).toList();
+    }
+
+    private static boolean isDone(Branch row) {
+        return row.status().equals(DONE);
+    }
+
+    /** Returns why stopping the transaction could lose a decision. {@code forceStop} overwrites any status, also one that has just changed. */
+    Optional<String> obstacle() {
+        if (status().equals(PREPARED) && !is("msg") && !isWorkflow()) {
+            return Optional.of("undecided: dtm will cancel it when it times out");
         }
-        if (isTcc() && status().equals("prepared")) {
-            return "undecided: dtm will cancel it when it times out";
+        if (ageMillis() < MIN_AGE_MILLIS) {
+            return Optional.of("started less than two minutes ago");
         }
-        if (nowMillis - time(transaction.createTime()) < YOUNG_MILLIS) {
-            return "started less than two minutes ago";
+        if (status().equals(PREPARED) && transaction.queryPrepared().isEmpty()) {
+            return Optional.of("undecided, and has no callback that could recover the decision");
         }
-        boolean isHttp = calls.values().stream()
-                .allMatch(call -> call.url().isEmpty() || call.url().startsWith("http"));
-        return isHttp ? null : "has non-HTTP participants and must finish on dtm";
+        if (status().equals(PREPARED) && is("msg") && ageMillis() / 1_000 < options.timeoutToFail()) {
+            return Optional.of("undecided: its sender may still submit or abort it until timeout_to_fail has passed");
+        }
+        if (isWorkflow() && rows.stream().anyMatch(row -> millisSince(row.createTime()) < MIN_AGE_MILLIS)) {
+            return Optional.of("recorded a step less than two minutes ago");
+        }
+        return (is("saga") || isWorkflow()) && !status().equals(ABORTING) && !reason().isEmpty()
+                ? Optional.of("its caller has set rollback_reason, so a stop would look like a rollback")
+                : Optional.empty();
     }
 
-    /** The address that fails, with how often dtm has paused. */
+    /** Describes the calls that dtm makes next. */
     String trouble() {
-        String operation = isTcc()
-                ? status().equals("aborting") ? "cancel" : "confirm"
-                : isRollingBack()
-                        ? "compensate"
-                        : "action";
-        String url = branches.stream().map(branch -> call(branch, operation)).filter(call -> !call.isDone())
-                .map(Call::url).filter(address -> !address.isEmpty()).findFirst().orElse("nothing");
-        return operation + " at " + url + ", retry interval " + transaction.nextCronInterval() + " s";
+        if (isDelayed()) {
+            return "delayed for another " + (layout.delay() - ageMillis() / 1_000) + " s";
+        }
+        String calls = status().equals(PREPARED)
+                ? "callback at " + transaction.queryPrepared()
+                : nextCalls(statusBeforeStop(status())).stream()
+                        .map(row -> row.op() + " at " + (row.url().isEmpty() ? "no address" : row.url()))
+                        .collect(Collectors.joining(", "));
+        return (calls.isEmpty() ? "no pending call" : calls) + ", retry interval " + transaction.nextCronInterval()
+                + " s";
+    }
+
+    private List<Branch> nextCalls(String status) {
+        boolean isAborting = status.equals(ABORTING);
+        if (is("saga")) {
+            return nextSagaCalls(isAborting);
+        }
+        List<Branch> ordered = switch (transaction.transType()) {
+            case "tcc" -> rows(isAborting ? "cancel" : "confirm").reversed();
+            case "xa" -> rows(isAborting ? "rollback" : "commit");
+            default -> rows("action");
+        };
+        return ordered.stream().filter(row -> !isDone(row))
+                .limit(is("msg") && options.concurrent() ? ordered.size() : 1).toList();
+    }
+
+    private List<Branch> nextSagaCalls(boolean isAborting) {
+        List<Branch> actions = rows("action");
+        List<Branch> calls = isAborting ? rows("compensate") : actions;
+        List<Integer> pending = IntStream.range(0, calls.size()).filter(step -> !isDone(calls.get(step)))
+                .filter(step -> !actions.get(step).status().equals(PREPARED)
+                        || layout.predecessors(step).allMatch(earlier -> isDone(actions.get(earlier))))
+                .boxed().toList();
+        Set<Integer> waiting = isAborting
+                ? pending.stream().flatMap(step -> layout.predecessors(step).boxed()).collect(Collectors.toSet())
+                : Set.of();
+        return pending.stream().filter(step -> !waiting.contains(step)).map(calls::get).toList();
     }
 
     /**
-     * Whether dtm waits between two passes: a call has failed, so that the pause has doubled, no process works at the record, and the next pass
-     * is far enough away.
-     *
-     * @param nowMillis by dtm's clock
+     * Returns whether {@code resetNextCronTime} is harmless. It restarts the delay of a message. On Redis and BoltDB, which report the steps,
+     * it also hides the time of the next pass.
      */
-    boolean isResting(long nowMillis) {
-        long first = Math.max(FIRST_PAUSE_SECONDS, seconds(options.retryInterval(), 0));
-        long pause = transaction.nextCronInterval();
-        long next = time(transaction.nextCronTime());
-        long changed = time(transaction.updateTime());
-        return pause >= 2 * first && Math.abs(next - changed - pause * 1_000) <= SAME_MILLIS
-                && next - nowMillis > AWAY_MILLIS
-                && nowMillis - changed > (PASS_SECONDS + seconds(options.requestTimeout(), CALL_SECONDS)) * 1_000;
+    boolean mayBeWoken() {
+        return isOpen() && !isDelayed() && (!needsRest() || transaction.steps().isEmpty());
     }
 
-    private boolean isRollingBack() {
-        return !transaction.rollbackReason().isEmpty() || status().equals("aborting")
-                || branches.stream().anyMatch(branch -> call(branch, "action").status().equals("failed"));
+    private boolean isDelayed() {
+        return is("msg") && status().equals(SUBMITTED) && (ageMillis() + MARGIN_MILLIS) / 1_000 < layout.delay();
     }
 
     /**
-     * Whether dtm has ended it by itself, rather than by our stop.
-     *
-     * @param decision {@code submitted} or {@code aborting}, as it was noted before the stop
+     * Returns whether dtm is waiting between two passes: the retry interval has grown, no pass has claimed the record, and the next one is
+     * far enough away. The passes of a workflow leave no trace, and change nothing.
      */
-    boolean isFinished(String decision) {
-        if (status().equals(DONE)) {
-            return true;
-        }
-        if (isTcc()) {
-            return !decision.equals("submitted") && branches.stream().allMatch(id -> call(id, "cancel").isDone());
-        }
-        return isRollingBack() && owedCompensations().isEmpty();
+    boolean isResting() {
+        long interval = transaction.nextCronInterval();
+        long untilNext = -millisSince(transaction.nextCronTime());
+        long sinceLast = millisSince(transaction.updateTime());
+        return isWorkflow() || isDelayed()
+                || interval >= 2 * RETRY_SECONDS
+                        && Math.abs(sinceLast + untilNext - interval * 1_000) <= ROUNDING_MILLIS
+                        && untilNext > MARGIN_MILLIS && sinceLast / 1_000 > PASS_SECONDS + callSeconds();
     }
 
     /**
-     * Branches of a Saga whose action may have had its effect, and which are not compensated: those before the first action that has not
-     * succeeded, and that one too.
+     * Returns whether the transaction must not be stopped during a pass. The pass would call further actions without recording them, and a
+     * Saga that rolls back before it has repeated those would not compensate them.
      */
-    private List<String> owedCompensations() {
-        List<String> owed = new ArrayList<>();
-        for (int i = 0; i < branches.size(); i++) {
-            boolean mayHaveRun = layout.predecessors(i)
-                    .allMatch(earlier -> call(branches.get(earlier), "action").isDone());
-            if (mayHaveRun && !call(branches.get(i), "compensate").isDone()) {
-                owed.add(branches.get(i));
-            }
-        }
-        return owed;
+    boolean needsRest() {
+        return is("saga") && status().equals(SUBMITTED)
+                && (options.timeoutToFail() > 0 || options.retryLimit() > 0 || layout.concurrent()
+                        && IntStream.range(0, rows.size()).flatMap(layout::predecessors).findAny().isPresent());
     }
 
-    /**
-     * Returns the requests that make Holdfast perform dtm's pending calls under the same IDs. Completed calls get an empty URL.
-     *
-     * @param decision the status recorded before the transaction was stopped
-     * @param holdfast Holdfast's address; a step that calls a missing path there forces a Saga to roll back
-     */
-    List<DtmRequest> requests(String decision, String holdfast) {
-        DtmRequest.Header header = new DtmRequest.Header(gid(), isTcc() ? "tcc" : "saga", options);
-        return isTcc() ? tccRequests(header, decision) : List.of(sagaRequest(header, holdfast));
+    /** Returns how much longer a pass can last that was running at the last update. */
+    long remainingPassMillis() {
+        long branches = rows.stream().map(Branch::branchId).distinct().count();
+        return Math.max(MIN_LONGEST_PASS_SECONDS, (branches + 1) * callSeconds()) * 1_000
+                - Math.max(0, millisSince(transaction.updateTime()));
     }
 
-    private List<DtmRequest> tccRequests(DtmRequest.Header header, String decision) {
-        List<DtmRequest> requests = new ArrayList<>();
-        requests.add(new DtmRequest.Prepare(header, LONG_SECONDS));
-        for (String branch : branches) {
-            Call confirm = call(branch, "confirm");
-            requests.add(new DtmRequest.RegisterBranch(header, branch, confirm.body(), confirm.left(),
-                    call(branch, "cancel").left()));
-        }
-        requests.add(decision.equals("submitted") ? new DtmRequest.Confirm(header) : new DtmRequest.Cancel(header));
-        return requests;
+    private long callSeconds() {
+        return options.requestTimeout() > 0 ? options.requestTimeout() : CALL_SECONDS;
     }
 
-    private DtmRequest sagaRequest(DtmRequest.Header header, String holdfast) {
-        boolean isRollback = isRollingBack();
-        List<String> compensated = isRollback ? owedCompensations() : branches;
-        List<SagaStep> steps = new ArrayList<>();
-        List<String> payloads = new ArrayList<>();
-        for (String branch : branches) {
-            steps.add(new SagaStep(isRollback ? "" : call(branch, "action").left(),
-                    compensated.contains(branch) ? call(branch, "compensate").url() : ""));
-            payloads.add(call(branch, "action").body());
+    /** The status can advance between the note and the stop. The branches and the rollback reason then show it. */
+    private String statusBeforeStop(String noted) {
+        if (is("saga") && (!reason().isEmpty() || rows.stream().anyMatch(row -> row.status().equals("failed"))
+                || rows("compensate").stream().anyMatch(Unfinished::isDone))) {
+            return ABORTING;
         }
-        if (isRollback) {
-            steps.add(new SagaStep(holdfast + "/no-such-path", ""));
-            payloads.add("{}");
-            return new DtmRequest.SubmitSaga(header, 1, null, null, steps, payloads);
-        }
-        String customData = transaction.customData();
-        return customData.isEmpty()
-                ? new DtmRequest.SubmitSaga(header, null, null, null, steps, payloads)
-                : new DtmRequest.SubmitSaga(header, null, customData, layout.isConcurrent(), steps, payloads);
+        return is("msg") && rows.stream().anyMatch(Unfinished::isDone) ? SUBMITTED : noted;
+    }
+
+    /** Returns whether the transaction has ended by itself, given the status that was noted before the stop. */
+    boolean isFinished(String noted) {
+        return status().equals(DONE) || (isWorkflow()
+                ? !reason().isEmpty()
+                : statusBeforeStop(noted).equals(ABORTING) && nextCalls(ABORTING).isEmpty());
+    }
+
+    /** Returns the transaction as it would be without the stop. */
+    DtmSnapshot toImport(String noted) {
+        return snapshot.withStatus(statusBeforeStop(noted), reason());
     }
 }

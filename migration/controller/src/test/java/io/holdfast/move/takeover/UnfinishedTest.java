@@ -2,80 +2,94 @@ package io.holdfast.move.takeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.move.dtm.DtmDetails;
+import io.holdfast.move.dtm.DtmSnapshot;
 import io.holdfast.move.json.JsonCodec;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class UnfinishedTest {
 
-    private static final List<Map<String, String>> SAGA = List.of(branch("01", "action", "succeed"),
-            branch("01", "compensate", "prepared"), branch("02", "action", "prepared"),
-            branch("02", "compensate", "prepared"), branch("03", "action", "prepared"),
-            branch("03", "compensate", "prepared"));
-
-    /** The payload is {@code 1.10}. */
-    private static Map<String, String> branch(String id, String op, String status) {
-        return Map.of("branch_id", id, "op", op, "status", status, "url", "/" + op + id, "bin_data", "MS4xMA==");
-    }
-
-    private static Unfinished read(Map<String, ?> transaction, List<Map<String, String>> branches) throws IOException {
-        String response = JsonCodec.write(Map.of("transaction", transaction, "branches", branches));
-        return new Unfinished(JsonCodec.read(response, DtmDetails.class));
-    }
-
-    private static List<String> requests(Unfinished transaction, String decision) {
-        return transaction.requests(decision, "http://new").stream()
-                .map(request -> request.endpoint() + " " + JsonCodec.write(request).replace('"', '\'')).toList();
+    /** The transaction began at the epoch. Each row is {@code ID OPERATION STATUS}. */
+    private static Unfinished read(long seconds, String type, String status, Map<String, ?> fields, String... rows)
+            throws IOException {
+        Map<String, Object> transaction = new HashMap<>(fields);
+        transaction.putAll(
+                Map.of("gid", "g", "trans_type", type, "status", status, "create_time", "1970-01-01T00:00:00Z"));
+        List<Map<String, String>> branches = Stream.of(rows).map(row -> row.split(" ", -1))
+                .map(row -> Map.of("branch_id", row[0], "op", row[1], "status", row[2], "url", "/" + row[0],
+                        "create_time", "1970-01-01T00:02:00Z"))
+                .toList();
+        return new Unfinished(new DtmSnapshot(
+                JsonCodec.read(JsonCodec.write(Map.of("transaction", transaction, "branches", branches)),
+                        DtmSnapshot.Json.class),
+                seconds * 1_000));
     }
 
     @ParameterizedTest
-    @CsvSource({"submitted, submit", "aborting, abort"})
-    void tccKeepsItsDecisionOptionsAndPayload(String decision, String endpoint) throws IOException {
-        String options = "'request_timeout':9007199254740993,'retry_interval':7,'branch_headers':{'X-Shop':'a'}";
-        Unfinished tcc = read(
-                Map.of("gid", "g", "trans_type", "tcc", "options", "{" + options.replace('\'', '"') + "}"),
-                List.of(branch("01", "confirm", "prepared"), branch("01", "cancel", "prepared")));
+    @CsvSource(delimiter = '|', value = {"{} | compensate at /02",
+            "{\"concurrent\":true} | compensate at /01, compensate at /02, compensate at /03",
+            "{\"concurrent\":true,\"orders\":{\"2\":[0]}} | compensate at /02, compensate at /03",
+            "{\"concurrent\":true,\"orders\":{\"2\":[1]}} | compensate at /01, compensate at /02"})
+    void rollbackNamesTheCompensationsThatRunNext(String customData, String calls) throws IOException {
+        Unfinished saga = read(200, "saga", "aborting", Map.of("custom_data", customData), "01 compensate prepared",
+                "01 action succeed",
+                "02 compensate prepared", "02 action prepared", "03 compensate prepared", "03 action prepared");
 
-        String header = " {'gid':'g','trans_type':'tcc'," + options;
-        assertThat(requests(tcc, decision)).containsExactly("prepare" + header + ",'timeout_to_fail':3600}",
-                "registerBranch" + header
-                        + ",'branch_id':'01','data':'1.10','confirm':'/confirm01','cancel':'/cancel01'}",
-                endpoint + header + "}");
+        assertThat(saga.trouble()).isEqualTo(calls + ", retry interval 0 s");
     }
 
     @Test
-    void sagaSkipsCompletedActionsAndKeepsUnknownCustomData() throws IOException {
-        Unfinished saga = read(Map.of("gid", "g", "custom_data", "{\"concurrent\":true,\"own\":0.10}"),
-                SAGA.subList(0, 4));
+    void tccRunsBackwardsAndXaForwards() throws IOException {
+        assertThat(read(200, "tcc", "aborting", Map.of(), "b cancel prepared", "a cancel prepared").trouble())
+                .startsWith("cancel at /a,");
+        assertThat(read(200, "xa", "submitted", Map.of(), "b commit prepared", "a commit prepared").trouble())
+                .startsWith("commit at /b,");
+    }
 
-        assertThat(requests(saga, "submitted")).containsExactly("""
-                submit {'gid':'g','trans_type':'saga','custom_data':'{\\'concurrent\\':true,\\'own\\':0.10}',\
-                'concurrent':true,'steps':[{'action':'','compensate':'/compensate01'},\
-                {'action':'/action02','compensate':'/compensate02'}],'payloads':['1.10','1.10']}""");
+    @Test
+    void decisionBetweenTheNoteAndTheStopIsRecovered() throws IOException {
+        Unfinished saga = read(200, "saga", "failed", Map.of("rollback_reason", "timeout"), "01 compensate prepared",
+                "01 action prepared");
+        Unfinished message = read(200, "msg", "failed", Map.of(), "01 action succeed", "02 action prepared");
+
+        assertThat(saga.isFinished("submitted")).isFalse();
+        assertThat(saga.toImport("submitted").details().transaction().status()).isEqualTo("aborting");
+        assertThat(message.toImport("prepared").details().transaction().status()).isEqualTo("submitted");
+        assertThat(read(200, "workflow", "failed", Map.of("rollback_reason", "FAILURE")).isFinished("prepared"))
+                .isTrue();
+        assertThat(read(200, "workflow", "failed", Map.of()).isFinished("prepared")).isFalse();
+    }
+
+    @Test
+    void stopReasonOfAHoldfastSourceIsNoRollback() throws IOException {
+        Unfinished saga = read(200, "saga", "failed", Map.of("rollback_reason", "forceStop on the dtm wire"),
+                "01 compensate prepared", "01 action prepared");
+
+        assertThat(saga.toImport("submitted").details().transaction().status()).isEqualTo("submitted");
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"any text | false", "{\"concurrent\":true} | true",
-            "{\"concurrent\":true,\"orders\":{\"2\":[0]}} | true",
-            "{\"concurrent\":true,\"orders\":{\"2\":[1]}} | false"})
-    void rollbackCompensatesEveryStepThatMayHaveRun(String customData, boolean includesThird) throws IOException {
-        Unfinished saga = read(Map.of("gid", "g", "rollback_reason", "timeout", "custom_data", customData), SAGA);
+    @CsvSource({"200, tcc, prepared, undecided", "200, xa, prepared, undecided", "100, saga, submitted, started less",
+            "200, msg, prepared, timeout_to_fail", "200, workflow, prepared, recorded a step"})
+    void transactionWhoseCallerMayBeActiveStays(long seconds, String type, String status, String reason)
+            throws IOException {
+        Map<String, String> fields = Map.of("query_prepared", "/callback", "options", "{\"timeout_to_fail\":300}");
 
-        String request = requests(saga, "aborting").getFirst();
-        assertThat(request).contains("/compensate01", "/compensate02", "'timeout_to_fail':1").doesNotContain("/action");
-        assertThat(request.contains("/compensate03")).isEqualTo(includesThird);
+        assertThat(read(seconds, type, status, fields, "01 action succeed").obstacle().orElseThrow()).contains(reason);
     }
 
-    @Test
-    void transactionIsIdleOnlyBetweenTwoRetries() throws IOException {
-        Unfinished saga = read(Map.of("gid", "g", "next_cron_interval", 40, "update_time", "1970-01-01T08:01:00+08:00",
-                "next_cron_time", "1970-01-01T00:01:40Z"), SAGA);
+    @ParameterizedTest
+    @CsvSource({"61, false", "80, true", "99, false"})
+    void transactionIsIdleOnlyBetweenTwoRetries(long seconds, boolean isResting) throws IOException {
+        Unfinished saga = read(seconds, "saga", "submitted", Map.of("next_cron_interval", 40, "update_time",
+                "1970-01-01T08:01:00+08:00", "next_cron_time", "1970-01-01T00:01:40Z"));
 
-        assertThat(List.of(61_000L, 80_000L, 99_000L)).map(saga::isResting).containsExactly(false, true, false);
+        assertThat(saga.isResting()).isEqualTo(isResting);
     }
 }

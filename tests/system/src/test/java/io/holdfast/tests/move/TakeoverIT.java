@@ -45,7 +45,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 @SuppressWarnings("deprecation") // uses the router's implementation types
 class TakeoverIT {
 
-    private static final int EACH = Integer.getInteger("holdfast.transactions", 70);
+    private static final int EACH = Integer.getInteger("holdfast.transactions", 35);
     private static final int KILLS = 5;
     private static final Duration LIMIT = Duration.ofMinutes(6);
     /** What dtm reads and writes in a database. */
@@ -120,6 +120,22 @@ class TakeoverIT {
         }
         assertThat(dtm.post("/api/dtmsvr/submit", transaction).status()).isEqualTo(200);
         expected.put(gid, Set.of("01 confirm", "02 confirm"));
+    }
+
+    private void xa(Http dtm, String gid, String shop) throws Exception {
+        Map<String, String> request = Map.of("gid", gid, "trans_type", "xa", "branch_id", "01", "url", shop + "/down");
+        for (String endpoint : List.of("prepare", "registerBranch", "abort")) {
+            assertThat(dtm.post("/api/dtmsvr/" + endpoint, request).status()).isEqualTo(200);
+        }
+        expected.put(gid, Set.of("01 rollback"));
+    }
+
+    private void message(Http dtm, String gid, String shop, boolean isPrepared) throws Exception {
+        Map<String, Object> request = Map.of("gid", gid, "trans_type", "msg", "query_prepared", shop + "/down", "steps",
+                List.of(Map.of("action", shop + "/ok"), Map.of("action", shop + "/down")), "payloads",
+                List.of("{}", "{}"));
+        assertThat(dtm.post("/api/dtmsvr/" + (isPrepared ? "prepare" : "submit"), request).status()).isEqualTo(200);
+        expected.put(gid, isPrepared ? Set.of("00 msg", "01 action", "02 action") : Set.of("01 action", "02 action"));
     }
 
     private static long unfinished(Http engine) throws Exception {
@@ -198,6 +214,9 @@ class TakeoverIT {
                         "/down", "/ok", "/ok", "/ok");
                 saga(dtm, "back-" + i, shop.url(), List.of("01 action", "01 compensate"), "/ok", "/down", "/no", "/ok");
                 tcc(dtm, "confirm-" + i, shop.url());
+                xa(dtm, "xa-" + i, shop.url());
+                message(dtm, "prepared-" + i, shop.url(), true);
+                message(dtm, "submitted-" + i, shop.url(), false);
             }
             // dtm itself ends what is younger.
             Eventually.pass(125_000);
@@ -223,7 +242,7 @@ class TakeoverIT {
                     expected.remove(gid);
                 }
             }
-            assertThat(expected).as("moved").hasSizeGreaterThan(2 * EACH);
+            assertThat(expected).as("moved").hasSizeGreaterThan(4 * EACH);
         } finally {
             engine.destroyForcibly().waitFor();
         }

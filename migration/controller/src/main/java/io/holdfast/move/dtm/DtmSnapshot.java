@@ -1,0 +1,55 @@
+package io.holdfast.move.dtm;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.move.json.JsonCodec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.UUID;
+
+/**
+ * Everything that an engine reports about a transaction. An import sends the JSON, so that Holdfast sees fields that this client ignores.
+ *
+ * @param atMillis the time of the query by the engine's clock
+ */
+public record DtmSnapshot(Json json, long atMillis) {
+
+    /** The response to {@code query}. */
+    public record Json(JsonNode transaction, JsonNode branches) {}
+
+    /** Returns the typed fields. */
+    public DtmDetails details() {
+        try {
+            return JsonCodec.read(JsonCodec.write(json), DtmDetails.class);
+        } catch (IOException e) {
+            throw new UncheckedIOException("invalid response to query: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns a copy with another status and rollback reason. */
+    public DtmSnapshot withStatus(String status, String rollbackReason) {
+        return new DtmSnapshot(
+                new Json(transaction().put("status", status).put("rollback_reason", rollbackReason), json.branches),
+                atMillis);
+    }
+
+    /** Returns a copy without progress, whose dry run shows whether Holdfast would accept a transaction like this one. */
+    public DtmSnapshot restarted() {
+        boolean isWorkflow = details().transaction().transType().equals("workflow");
+        ObjectNode transaction = transaction().put("status", isWorkflow ? "prepared" : "submitted").put("gid",
+                UUID.randomUUID().toString());
+        transaction.remove("result");
+        JsonNode branches = json.branches.deepCopy();
+        for (JsonNode branch : branches) {
+            if (!isWorkflow && branch instanceof ObjectNode row) {
+                row.put("status", "prepared");
+            }
+        }
+        return new DtmSnapshot(new Json(transaction, branches), atMillis);
+    }
+
+    private ObjectNode transaction() {
+        return json.transaction instanceof ObjectNode known ? known.deepCopy() : JsonNodeFactory.instance.objectNode();
+    }
+}

@@ -1,0 +1,130 @@
+package io.holdfast.move.takeover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.move.EngineMock;
+import io.holdfast.move.TestJournal;
+import io.holdfast.move.data.Evidence;
+import io.holdfast.move.data.OpenRow;
+import io.holdfast.move.data.Records;
+import io.holdfast.move.dtm.DtmClient;
+import io.holdfast.move.takeover.Takeover.Result;
+import io.holdfast.router.engine.Http;
+import io.holdfast.router.journal.Database;
+import io.holdfast.router.journal.JournalId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The order of a takeover's steps, and its recovery, with a real journal. */
+class TakeoverStepsIT {
+
+    private final String gid = UUID.randomUUID().toString();
+    private final EngineMock dtm;
+    private final EngineMock holdfast;
+    private final HikariDataSource pool = new HikariDataSource();
+    private final Database database;
+    private final TakeoverJournal journal;
+    private final Takeover takeover;
+
+    TakeoverStepsIT() throws IOException {
+        dtm = new EngineMock();
+        holdfast = new EngineMock();
+        pool.setJdbcUrl(TestJournal.Kind.POSTGRESQL.url());
+        database = new Database(pool);
+        journal = journal(gid);
+        takeover = new Takeover(new DtmClient(new Http(dtm.url(), ""), List.of()),
+                new DtmClient(new Http(holdfast.url(), ""), List.of()), journal, false,
+                new Takeover.Waits(Duration.ZERO, Duration.ZERO));
+    }
+
+    private TakeoverJournal journal(String service) {
+        return new TakeoverJournal(new Evidence(database, service), new Records(database, service), "dtm", "holdfast");
+    }
+
+    @AfterEach
+    void close() {
+        dtm.close();
+        holdfast.close();
+        database.close();
+        pool.close();
+    }
+
+    /** An earlier run was killed after it had noted the transaction. */
+    private void noted(String type, String status, String options) {
+        journal.note(gid, "submitted");
+        dtm.answers.put("query?gid=" + gid, Map.of("transaction", Map.of("gid", gid, "trans_type", type, "status",
+                status, "options", options, "query_prepared", "/callback")));
+    }
+
+    private Result take() throws Exception {
+        Map<String, Result> results = takeover.takeAll();
+        assertThat(results).containsOnlyKeys(gid);
+        return Objects.requireNonNull(results.get(gid));
+    }
+
+    @Test
+    void failedImportIsResumedAndOtherServicesAreIgnored() throws Exception {
+        noted("tcc", "failed", "");
+        journal("other-service").note("other-" + gid, "submitted");
+        holdfast.status = 409;
+        assertThat(take().kind()).isEqualTo(Result.Kind.INCOMPLETE);
+        assertThat(takeover.list()).extracting(Takeover.Open::gid).containsExactly(gid);
+
+        holdfast.status = 200;
+        assertThat(take()).isEqualTo(Result.MOVED);
+        // A concurrent run completes it too.
+        journal.complete(gid);
+
+        OpenRow row = Objects.requireNonNull(new Evidence(database, gid).find(JournalId.ofGid(gid)));
+        assertThat(row.leftUpstream()).isEqualTo("dtm");
+        assertThat(row.upstream()).isEqualTo("holdfast");
+        assertThat(row.isTaken()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {400, 409, 503})
+    void nothingIsStoppedWithoutASuccessfulDryRun(int status) throws Exception {
+        noted("saga", "submitted", "");
+        holdfast.status = status;
+
+        assertThat(take().kind()).isNotEqualTo(Result.Kind.DONE);
+        assertThat(dtm.requests).noneMatch(request -> request.contains("forceStop"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"saga, submitted, did not pause", "workflow, prepared, --all-workflows"})
+    void transactionThatCannotBeStoppedSafelyIsReleased(String type, String status, String reason) throws Exception {
+        noted(type, status, "{\"timeout_to_fail\":600}");
+
+        assertThat(take().text()).contains(reason);
+        assertThat(dtm.requests).noneMatch(request -> request.contains("forceStop"));
+        assertThat(journal.incomplete()).isEmpty();
+    }
+
+    @Test
+    void stopThatDtmUndoesLeavesTheTakeoverIncomplete() throws Exception {
+        noted("tcc", "submitted", "");
+
+        assertThat(take().text()).contains("still processing");
+        assertThat(journal.incomplete()).containsExactly(gid);
+    }
+
+    @Test
+    void transactionThatDtmHasFinishedIsNotImported() throws Exception {
+        noted("tcc", "succeed", "");
+
+        assertThat(take()).isEqualTo(Result.ENDED);
+        assertThat(holdfast.requests).isEmpty();
+        assertThat(journal.incomplete()).isEmpty();
+    }
+}

@@ -1,0 +1,50 @@
+package io.holdfast.move.topics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.move.EngineMock;
+import io.holdfast.move.dtm.DtmClient;
+import io.holdfast.move.dtm.DtmSubscriber;
+import io.holdfast.move.json.JsonCodec;
+import io.holdfast.router.engine.Http;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class TopicsTest {
+
+    private static DtmClient subscribed(EngineMock engine, String... urls) {
+        Object topics = Map.of("kv", List.of(Map.of("k", "paid", "v",
+                JsonCodec.write(Stream.of(urls).map(url -> new DtmSubscriber(url, "r")).toList()))));
+        engine.answers.put("queryKV?cat=topics", topics);
+        engine.answers.put("queryKV?cat=topics&key=paid", topics);
+        return new DtmClient(new Http(engine.url(), ""), List.of());
+    }
+
+    @Test
+    void onlyMissingSubscribersAreCopied() throws Exception {
+        try (EngineMock source = new EngineMock(); EngineMock target = new EngineMock()) {
+            Topics topics = new Topics(subscribed(source, "a:1/S/M", "b"), subscribed(target, "grpc://a:1/S/M", "c"));
+
+            assertThat(topics.hasEqualSubscribers("paid")).isFalse();
+            assertThat(topics.differences()).extracting(Topics.Difference::text)
+                    .containsExactly("topic paid: only the old engine has b; only the new engine has c");
+            assertThat(topics.copy()).isEqualTo(new Topics.Copied(1, List.of()));
+            assertThat(target.requests).filteredOn(request -> request.contains("subscribe"))
+                    .containsExactly("GET subscribe?topic=paid&url=b&remark=r null");
+        }
+    }
+
+    @Test
+    void topicWithARejectedSubscriberIsNotCopiedInPart() throws Exception {
+        try (EngineMock source = new EngineMock(); EngineMock target = new EngineMock()) {
+            target.answers.put("/api/v1/migration/addresses",
+                    Map.of("rejected", List.of(Map.of("address", "b", "message", "not allowed"))));
+
+            assertThat(new Topics(subscribed(source, "a", "b"), subscribed(target)).copy().problems())
+                    .containsExactly("topic paid: cannot subscribe b: not allowed");
+            assertThat(target.requests).noneMatch(request -> request.contains("subscribe"));
+        }
+    }
+}
