@@ -40,6 +40,8 @@ final class DtmImportFields {
                 fields.set(name, field.getValue());
             }
         }
+        // On Redis and BoltDB, every retry of dtm sets this field. The caller's value is in the options.
+        fields.remove("wait_result");
         // SQL stores have only this text. On the other stores, dtm also gives it precedence.
         for (Map.Entry<String, JsonNode> option : embedded(stored, "options").properties()) {
             requireKnown("options." + option.getKey(), OPTIONS.contains(option.getKey()));

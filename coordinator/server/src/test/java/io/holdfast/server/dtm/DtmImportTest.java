@@ -172,6 +172,14 @@ class DtmImportTest {
         assertThat(rounds(Operation.CONFIRM)).containsExactly("01-01", "01-02");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void waitResultComesFromTheCallerAndNotFromARetryOfDtm(boolean waits) {
+        transaction.put("wait_result", true).put("options", waits ? "{\"wait_result\":true}" : "");
+
+        assertThat(imported().terms().attributes().waitResult()).isEqualTo(waits);
+    }
+
     @Test
     void workflowKeepsItsSteps() {
         transaction.put("trans_type", "workflow").put("status", "prepared").put("query_prepared", SHOP)
