@@ -1,5 +1,6 @@
 package io.holdfast.move.route;
 
+import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.router.Told;
 import io.holdfast.router.journal.Journal;
 import io.holdfast.router.journal.JournalException;
@@ -62,9 +63,19 @@ final class Outcomes implements AutoCloseable {
             case FAILURE -> call.operation() == Operation.SUBMIT && !CONFLICT.matcher(reply.message()).find()
                     ? Told.rejected("failure")
                     : call.canBegin() ? Told.pending() : null;
-            case INVALID -> call.canBegin() ? null : failed(call, reply);
+            // A malformed request is the client's fault, but dtm would have accepted this branch.
+            case INVALID -> isBranch && isWellFormedBranch(call) ? failed(call, reply) : null;
             case REFUSED, NOT_READY, UNREACHABLE, LOST, ERROR -> failed(call, reply);
         };
+    }
+
+    private static boolean isWellFormedBranch(Call call) {
+        try {
+            call.body().requireOnlyTexts();
+            return !call.body().anyText("branch_id").isEmpty();
+        } catch (DtmProblem e) {
+            return false;
+        }
     }
 
     private static Told failed(Call call, Reply reply) {

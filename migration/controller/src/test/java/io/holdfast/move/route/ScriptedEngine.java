@@ -1,5 +1,7 @@
 package io.holdfast.move.route;
 
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CompletableFuture;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpResponse;
@@ -71,6 +73,10 @@ final class ScriptedEngine implements AutoCloseable {
 
     @Override
     public void close() {
-        server.close();
+        // Stopping its threads takes two more seconds.
+        CompletableFuture<Void> stopped = server.stop();
+        while (!stopped.isDone() && (!server.activePorts().isEmpty() || server.numConnections() > 0)) {
+            LockSupport.parkNanos(1_000_000);
+        }
     }
 }
