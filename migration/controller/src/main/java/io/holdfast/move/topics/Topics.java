@@ -46,11 +46,6 @@ public final class Topics {
         this.target = target;
     }
 
-    /** Returns whether a message to the topic reaches the same subscribers on both engines. */
-    public boolean hasEqualSubscribers(String topic) throws EngineException {
-        return addresses(source.subscribers(topic)).equals(addresses(target.subscribers(topic)));
-    }
-
     /** Returns the source's topics that have other subscribers on the target, sorted by name. */
     public List<Difference> differences() throws EngineException {
         Map<String, List<DtmSubscriber>> wanted = source.topics();

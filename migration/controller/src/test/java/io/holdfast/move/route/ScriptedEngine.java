@@ -1,7 +1,5 @@
 package io.holdfast.move.route;
 
-import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.CompletableFuture;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpResponse;
@@ -14,8 +12,10 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /** An engine that stores gids and subscribers, and responds to transactions as a test dictates. */

@@ -27,7 +27,6 @@ class TopicsTest {
         try (EngineMock source = new EngineMock(); EngineMock target = new EngineMock()) {
             Topics topics = new Topics(subscribed(source, "a:1/S/M", "b"), subscribed(target, "grpc://a:1/S/M", "c"));
 
-            assertThat(topics.hasEqualSubscribers("paid")).isFalse();
             assertThat(topics.differences()).extracting(Topics.Difference::text)
                     .containsExactly("topic paid: only the old engine has b; only the new engine has c");
             assertThat(topics.copy()).isEqualTo(new Topics.Copied(1, List.of()));
