@@ -8,6 +8,8 @@ import io.holdfast.server.testing.TestServer.Answer;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,6 +90,23 @@ class AccessFilterTest {
             token.renew(new AccessToken(next));
             assertThat(status(server, TOKEN)).isEqualTo(401);
             assertThat(status(server, next)).isEqualTo(200);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1,200,1.0", "10.0.0.0/8,401,0.0"})
+    void fastPathAppliesTrustedNetworks(String network, int status, String served) throws IOException {
+        try (TestServer server = TestServer.trusting(network, Map.of());
+                Socket socket = RawHttp.socket(server.server.port())) {
+            String body = "{\"gid\":\"g1\",\"trans_type\":\"tcc\"}";
+            // The first request of a connection never takes the fast path.
+            for (String endpoint : List.of("prepare", "prepare", "forceStop")) {
+                RawHttp.write(socket, RawHttp.post("/api/dtmsvr/" + endpoint, body));
+                assertThat(RawHttp.answer(socket))
+                        .startsWith("HTTP/1.1 " + (endpoint.equals("prepare") ? status : 401));
+            }
+            assertThat(server.get("/metrics", "Authorization", "Bearer " + TestServer.TOKEN).text())
+                    .contains("holdfast_http_direct_total " + served);
         }
     }
 

@@ -8,27 +8,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** HTTP/1.1 on a plain socket, for tests that control how requests are split into writes and connections. */
-final class RawHttp {
+public final class RawHttp {
 
     private RawHttp() {
     }
 
-    static String post(String path, String body) {
+    public static String post(String path, String body) {
         return "POST " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
     }
 
-    static Socket socket(int port) throws IOException {
+    public static Socket socket(int port) throws IOException {
         Socket socket = new Socket("127.0.0.1", port);
         socket.setSoTimeout(20_000);
         return socket;
     }
 
-    static void write(Socket socket, String text) throws IOException {
+    public static void write(Socket socket, String text) throws IOException {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /** One answer with its headers in alphabetical order, without its date and the number of an internal error. */
-    static String answer(Socket socket) throws IOException {
+    public static String answer(Socket socket) throws IOException {
         InputStream in = socket.getInputStream();
         List<String> headers = new ArrayList<>();
         String status = line(in);

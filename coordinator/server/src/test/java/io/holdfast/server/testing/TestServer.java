@@ -9,7 +9,9 @@ import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.protocol.Answers;
 import io.holdfast.server.HttpServer;
 import io.holdfast.server.api.rest.RestEndpoints;
+import io.holdfast.server.config.ConfigLoader;
 import io.holdfast.server.config.ServerConfig;
+import io.holdfast.server.config.Setting;
 import io.holdfast.server.config.WorkersConfig;
 import io.holdfast.server.http.ServerMetrics;
 import io.holdfast.server.participant.AddressGuard;
@@ -29,7 +31,9 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -39,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class TestServer implements AutoCloseable {
 
     public static final int MAX_REQUEST_BYTES = 4 << 20;
+    public static final String TOKEN = "correct-horse-battery";
     public static final int DRAIN_MILLIS = 5_000;
 
     public static final OpenApiContract CONTRACT = new OpenApiContract(document());
@@ -86,9 +91,13 @@ public final class TestServer implements AutoCloseable {
     }
 
     private TestServer(@Nullable AccessToken token, int drainMillis, WorkersConfig workersConfig) {
-        server = new HttpServer(new ServerConfig(Path.of("unused"), "127.0.0.1", 0, AllowList.LOOPBACK, token, null,
+        this(new ServerConfig(Path.of("unused"), "127.0.0.1", 0, AllowList.LOOPBACK, token, null,
                 false, Limits.DEFAULT, SnapshotOptions.DEFAULT, MAX_REQUEST_BYTES, drainMillis, null, null,
-                workersConfig), metrics, guard, workers);
+                workersConfig));
+    }
+
+    private TestServer(ServerConfig config) {
+        server = new HttpServer(config, metrics, guard, workers);
         server.start();
     }
 
@@ -105,6 +114,16 @@ public final class TestServer implements AutoCloseable {
     /** A ready server that is configured with {@code --paused}. */
     public static TestServer paused() {
         return serving(new TestServer(null, DRAIN_MILLIS, new WorkersConfig(false, 0, 0, 1, true)));
+    }
+
+    /** A ready server with a real core that requires {@link #TOKEN}, except from the network. */
+    public static TestServer trusting(String network, Map<Setting, List<String>> more) {
+        Map<Setting, List<String>> options = new EnumMap<>(Map.of(Setting.PORT, List.of("0"), Setting.TOKEN,
+                List.of(TOKEN), Setting.TRUSTED_NETWORKS, List.of(network)));
+        options.putAll(more);
+        TestServer started = new TestServer(ConfigLoader.load(null, options));
+        var unused = started.coordinator.runsCore();
+        return serving(started);
     }
 
     private static TestServer serving(TestServer started) {
