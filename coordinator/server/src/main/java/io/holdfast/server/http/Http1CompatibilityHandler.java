@@ -118,12 +118,12 @@ final class Http1CompatibilityHandler extends ChannelDuplexHandler {
     }
 
     /**
-     * The framework chooses between HTTP/1 and HTTP/2 by the first four bytes, and forwards at once what it has received. So it gets only
-     * these four: they are not a whole request, and the handler is in place before the rest follows.
+     * The framework chooses among TLS, HTTP/1 and HTTP/2 by the first five bytes, and forwards at once what it has received. So it gets only
+     * these five: they are not a whole request, and the handler is in place before the rest follows.
      */
     private static final class AfterFirstBytes extends ChannelInboundHandlerAdapter {
 
-        private static final int BYTES_TO_CHOOSE_BY = 4;
+        private static final int BYTES_TO_CHOOSE_BY = 5;
         private final DirectRequests direct;
         private int passed;
 
