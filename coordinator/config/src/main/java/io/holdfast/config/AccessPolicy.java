@@ -50,7 +50,7 @@ public final class AccessPolicy {
      * @param path the normalized path by which the request is routed
      */
     public @Nullable Denial check(Peer peer, String path, RequestHeaders headers) {
-        if (token == null && !BrowserRequests.namesLoopback(headers)) {
+        if (token == null && !BrowserRequests.namesLoopback(headers) && !BrowserRequests.isNativeGrpc(headers)) {
             return new Denial(ErrorCode.FORBIDDEN, "this server listens on loopback, but the request names another"
                     + " host", "Host: localhost, 127.0.0.0/8 or [::1]; any once the server has a token");
         }

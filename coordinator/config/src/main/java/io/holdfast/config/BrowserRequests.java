@@ -23,6 +23,12 @@ final class BrowserRequests {
         return hasHost(headers, LOOPBACK_HOST);
     }
 
+    /** A gRPC client that uses a registry sends the service name as its host. A browser's POST always carries Origin. */
+    static boolean isNativeGrpc(RequestHeaders headers) {
+        return headers.method() == HttpMethod.POST && !headers.contains(HttpHeaderNames.ORIGIN)
+                && headers.get(HttpHeaderNames.CONTENT_TYPE, "").startsWith("application/grpc");
+    }
+
     /** Ignores the scheme, because a proxy in front of this server may have ended TLS. */
     static boolean isCrossOrigin(RequestHeaders headers) {
         return headers.contains(HttpHeaderNames.ORIGIN) && !headers.getAll(HttpHeaderNames.ORIGIN).stream().allMatch(

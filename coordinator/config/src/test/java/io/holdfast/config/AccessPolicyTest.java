@@ -41,6 +41,16 @@ class AccessPolicyTest {
     }
 
     @Test
+    void loopbackWithoutATokenAdmitsGrpcClientsThatNameAService() {
+        AccessPolicy open = new AccessPolicy(null, TrustedNetworks.NONE, false, OperationTable.EMPTY);
+        RequestHeadersBuilder call = RequestHeaders.builder(HttpMethod.GET, "/dtmgimp.Dtm/Submit");
+        call.authority("dtmservice").set("content-type", "application/grpc");
+        assertThat(open.check(INSIDE, call.path(), call.build())).isNotNull();
+        assertThat(open.check(INSIDE, call.path(), call.method(HttpMethod.POST).build())).isNull();
+        assertThat(open.check(INSIDE, call.path(), call.set("origin", "http://dtmservice").build())).isNotNull();
+    }
+
+    @Test
     void admitsLibrariesThatResembleBrowsers() {
         assertThat(status(INSIDE, get("query").set("accept-language", "*").set("sec-fetch-mode", "cors")))
                 .isEqualTo(200);
