@@ -42,7 +42,7 @@ final class LastBegun {
     }
 
     private static void requireCreationTime(DtmTransaction transaction) {
-        if (DtmTransaction.epochMillis(transaction.createTime()).isEmpty()) {
+        if (transaction.begunMillis().isEmpty()) {
  throw new MoveException(
                 "cannot determine when " + transaction.gid() + " began on the old engine: create_time is \""
                         + transaction.createTime() + "\"; allowed: a timestamp such as 2026-01-31T12:00:00Z");

@@ -1,27 +1,33 @@
 package io.holdfast.move;
 
-import io.holdfast.move.dtm.DtmDetails;
+import io.holdfast.move.dtm.DtmSubscriber;
+import io.holdfast.move.plan.Survey;
+import io.holdfast.move.route.Upstream;
+import io.holdfast.move.settings.EngineAccess;
+import io.holdfast.move.settings.Keys;
+import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.Step;
+import io.holdfast.move.settings.UpstreamSettings;
+import io.holdfast.move.topics.Topics;
 import io.holdfast.router.engine.EngineException;
-import io.holdfast.router.engine.Finding;
 import io.holdfast.router.journal.JournalException;
+import io.holdfast.router.rules.Rule;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Says what is missing for a move. */
-@Command(name = "plan", description = "Checks the prerequisites, samples the old engine's transactions and warns about slow steps. Read-only.", mixinStandardHelpOptions = true)
+@Command(name = "plan", description = "Checks the prerequisites, finds transactions that Holdfast would reject and warns about slow steps. Read-only.", mixinStandardHelpOptions = true)
 final class PlanCommand implements Callable<Integer> {
 
-    private static final int SAMPLE = 100;
-    private static final Set<String> MOVES = Set.of("saga", "tcc");
     private static final double MINUTES_A_DAY = 24 * 60;
 
     record Plan(List<String> missing, List<String> lines) {}
@@ -29,15 +35,19 @@ final class PlanCommand implements Callable<Integer> {
     @Mixin
     private final MoveOptions options = new MoveOptions();
 
+    @Option(names = "--since", paramLabel = "TIME", description = "Skips finished transactions older than this, for example 7d (default: checks all).")
+    private @Nullable String since;
+
     private final List<String> lines = new ArrayList<>();
     private final List<String> missing = new ArrayList<>();
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
+ long ageMillis = since == null ? Long.MAX_VALUE : options.millis("--since", since);
         try (Context context = options.openWithoutTables()) {
             tables(context);
-            old(context);
-            fresh(context);
+            settings(context.settings());
+ engines(context, ageMillis);
             if (missing.isEmpty()) {
                 lines.add("All checks passed. Next: holdfast migrate advance");
             }
@@ -63,8 +73,7 @@ final class PlanCommand implements Callable<Integer> {
         for (String query : context.settings().gates().sql()) {
             try {
                 if (context.evidence().hasRow(query)) {
-                    lines.add(
-                            "note: this gates.sql query already returns a row and would trigger a rollback: " + query);
+                    miss("a gates.sql query without results. This one already returns a row and would trigger a rollback: " + query);
                 }
             } catch (JournalException e) {
                 miss("a valid query in gates.sql: " + query + " (" + e.getMessage() + ")");
@@ -77,7 +86,8 @@ final class PlanCommand implements Callable<Integer> {
                 lines.add("ok: " + etcd.text());
             }
         });
-        speed(context);
+        rules(context);
+speed(context);
     }
 
     /** Steps that take longer than a day at the present traffic. */
@@ -101,39 +111,116 @@ final class PlanCommand implements Callable<Integer> {
         }
     }
 
-    private void old(Context context) {
-        Map<String, Integer> flows = new TreeMap<>();
-        try {
-            for (Finding finding : context.old().newest("", SAMPLE).findings()) {
-                DtmDetails found = context.oldTransactions().query(finding.gid());
-                String type = found.transaction().transType();
-                flows.merge(type + " " + String.join(" ", found.paths()), 1, Integer::sum);
-            }
-        } catch (EngineException e) {
-            miss("access to the old engine: " + e.getMessage());
-            return;
+    private void settings(Settings settings) {
+        settings.gates().ask().stream().filter(url -> !Situation.isFine(url)).forEach(url -> miss("status 200 from " + url + " in gates.ask, which would trigger a rollback"));
+        if (settings.old().engines().stream().anyMatch(settings.fresh().engines()::contains)) {
+            lines.add("note: old.engine and new.engine are the same server");
         }
-        lines.add("ok: the old engine is reachable at " + context.settings().old().engine() + ". Recent transactions:");
-        new LinkedHashMap<>(flows).forEach((flow, count) -> {
-            boolean moves = MOVES.contains(flow.substring(0, flow.indexOf(' ')));
-            lines.add("    " + count + " x " + flow
-                    + (moves ? "" : "   <- cannot be migrated gradually: switch these callers separately"));
-        });
-        if (context.settings().old().flows().isEmpty()) {
-            lines.add("note: old.flows is empty, so callers that bypass the router are not "
-                    + "detected. List the URL path of the first step of each flow");
+        if (settings.keep().toHours() < 1) {
+            lines.add("note: keep is only " + Text.time(settings.keep().toMillis()) + ". A request that is retried later can execute twice");
         }
-        context.settings().old().flows().stream().filter(flow -> !flow.startsWith("/")).forEach(flow -> lines
-                .add("note: old.flows entry " + flow
-                        + " cannot match any step; allowed: a URL path, for example /order/create"));
+        settings.steps().stream().filter(step -> settings.hold().keySet().stream().allMatch(from -> Step.parse(from).isAfter(step)))
+                .forEach(step -> lines.add("note: hold does not cover step " + step + ", which therefore has no hold time"));
     }
 
-    private void fresh(Context context) {
-        try {
-            context.fresh().newest("", 1);
-            lines.add("ok: Holdfast is reachable at " + context.settings().fresh().engine());
-        } catch (EngineException e) {
-            miss("access to Holdfast: " + e.getMessage());
+    private void rules(Context context) {
+        History.Present present = context.history().read();
+        if (!present.problem().isEmpty()) {
+            miss("valid rules. Revision " + present.newest().revision() + " is ignored: " + present.problem());
         }
+        List<Rule> rules = context.history().beforeTheWayBack().rules();
+        Keys keys = context.settings().keys();
+        if (keys.merchant().isEmpty() && rules.stream().anyMatch(rule -> !rule.merchants().isEmpty())) {
+            missingKey(context, "merchant");
+        }
+        if (keys.domain().isEmpty() && rules.stream().anyMatch(rule -> !rule.domains().isEmpty())) {
+            missingKey(context, "domain");
+        }
+    }
+
+    /** Callers of the library and of the routing API supply the keys themselves. */
+    private void missingKey(Context context, String key) {
+        if (!context.evidence().hasOnlyLibraryRequests()) {
+            miss("keys." + key + " in the settings, such as {header: NAME}. Without it, " + key + " rules do not apply to dtm clients");
+        }
+    }
+
+    private void engines(Context context, long ageMillis) throws InterruptedException {
+        Settings settings = context.settings();
+        Set<UpstreamSettings> reachable = new HashSet<>();
+        for (EngineAccess access : context.engines()) {
+            if (nodes(settings, access)) {
+                reachable.add(access.settings());
+            }
+        }
+        boolean usesGrpc = false;
+for (UpstreamSettings source : settings.sources().stream().filter(reachable::contains).toList()) {
+            boolean isChecked = reachable.contains(settings.fresh()) && !source.isReading();
+            Survey survey = new Survey(context.transactions(source), isChecked ? context.freshTransactions() : null, source.flows());
+            try {
+                survey.run(ageMillis);
+                if (isChecked) {
+                    topics(context, source);
+                }
+            } catch (EngineException e) {
+                miss("a complete check of " + settings.describe(source) + ": " + e.getMessage());
+            }
+            report(settings, source, survey);
+            usesGrpc |= survey.usesGrpc();
+        }
+        if (!settings.old().isReading()) {
+            for (UpstreamSettings upstream : settings.all().stream().filter(reachable::contains).toList()) {
+                grpc(context, upstream, usesGrpc);
+            }
+        }
+    }
+
+    private void grpc(Context context, UpstreamSettings upstream, boolean isUsed) {
+        if (upstream.isReading() || Upstream.servesGrpc(context.access(upstream))) {
+            return;
+        }
+        String what = "gRPC access to " + context.settings().describe(upstream);
+        if (!upstream.grpc().isEmpty()) {
+            miss(what + " at " + String.join(", ", upstream.grpc()));
+        } else if (isUsed) {
+            miss(what + ". Set grpc: HOST:PORT in its settings");
+        } else {
+            lines.add("note: the proxy has no " + what + ". If clients use gRPC, set grpc: HOST:PORT in its settings");
+        }
+    }
+
+    /** Checks every node, and returns whether the engine is available. */
+    private boolean nodes(Settings settings, EngineAccess access) {
+        String name = settings.describe(access.settings());
+        boolean isAvailable = false;
+        for (EngineAccess node : access.nodes()) {
+            Optional<String> outage = Outages.of(node);
+            outage.ifPresentOrElse(reason -> miss("access to " + name + ": " + reason), () -> lines.add("ok: " + name + " is reachable at " + node.settings().engine()));
+            isAvailable |= outage.isEmpty();
+        }
+        return isAvailable;
+    }
+
+    private void topics(Context context, UpstreamSettings source) throws EngineException {
+        for (Topics.Difference topic : new Topics(context.transactions(source), context.freshTransactions()).differences()) {
+            if (topic.extra().isEmpty()) {
+                lines.add("note: " + topic.text() + ". The next advance copies the subscriptions");
+            } else {
+                miss("equal subscribers of " + topic.text());
+            }
+            context.freshTransactions().rejectedAddresses(topic.missing().stream().map(DtmSubscriber::url).toList()).values()
+                    .forEach(reason -> miss("support for a subscriber of topic " + topic.topic() + ": " + reason));
+        }
+    }
+
+    private void report(Settings settings, UpstreamSettings source, Survey survey) {
+        lines.add("Checked " + survey.flows().stream().mapToLong(Survey.Group::count).sum() + " transactions of " + settings.describe(source) + ".");
+        survey.flows().forEach(flow -> lines.add("    " + flow.count() + " x " + flow.text()));
+        survey.rejections().forEach(group -> miss("support for " + group.count() + " transactions, such as " + group.gid() + ": " + group.text()));
+        String key = source.equals(settings.old()) ? "old.flows" : "flows of " + source.name();
+        if (source.flows().isEmpty()) {
+            lines.add("note: " + key + " is empty, so callers that bypass the router are not detected. List the first step of each flow");
+        }
+        survey.unmatchedFlows().forEach(flow -> lines.add("note: " + flow + " in " + key + " matches none of these transactions"));
     }
 }

@@ -167,7 +167,7 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
         }
     }
 
-    private static boolean isFine(String url) {
+    static boolean isFine(String url) {
         try {
             return HTTP.send(HttpRequest.newBuilder(URI.create(url)).timeout(ASK_LIMIT).build(),
                     BodyHandlers.discarding()).statusCode() == 200;

@@ -66,4 +66,10 @@ class LastBegunTest {
         engine.status = 500;
         assertThatThrownBy(this::lately).hasMessageContaining("status 500");
     }
+
+    @Test
+    void finishedWorkflowIsDatedByItsLastUpdate() throws Exception {
+        page("", "", Map.of("gid", "a", "update_time", Instant.EPOCH.toString()), Map.of("gid", "b", "update_time", Instant.now().toString()));
+        assertThat(lately()).containsExactly("transaction b");
+    }
 }

@@ -180,4 +180,19 @@ class MoveCommandsIT {
                     .contains("a rule still routes traffic to east", "topic paid", "No report was written");
         }
     }
+
+    @Test
+    void planNamesMissingKeysAndRejectedSubscribers() throws Exception {
+        try (EngineMock east = new EngineMock(); TestJournal journal = new TestJournal(Kind.POSTGRESQL, "plan", "")) {
+            east.answers.put("queryKV?cat=topics", Map.of("kv", List.of(Map.of("k", "paid", "v", "[{\"url\": \"consul://a/b\"}]"))));
+            TestJournal.ENGINE.answers.put("/api/v1/migration/addresses", Map.of("rejected", List.of(Map.of("address", "consul://a/b", "message", "no consul"))));
+            Changes.enter(journal.context, 0, """
+                    {"rules": [{"merchant_id": "m", "upstream": "holdfast", "weight": 100}]}""", null, "test", "test");
+
+            Ended ended = move("plan", "upstreams: [{name: east, engine: '" + east.url() + "'}]", "plan");
+
+            assertThat(ended.code()).isEqualTo(1);
+            assertThat(ended.out()).contains("missing: keys.merchant", "topic paid: no consul");
+        }
+    }
 }

@@ -201,13 +201,12 @@ class SituationIT {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
-    void callersDoNotCauseEngineFailures(Kind kind) {
+    void acceptedTransactionsThatRunLongAreNotFailures(Kind kind) {
         try (TestJournal journal = new TestJournal(kind, "callers", GATES)) {
             journal.go("20%");
             journal.age(HOUR);
             journal.requests("holdfast", 20, "later", 10, 15_000);
-            journal.requests("holdfast", 20, "unknown", 10, 0);
-            journal.context.records().update("update holdfast_journal set state = 'WRITING', facts = '@tcc', reason = 'refused_invalid_request' where service = 'callers'");
+            journal.context.records().update("update holdfast_journal set state = 'WRITING', facts = '@tcc' where service = 'callers'");
 
             Side tcc = Situation.of(journal.context).fresh().ofClass("@tcc");
             assertThat(tcc.undecided()).isEqualTo(20);

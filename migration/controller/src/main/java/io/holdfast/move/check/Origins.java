@@ -59,7 +59,7 @@ public final class Origins implements Checker.Missing {
             return false;
         }
         DtmDetails found = engine.query(gid);
-        if (!found.isKnown()) {
+        if (!found.isKnown() || Flows.isBlockedGid(found)) {
             return false;
         }
         // Its row cannot have been deleted by its age: the transaction may have begun later than the row.
@@ -119,6 +119,6 @@ public final class Origins implements Checker.Missing {
 
     /** 0 if the engine does not tell its age. */
     private static long agoMillis(DtmTransaction transaction, long nowMillis) {
-        return Math.max(0, nowMillis - DtmTransaction.epochMillis(transaction.createTime()).orElse(nowMillis));
+        return Math.max(0, nowMillis - transaction.begunMillis().orElse(nowMillis));
     }
 }

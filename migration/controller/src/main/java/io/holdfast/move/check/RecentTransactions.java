@@ -18,10 +18,7 @@ public final class RecentTransactions {
 
     /** How far concurrent inserts and the clocks of dtm's nodes may disturb the order of creation times. */
     private static final long SKEW_MILLIS = 10_000;
-    private static final int PAGE_SIZE = 1_000;
-    private static final int OVERLAP = 4;
-    /** dtm truncates only pages that have used up much of their limit. */
-    private static final int MIN_TRUNCATED_SIZE = 10;
+    
 
     private final DtmClient engine;
     private final long ageMillis;
@@ -57,20 +54,20 @@ public final class RecentTransactions {
 
     /** Returns the transactions of the next page that are recent or have no creation time. */
     public List<DtmTransaction> next() throws EngineException {
-        DtmClient.Timed<DtmClient.Page> page = engine.page(position, PAGE_SIZE);
+        DtmClient.Timed<DtmClient.Page> page = engine.page(position);
         if (position.isEmpty()) {
             startMillis = page.atMillis();
         }
         List<DtmTransaction> recent = new ArrayList<>();
         for (DtmTransaction one : withoutRepeats(page.value().transactions())) {
-            long created = DtmTransaction.epochMillis(one.createTime()).orElse(startMillis);
+            long created = one.begunMillis().orElse(startMillis);
             observeOrder(one.gid(), created);
             if (startMillis - created < ageMillis) {
                 recent.add(one);
             }
         }
         boolean isNewestFirst = isByTime && !isByGid && newest - oldest > 2 * SKEW_MILLIS;
-        String next = isNewestFirst && startMillis - oldest - SKEW_MILLIS > ageMillis ? "" : positionAfter(page.value());
+        String next = isNewestFirst && startMillis - oldest - SKEW_MILLIS > ageMillis ? "" : page.value().nextPosition();
         hasNext = !next.isEmpty() && !next.equals(position);
         position = next;
         return recent;
@@ -84,19 +81,10 @@ public final class RecentTransactions {
         newest = Math.max(newest, created);
     }
 
-    /**
-     * On Redis, dtm returns a short page and skips up to half of the range that its cursor has passed. The cursor of a page a quarter the
-     * size lies within the part that was returned in full, so continuing there misses nothing.
-     */
-    private String positionAfter(DtmClient.Page page) throws EngineException {
-        int size = page.transactions().size();
-        return size < MIN_TRUNCATED_SIZE || size >= PAGE_SIZE ? page.nextPosition() : engine.page(position, PAGE_SIZE / OVERLAP).value().nextPosition();
-    }
-
     private List<DtmTransaction> withoutRepeats(List<DtmTransaction> page) {
         List<DtmTransaction> unseen = page.stream().filter(one -> !one.gid().isEmpty() && lastPages.stream().noneMatch(gids -> gids.contains(one.gid()))).toList();
         lastPages.addLast(page.stream().map(DtmTransaction::gid).collect(Collectors.toSet()));
-        if (lastPages.size() > OVERLAP) {
+        if (lastPages.size() > DtmClient.PAGE_OVERLAP) {
             lastPages.removeFirst();
         }
         return unseen;

@@ -32,8 +32,8 @@ public final class Evidence {
     private static final String WAITING = "problem is not null and settled is null";
     private static final String PROXIED = "coalesce(facts, '') like '" + Side.CLASS_PREFIX + "%'";
     private static final String UNDECIDED = "state = 'WRITING' and began_at_millis < ?";
-    /** Excludes malformed requests, and transactions that the engine accepted from the proxy: their clients decide how long they run. */
-    private static final String FAILED = "told = 'unknown' and coalesce(reason, '') not like 'refused_invalid%' or " + UNDECIDED + " and not (" + PROXIED + " and told is not null)";
+    /** Excludes transactions that the engine accepted from the proxy: their clients decide how long they run. */
+    private static final String FAILED = "told = 'unknown' or " + UNDECIDED + " and not (" + PROXIED + " and told is not null)";
     private static final long PATIENCE_MILLIS = 10_000;
     /** The last request by older rules comes soon after a change, or its process does not follow the new ones. */
     private static final long SWITCH_MILLIS = 60_000;

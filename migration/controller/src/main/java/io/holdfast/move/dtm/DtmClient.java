@@ -8,7 +8,6 @@ import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.engine.Http;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +22,10 @@ public final class DtmClient {
     private static final String MIGRATION = "/api/v1/migration/";
     /** The largest page that every engine accepts. */
     private static final int PAGE_SIZE = 1_000;
+    /** dtm truncates only pages that have used up much of their limit. */
+    private static final int MIN_TRUNCATED_SIZE = 10;
+    /** A transaction can appear on about this many consecutive pages. */
+    public static final int PAGE_OVERLAP = 4;
 
     /** A page of the transaction list. The next position is empty after the last page. */
     @JsonNaming(SnakeCaseStrategy.class)
@@ -74,8 +77,21 @@ public final class DtmClient {
     }
 
     /** Returns a page of all transactions; an empty position selects the first. */
-    public Timed<Page> page(String position, int limit) throws EngineException {
-        return page("", position, limit);
+    public Timed<Page> page(String position) throws EngineException {
+        return page("", position);
+    }
+
+    /**
+     * On Redis, dtm returns a short page and skips up to half of the range that its cursor has passed. The cursor of a smaller page lies
+     * within the part that was returned in full, so the next page starts there.
+     */
+    private Timed<Page> page(String filter, String position) throws EngineException {
+        Timed<Page> page = page(filter, position, PAGE_SIZE);
+        List<DtmTransaction> listed = page.value().transactions();
+        if (listed.size() < MIN_TRUNCATED_SIZE || listed.size() >= PAGE_SIZE) {
+            return page;
+        }
+        return new Timed<>(new Page(listed, page(filter, position, PAGE_SIZE / PAGE_OVERLAP).value().nextPosition()), page.atMillis());
     }
 
     private Timed<Page> page(String filter, String position, int limit) throws EngineException {
@@ -84,17 +100,17 @@ public final class DtmClient {
 
     /** Returns the unfinished transactions of all services. */
     public List<DtmTransaction> unfinished() throws EngineException {
-        List<DtmTransaction> unfinished = new ArrayList<>();
+        Map<String, DtmTransaction> unfinished = new LinkedHashMap<>();
         for (String status : DtmTransaction.OPEN_STATUSES) {
             String position = "";
             do {
-                Page page = page("&status=" + status, position, PAGE_SIZE).value();
+                Page page = page("&status=" + status, position).value();
                 // Some of dtm's stores ignore the filter.
-                page.transactions().stream().filter(one -> one.status().equals(status)).forEach(unfinished::add);
+                page.transactions().stream().filter(one -> one.status().equals(status)).forEach(one -> unfinished.put(one.gid(), one));
                 position = page.nextPosition();
             } while (!position.isEmpty());
         }
-        return unfinished;
+        return List.copyOf(unfinished.values());
     }
 
     /** Sends a request once. The caller interprets the status code. */

@@ -29,6 +29,11 @@ public record DtmTransaction(String gid, String transType, String status, String
     /** The URLs of a Saga step. An empty URL succeeds without a call. */
     public record SagaStep(String action, String compensate) {}
 
+    /** Returns when the transaction began, or else its last update: on Redis and BoltDB, a finished workflow has no creation time. */
+    public OptionalLong begunMillis() {
+        return epochMillis(createTime.isEmpty() ? updateTime : createTime);
+    }
+
     /** Converts a timestamp field to epoch milliseconds; empty if it is missing or malformed. */
     public static OptionalLong epochMillis(String timestamp) {
         try {

@@ -18,6 +18,8 @@ public final class Flows {
     private static final Pattern GRPC_METHOD = Pattern.compile("/(?:\\w+(?:\\.\\w+)+|[A-Z]\\w*)/\\w+$");
     private static final Pattern JSON_RPC_METHOD = Pattern.compile("[?&](method=[^&#]+)");
     private static final String WORKFLOW = "workflow:";
+    /** On Redis and BoltDB, dtm discards the name and the callback of a workflow when it finishes. */
+    public static final String UNNAMED_WORKFLOW = WORKFLOW + "unknown";
 
     record WorkflowData(String name) {}
 
@@ -27,7 +29,7 @@ public final class Flows {
     /** Returns the names of the forward steps, or the name of a workflow. */
     static List<String> steps(DtmDetails found) {
         if (found.transaction().transType().equals("workflow")) {
-            return List.of(WORKFLOW + workflowName(found.transaction()));
+            return List.of(workflowName(found.transaction()));
         }
         // SQL stores report no steps, and list each compensation before its action.
         List<String> forward = found.branches().stream().filter(branch -> FORWARD_OPS.contains(branch.op())).map(DtmDetails.Branch::url).toList();
@@ -42,8 +44,16 @@ public final class Flows {
     public static boolean match(DtmDetails found, List<String> flows) {
         Set<String> names = new HashSet<>(steps(found).stream().limit(1).toList());
         Stream.concat(actions(found).limit(1), found.branches().stream().map(DtmDetails.Branch::url).limit(1)).forEach(url -> names.add(path(url)));
+        if (found.transaction().transType().equals("workflow")) {
+            names.add(name(found.transaction().queryPrepared()));
+        }
         List.copyOf(names).forEach(name -> names.add(name.replaceFirst("\\?.*", "")));
         return flows.stream().anyMatch(flow -> names.contains(name(flow)) || names.contains("/" + flow) || names.contains(WORKFLOW + flow));
+    }
+
+    /** Returns whether a transaction is the placeholder with which a router or controller has blocked an unused gid. */
+    public static boolean isBlockedGid(DtmDetails found) {
+        return found.flow().endsWith("/api/dtmsvr/abort");
     }
 
     private static String name(String address) {
@@ -74,9 +84,9 @@ public final class Flows {
 
     private static String workflowName(DtmTransaction transaction) {
         try {
-            return JsonCodec.read(transaction.customData(), WorkflowData.class).name();
+            return WORKFLOW + JsonCodec.read(transaction.customData(), WorkflowData.class).name();
         } catch (IOException e) {
-            return "";
+            return UNNAMED_WORKFLOW;
         }
     }
 }

@@ -18,7 +18,6 @@ public final class EngineAccess {
     private final UpstreamSettings settings;
     private final String token;
     private final @Nullable X509TrustManager trust;
-    private final @Nullable SSLContext tls;
     private final Http http;
     private final Engine engine;
 
@@ -38,7 +37,7 @@ public final class EngineAccess {
             throw new ConfigException("the ca file " + settings.ca() + " of upstream " + settings.name()
                     + " cannot be used: " + e.getMessage());
         }
-        tls = trust == null ? null : Trust.context(trust);
+        SSLContext tls = trust == null ? null : Trust.context(trust);
         http = new Http(settings.engines(), token, tls);
         engine = switch (settings.kind()) {
             case DTM -> Engine.dtm(settings.engines(), token, tls);
@@ -67,9 +66,10 @@ public final class EngineAccess {
         return http;
     }
 
-    /** Returns one client per node, without failover. */
-    public List<Http> nodes() {
-        return settings.engines().stream().map(url -> new Http(List.of(url), token, tls)).toList();
+    /** Returns the clients of each node, without failover. */
+    public List<EngineAccess> nodes() {
+        return settings.engines().stream().map(url -> new EngineAccess(new UpstreamSettings(settings.name(), settings.kind(), settings.mode(),
+                List.of(url), settings.grpc(), settings.ca(), settings.tokenEnv(), settings.flows()), name -> token)).toList();
     }
 
     /** Returns the client for the status of transactions. */
