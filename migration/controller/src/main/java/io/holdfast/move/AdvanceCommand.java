@@ -18,7 +18,8 @@ final class AdvanceCommand implements Callable<Integer> {
 
     record Blocked(boolean changed, List<String> obstacles) {}
 
-    record Advanced(boolean changed, String step, long revision, long switchMillis, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {}
+    record Advanced(boolean changed, String step, long revision, long switchMillis,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {}
 
     @Mixin
     private final MoveOptions options = new MoveOptions();
@@ -63,7 +64,7 @@ final class AdvanceCommand implements Callable<Integer> {
                     reason == null ? "advance" : reason);
             long switched = Changes.awaitSwitch(context, revision);
             List<String> lines = new ArrayList<>();
- lines.add(context.settings().service() + " is at " + to + " (revision " + revision + "). "
+            lines.add(context.settings().service() + " is at " + to + " (revision " + revision + "). "
                     + (switched < 0
                             ? "No request has used the new rules yet."
                             : "The previous rules were last used " + switched + " ms after the change."));

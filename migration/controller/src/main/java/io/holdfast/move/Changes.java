@@ -38,8 +38,10 @@ final class Changes {
             requireNothingStays(base, settings);
         }
         Share catchAll = base.forAll();
-        if (catchAll != null && catchAll.weight() > 0 && settings.others().stream().anyMatch(other -> other.name().equals(catchAll.upstream()))) {
-            throw new MoveException("step " + to + " would replace the catch-all rule for " + catchAll.upstream() + ". Change it first: holdfast migrate rules FILE");
+        if (catchAll != null && catchAll.weight() > 0
+                && settings.others().stream().anyMatch(other -> other.name().equals(catchAll.upstream()))) {
+            throw new MoveException("step " + to + " would replace the catch-all rule for " + catchAll.upstream()
+                    + ". Change it first: holdfast migrate rules FILE");
         }
         Rules next = to.applyTo(base, settings.service() + "-" + (after + 1), remainder(settings, base).name(),
                 settings.fresh().name());
@@ -48,7 +50,8 @@ final class Changes {
 
     /** Returns the upstream for the traffic that a step does not move: an additional one if it is the default, else the old engine. */
     static UpstreamSettings remainder(Settings settings, Rules rules) {
-        return settings.others().stream().filter(other -> other.name().equals(rules.fallback())).findFirst().orElse(settings.old());
+        return settings.others().stream().filter(other -> other.name().equals(rules.fallback())).findFirst()
+                .orElse(settings.old());
     }
 
     /** At 100 % a rule that keeps requests on the old side would move them with the next step, unseen. */

@@ -68,7 +68,8 @@ final class FinishCommand implements Callable<Integer> {
             for (UpstreamSettings source : context.settings().sources()) {
                 try {
                     requireIdle(context, source, pause, silence);
-                    Subscriptions.missing(context, source).forEach(topic -> missing.add(topic.text() + ". To copy the subscriptions: holdfast migrate advance drain"));
+                    Subscriptions.missing(context, source).forEach(topic -> missing
+                            .add(topic.text() + ". To copy the subscriptions: holdfast migrate advance drain"));
                 } catch (EngineException e) {
                     missing.add("cannot query " + context.settings().describe(source) + ": " + e.getMessage());
                 } catch (MoveException e) {
@@ -89,8 +90,9 @@ final class FinishCommand implements Callable<Integer> {
             byte[] report = Report.write(context.evidence(), context.settings().service())
                     .getBytes(StandardCharsets.UTF_8);
             Path signature = out.resolveSibling(out.getFileName() + ".sig");
-            String sources = context.settings().sources().stream().map(UpstreamSettings::name).collect(Collectors.joining(", "));
-Files.write(out, report);
+            String sources = context.settings().sources().stream().map(UpstreamSettings::name)
+                    .collect(Collectors.joining(", "));
+            Files.write(out, report);
             Files.write(signature, Signature.of(report, signer));
             options.print(List.of(
                     "The migration from " + sources + " is complete. The report is in " + out
@@ -100,7 +102,8 @@ Files.write(out, report);
                     "Remove the following, in this order:",
                     "  1. the controllers, the router library and holdfast route (point its clients at Holdfast first)",
                     "  2. the rules key in etcd, if used",
-                    "  3. the tables holdfast_rules, holdfast_journal, holdfast_sums, holdfast_guard, holdfast_flows,", "     and holdfast_gids and holdfast_gid_scans if the proxy has created them",
+                    "  3. the tables holdfast_rules, holdfast_journal, holdfast_sums, holdfast_guard, holdfast_flows,",
+                    "     and holdfast_gids and holdfast_gid_scans if the proxy has created them",
                     "  4. " + sources),
                     new Finished(out.toString(), signature.toString()));
             return ExitCode.OK;
@@ -132,9 +135,11 @@ Files.write(out, report);
                     + " advance" + (step != null && step.weight() == Share.ALL ? " drain" : ""));
             return;
         }
-        settings.sources().forEach(source -> require(!Step.sendsTo(now.rules(), source.name()), "a rule still routes traffic to " + source.name() + ": holdfast migrate rules"));
+        settings.sources().forEach(source -> require(!Step.sendsTo(now.rules(), source.name()),
+                "a rule still routes traffic to " + source.name() + ": holdfast migrate rules"));
         missing.addAll(now.outages().values());
-        now.verdicts().stream().filter(verdict -> verdict.level().compareTo(Verdict.Level.BAD) >= 0).forEach(verdict -> missing.add("a gate calls for a rollback: " + verdict.text()));
+        now.verdicts().stream().filter(verdict -> verdict.level().compareTo(Verdict.Level.BAD) >= 0)
+                .forEach(verdict -> missing.add("a gate calls for a rollback: " + verdict.text()));
         long hold = settings.holdAt(step).toMillis();
         require(now.sinceMillis() >= hold, "drain has lasted for " + Text.time(now.sinceMillis()) + " of the required "
                 + Text.time(hold));
@@ -149,11 +154,14 @@ Files.write(out, report);
         Map<String, Long> openByUpstream = context.evidence().openByUpstream();
         for (UpstreamSettings source : context.settings().sources()) {
             long open = openByUpstream.getOrDefault(source.name(), 0L);
-            require(open == 0, open + " requests on " + context.settings().describe(source) + " are still open in the journal");
+            require(open == 0,
+                    open + " requests on " + context.settings().describe(source) + " are still open in the journal");
             int taken = context.evidence().taken(source.name()).size();
-            require(taken == 0, taken + " requests have an incomplete takeover. Resume it: holdfast migrate takeover --do");
+            require(taken == 0,
+                    taken + " requests have an incomplete takeover. Resume it: holdfast migrate takeover --do");
         }
-        openByUpstream.forEach((upstream, open) -> require(context.settings().upstreams().contains(upstream), open + " requests are open on " + upstream + ", which the settings do not list. Add it to upstreams"));
+        openByUpstream.forEach((upstream, open) -> require(context.settings().upstreams().contains(upstream),
+                open + " requests are open on " + upstream + ", which the settings do not list. Add it to upstreams"));
         long mismatches = context.evidence().mismatches(name).all();
         require(mismatches == 0, mismatches + " requests need manual review: holdfast migrate status");
         // A monthly job is silent for long.
@@ -166,8 +174,9 @@ Files.write(out, report);
     }
 
     /** Nothing unfinished in three looks, and nothing begun for long. */
-    private void requireIdle(Context context, UpstreamSettings source, Duration pause, Duration silence) throws EngineException, InterruptedException {
- String engine = context.settings().describe(source);
+    private void requireIdle(Context context, UpstreamSettings source, Duration pause, Duration silence)
+            throws EngineException, InterruptedException {
+        String engine = context.settings().describe(source);
         for (int i = 0; i < LOOKS; i++) {
             if (i > 0) {
                 Thread.sleep(pause);

@@ -55,10 +55,13 @@ final class Guard implements AutoCloseable {
     Guard(Context context) {
         this.context = context;
         Settings settings = context.settings();
-        checker = new Checker(context.evidence(), context.records(), settings.all().stream().map(upstream -> watch(context, upstream)).toList());
+        checker = new Checker(context.evidence(), context.records(),
+                settings.all().stream().map(upstream -> watch(context, upstream)).toList());
         Duration window = Duration.ofNanos(Math.max(GAP_NANOS, settings.gates().window().toNanos()));
         bypassScans = settings.sources().stream().filter(source -> !source.flows().isEmpty())
-                .map(source -> new BypassScan(context.transactions(source), watch(context, source), context.evidence(), context.records(), window)).toList();
+                .map(source -> new BypassScan(context.transactions(source), watch(context, source), context.evidence(),
+                        context.records(), window))
+                .toList();
     }
 
     private static Watched watch(Context context, UpstreamSettings upstream) {
@@ -68,7 +71,8 @@ final class Guard implements AutoCloseable {
             }
         };
         return new Watched(upstream.name(), upstream.mode(), context.access(upstream).engine(),
-                new Origins(context.transactions(upstream), context.settings(), upstream.name(), upstream.flows(), bypassing));
+                new Origins(context.transactions(upstream), context.settings(), upstream.name(), upstream.flows(),
+                        bypassing));
     }
 
     void start() {
@@ -78,7 +82,9 @@ final class Guard implements AutoCloseable {
                 JUDGE_MILLIS, TimeUnit.MILLISECONDS);
         unused = threads.scheduleWithFixedDelay(() -> safely("journal cleanup failed", this::forget), JUDGE_MILLIS,
                 JUDGE_MILLIS, TimeUnit.MILLISECONDS);
-        unused = threads.scheduleWithFixedDelay(() -> safely("bypass scan failed", () -> bypassScans.forEach(BypassScan::scan)), 0, JUDGE_MILLIS, TimeUnit.MILLISECONDS);
+        unused = threads.scheduleWithFixedDelay(
+                () -> safely("bypass scan failed", () -> bypassScans.forEach(BypassScan::scan)), 0, JUDGE_MILLIS,
+                TimeUnit.MILLISECONDS);
     }
 
     /** What was judged last; null before the first time, and if that is long ago. */
@@ -140,7 +146,8 @@ final class Guard implements AutoCloseable {
     }
 
     private void rollBack(Situation now) {
-        String why = now.verdicts().stream().filter(verdict -> verdict.level() == now.level()).map(Verdict::text).findFirst().orElse("");
+        String why = now.verdicts().stream().filter(verdict -> verdict.level() == now.level()).map(Verdict::text)
+                .findFirst().orElse("");
         long revision = Changes.back(context, now.row().revision(), Changes.GUARD, why);
         LOG.warn("rolled back all traffic to {} (revision {}): {}", now.settings().old().name(), revision, why);
     }
@@ -155,7 +162,8 @@ final class Guard implements AutoCloseable {
         if (!uncopied.isEmpty()) {
             throw new MoveException(String.join("; ", uncopied));
         }
-        long revision = Changes.go(context, now.row().revision(), now.settings(), next, true, Changes.GUARD, "all gates passed");
+        long revision = Changes.go(context, now.row().revision(), now.settings(), next, true, Changes.GUARD,
+                "all gates passed");
         LOG.info("{} is at {} (revision {})", now.settings().service(), next, revision);
     }
 

@@ -126,7 +126,8 @@ final class History {
             Set<String> unknown = new HashSet<>(rules.upstreams());
             unknown.removeAll(context.settings().upstreams());
             return unknown.isEmpty()
-                    ? new Known(rules, "", Step.of(rules, fresh), !rules.rules().isEmpty() || rules.fallback() != null, Step.sendsTo(rules, fresh))
+                    ? new Known(rules, "", Step.of(rules, fresh), !rules.rules().isEmpty() || rules.fallback() != null,
+                            Step.sendsTo(rules, fresh))
                     : new Known(null, "unknown upstream " + String.join(", ", unknown) + "; allowed: "
                             + String.join(", ", context.settings().upstreams()), null, false, false);
         } catch (RulesException e) {

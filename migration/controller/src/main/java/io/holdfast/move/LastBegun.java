@@ -43,9 +43,9 @@ final class LastBegun {
 
     private static void requireCreationTime(DtmTransaction transaction) {
         if (transaction.begunMillis().isEmpty()) {
- throw new MoveException(
-                "cannot determine when " + transaction.gid() + " began on the old engine: create_time is \""
-                        + transaction.createTime() + "\"; allowed: a timestamp such as 2026-01-31T12:00:00Z");
-}
+            throw new MoveException(
+                    "cannot determine when " + transaction.gid() + " began on the old engine: create_time is \""
+                            + transaction.createTime() + "\"; allowed: a timestamp such as 2026-01-31T12:00:00Z");
+        }
     }
 }

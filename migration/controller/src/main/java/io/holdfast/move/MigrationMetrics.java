@@ -34,8 +34,9 @@ final class MigrationMetrics {
         gauge("switch.millis", "Time from the last rule change to the last request routed by older rules",
                 now.switchMillis());
         for (Side side : now.sides()) {
-            gauge("engine.up", "1 if the engine responds to queries", now.outages().containsKey(side.name()) ? 0 : 1, "upstream", side.name());
-gauge("requests", "Requests in the window", side.requests(), "upstream", side.name());
+            gauge("engine.up", "1 if the engine responds to queries", now.outages().containsKey(side.name()) ? 0 : 1,
+                    "upstream", side.name());
+            gauge("requests", "Requests in the window", side.requests(), "upstream", side.name());
             gauge("failed", "Failed requests in the window", side.failed(), "upstream", side.name());
             gauge("p95.millis", "95th percentile of latency", side.percentile(0.95), "upstream", side.name());
         }

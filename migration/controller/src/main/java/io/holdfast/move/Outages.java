@@ -22,7 +22,8 @@ final class Outages {
     static Map<String, String> find(List<EngineAccess> engines) {
         Map<String, String> outages = new ConcurrentHashMap<>();
         try (ExecutorService probes = Executors.newVirtualThreadPerTaskExecutor()) {
-            engines.forEach(access -> probes.execute(() -> of(access).ifPresent(reason -> outages.put(access.settings().name(), reason))));
+            engines.forEach(access -> probes
+                    .execute(() -> of(access).ifPresent(reason -> outages.put(access.settings().name(), reason))));
         }
         return new TreeMap<>(outages);
     }

@@ -43,11 +43,11 @@ final class PlanCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
- long ageMillis = since == null ? Long.MAX_VALUE : options.millis("--since", since);
+        long ageMillis = since == null ? Long.MAX_VALUE : options.millis("--since", since);
         try (Context context = options.openWithoutTables()) {
             tables(context);
             settings(context.settings());
- engines(context, ageMillis);
+            engines(context, ageMillis);
             if (missing.isEmpty()) {
                 lines.add("All checks passed. Next: holdfast migrate advance");
             }
@@ -73,7 +73,8 @@ final class PlanCommand implements Callable<Integer> {
         for (String query : context.settings().gates().sql()) {
             try {
                 if (context.evidence().hasRow(query)) {
-                    miss("a gates.sql query without results. This one already returns a row and would trigger a rollback: " + query);
+                    miss("a gates.sql query without results. This one already returns a row and would trigger a rollback: "
+                            + query);
                 }
             } catch (JournalException e) {
                 miss("a valid query in gates.sql: " + query + " (" + e.getMessage() + ")");
@@ -87,7 +88,7 @@ final class PlanCommand implements Callable<Integer> {
             }
         });
         rules(context);
-speed(context);
+        speed(context);
     }
 
     /** Steps that take longer than a day at the present traffic. */
@@ -112,15 +113,19 @@ speed(context);
     }
 
     private void settings(Settings settings) {
-        settings.gates().ask().stream().filter(url -> !Situation.isFine(url)).forEach(url -> miss("status 200 from " + url + " in gates.ask, which would trigger a rollback"));
+        settings.gates().ask().stream().filter(url -> !Situation.isFine(url))
+                .forEach(url -> miss("status 200 from " + url + " in gates.ask, which would trigger a rollback"));
         if (settings.old().engines().stream().anyMatch(settings.fresh().engines()::contains)) {
             lines.add("note: old.engine and new.engine are the same server");
         }
         if (settings.keep().toHours() < 1) {
-            lines.add("note: keep is only " + Text.time(settings.keep().toMillis()) + ". A request that is retried later can execute twice");
+            lines.add("note: keep is only " + Text.time(settings.keep().toMillis())
+                    + ". A request that is retried later can execute twice");
         }
-        settings.steps().stream().filter(step -> settings.hold().keySet().stream().allMatch(from -> Step.parse(from).isAfter(step)))
-                .forEach(step -> lines.add("note: hold does not cover step " + step + ", which therefore has no hold time"));
+        settings.steps().stream()
+                .filter(step -> settings.hold().keySet().stream().allMatch(from -> Step.parse(from).isAfter(step)))
+                .forEach(step -> lines
+                        .add("note: hold does not cover step " + step + ", which therefore has no hold time"));
     }
 
     private void rules(Context context) {
@@ -141,7 +146,8 @@ speed(context);
     /** Callers of the library and of the routing API supply the keys themselves. */
     private void missingKey(Context context, String key) {
         if (!context.evidence().hasOnlyLibraryRequests()) {
-            miss("keys." + key + " in the settings, such as {header: NAME}. Without it, " + key + " rules do not apply to dtm clients");
+            miss("keys." + key + " in the settings, such as {header: NAME}. Without it, " + key
+                    + " rules do not apply to dtm clients");
         }
     }
 
@@ -154,9 +160,10 @@ speed(context);
             }
         }
         boolean usesGrpc = false;
-for (UpstreamSettings source : settings.sources().stream().filter(reachable::contains).toList()) {
+        for (UpstreamSettings source : settings.sources().stream().filter(reachable::contains).toList()) {
             boolean isChecked = reachable.contains(settings.fresh()) && !source.isReading();
-            Survey survey = new Survey(context.transactions(source), isChecked ? context.freshTransactions() : null, source.flows());
+            Survey survey = new Survey(context.transactions(source), isChecked ? context.freshTransactions() : null,
+                    source.flows());
             try {
                 survey.run(ageMillis);
                 if (isChecked) {
@@ -195,32 +202,39 @@ for (UpstreamSettings source : settings.sources().stream().filter(reachable::con
         boolean isAvailable = false;
         for (EngineAccess node : access.nodes()) {
             Optional<String> outage = Outages.of(node);
-            outage.ifPresentOrElse(reason -> miss("access to " + name + ": " + reason), () -> lines.add("ok: " + name + " is reachable at " + node.settings().engine()));
+            outage.ifPresentOrElse(reason -> miss("access to " + name + ": " + reason),
+                    () -> lines.add("ok: " + name + " is reachable at " + node.settings().engine()));
             isAvailable |= outage.isEmpty();
         }
         return isAvailable;
     }
 
     private void topics(Context context, UpstreamSettings source) throws EngineException {
-        for (Topics.Difference topic : new Topics(context.transactions(source), context.freshTransactions()).differences()) {
+        for (Topics.Difference topic : new Topics(context.transactions(source), context.freshTransactions())
+                .differences()) {
             if (topic.extra().isEmpty()) {
                 lines.add("note: " + topic.text() + ". The next advance copies the subscriptions");
             } else {
                 miss("equal subscribers of " + topic.text());
             }
-            context.freshTransactions().rejectedAddresses(topic.missing().stream().map(DtmSubscriber::url).toList()).values()
+            context.freshTransactions().rejectedAddresses(topic.missing().stream().map(DtmSubscriber::url).toList())
+                    .values()
                     .forEach(reason -> miss("support for a subscriber of topic " + topic.topic() + ": " + reason));
         }
     }
 
     private void report(Settings settings, UpstreamSettings source, Survey survey) {
-        lines.add("Checked " + survey.flows().stream().mapToLong(Survey.Group::count).sum() + " transactions of " + settings.describe(source) + ".");
+        lines.add("Checked " + survey.flows().stream().mapToLong(Survey.Group::count).sum() + " transactions of "
+                + settings.describe(source) + ".");
         survey.flows().forEach(flow -> lines.add("    " + flow.count() + " x " + flow.text()));
-        survey.rejections().forEach(group -> miss("support for " + group.count() + " transactions, such as " + group.gid() + ": " + group.text()));
+        survey.rejections().forEach(group -> miss(
+                "support for " + group.count() + " transactions, such as " + group.gid() + ": " + group.text()));
         String key = source.equals(settings.old()) ? "old.flows" : "flows of " + source.name();
         if (source.flows().isEmpty()) {
-            lines.add("note: " + key + " is empty, so callers that bypass the router are not detected. List the first step of each flow");
+            lines.add("note: " + key
+                    + " is empty, so callers that bypass the router are not detected. List the first step of each flow");
         }
-        survey.unmatchedFlows().forEach(flow -> lines.add("note: " + flow + " in " + key + " matches none of these transactions"));
+        survey.unmatchedFlows()
+                .forEach(flow -> lines.add("note: " + flow + " in " + key + " matches none of these transactions"));
     }
 }

@@ -69,7 +69,8 @@ final class RollbackCommand implements Callable<Integer> {
     private void requireAvailable(Context context, UpstreamSettings receiver) {
         Optional<String> outage = isForced ? Optional.empty() : Outages.of(context.access(receiver));
         if (outage.isPresent()) {
-            throw new MoveException("cannot roll back because " + outage.get() + ". Nothing was changed. To roll back anyway, add --force");
+            throw new MoveException("cannot roll back because " + outage.get()
+                    + ". Nothing was changed. To roll back anyway, add --force");
         }
     }
 }

@@ -86,7 +86,8 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
         List<Side> others = settings.others().stream().map(other -> side(sides, other.name())).toList();
         others.forEach(other -> verdicts.add(GateRules.otherUpstream(settings.gates(), inputs.old(), other)));
         if (step != null) {
-            verdicts.add(GateRules.stalled(settings.gates(), side(ofStep, settings.old().name()), side(ofStep, settings.fresh().name())));
+            verdicts.add(GateRules.stalled(settings.gates(), side(ofStep, settings.old().name()),
+                    side(ofStep, settings.fresh().name())));
             settings.gates().sql().forEach(sql -> verdicts.add(sql(evidence, sql)));
             settings.gates().ask().forEach(url -> verdicts.add(new Verdict("ask", isFine(url) ? Level.GOOD : Level.BAD,
                     "health check " + url + " must respond with status 200")));
@@ -100,7 +101,8 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
     }
 
     private static Verdict engines(Settings settings, Map<String, String> outages) {
-        return outages.isEmpty() ? new Verdict("engines", Level.GOOD, "all engines are available")
+        return outages.isEmpty()
+                ? new Verdict("engines", Level.GOOD, "all engines are available")
                 : new Verdict("engines", Level.WAIT, String.join("; ", outages.values())
                         + (outages.containsKey(settings.old().name()) ? ". Automatic rollback is suspended" : ""));
     }
@@ -128,7 +130,8 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
             return side;
         }
         Side more = evidence.sides(last.getLast() - 1, now).getOrDefault(side.name(), side);
-        return new Side(side.name(), more.requests(), more.failed(), more.undecided(), side.left(), more.times(), more.classes());
+        return new Side(side.name(), more.requests(), more.failed(), more.undecided(), side.left(), more.times(),
+                more.classes());
     }
 
     /** As {@link #fresh}. Once it gets nothing more, its last requests count, and at the end those whose rows are deleted. */
@@ -187,7 +190,8 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
     /** Returns why the old engine cannot take the traffic back. It may serve queries and still fail writes, as on a full disk. */
     Optional<String> rollbackObstacle() {
         boolean isFailing = old.failed() >= MIN_FAILURES && old.failureRate() > Math.max(0.5, fresh.failureRate());
-        return isFailing ? Optional.of(old.failed() + " of " + old.requests() + " recent requests failed on " + old.name())
+        return isFailing
+                ? Optional.of(old.failed() + " of " + old.requests() + " recent requests failed on " + old.name())
                 : Optional.ofNullable(outages.get(old.name()));
     }
 

@@ -43,6 +43,7 @@ record StatusDocument(String service, String step, long revision, String changed
                 next == null ? List.of() : now.obstacles(next),
                 now.instances().stream().map(one -> new RouterInstance(one.name(), one.rules(), one.requests()))
                         .toList(),
-                problems.stream().map(row -> new Problem(row.gid(), String.valueOf(row.problem()))).toList(), now.others().stream().map(Traffic::of).toList());
+                problems.stream().map(row -> new Problem(row.gid(), String.valueOf(row.problem()))).toList(),
+                now.others().stream().map(Traffic::of).toList());
     }
 }

@@ -58,7 +58,9 @@ final class StatusText {
     }
 
     private static String withoutStep(Situation now) {
-        return now.others().stream().anyMatch(other -> Step.sendsTo(now.rules(), other.name())) ? "no traffic on the new engine" : "all traffic on the old engine";
+        return now.others().stream().anyMatch(other -> Step.sendsTo(now.rules(), other.name()))
+                ? "no traffic on the new engine"
+                : "all traffic on the old engine";
     }
 
     /** A statement may name no one. */

@@ -14,7 +14,9 @@ final class Subscriptions {
 
     /** Returns the topics that have subscribers on a source which the new engine lacks. */
     static List<Topics.Difference> missing(Context context, UpstreamSettings source) throws EngineException {
-        return source.isReading() ? List.of() : topics(context, source).differences().stream().filter(topic -> !topic.missing().isEmpty()).toList();
+        return source.isReading()
+                ? List.of()
+                : topics(context, source).differences().stream().filter(topic -> !topic.missing().isEmpty()).toList();
     }
 
     /** Copies the missing subscriptions of all sources, and returns a message for each failure. */

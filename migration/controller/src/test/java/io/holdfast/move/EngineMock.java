@@ -29,7 +29,11 @@ public final class EngineMock implements AutoCloseable {
                 String path = exchange.getRequestURI().toString().replaceFirst(".*/api/dtmsvr/", "");
                 requests.add(exchange.getRequestMethod() + " " + path + " " + exchange.getRequestHeaders().getFirst(
                         "Authorization"));
-                byte[] body = JsonCodec.write(answers.getOrDefault(path, path.startsWith("/api/v1/transactions/") ? Map.of("state", "CANCELLED") : Map.of("dtm_result", "SUCCESS")))
+                byte[] body = JsonCodec
+                        .write(answers.getOrDefault(path,
+                                path.startsWith("/api/v1/transactions/")
+                                        ? Map.of("state", "CANCELLED")
+                                        : Map.of("dtm_result", "SUCCESS")))
                         .getBytes(StandardCharsets.UTF_8);
                 exchange.sendResponseHeaders(status, body.length);
                 exchange.getResponseBody().write(body);

@@ -64,7 +64,8 @@ class GuardIT {
 
     @Test
     void rollbackWaitsUntilTheOldEngineIsAvailable() {
-        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "withheld", ""); Guard guard = new Guard(journal.context)) {
+        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "withheld", "");
+                Guard guard = new Guard(journal.context)) {
             journal.go("100%");
             journal.requests("holdfast", 30, "unknown", 10, 0);
             TestJournal.ENGINE.status = 500;
@@ -81,8 +82,10 @@ class GuardIT {
 
     @Test
     void noControllerAdvancesAfterARollback() {
-        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "sticky", "forward: auto\nhold: {0%: 0s}\ngates: {least: 0}");
-                Guard first = new Guard(journal.context); Guard second = new Guard(journal.context)) {
+        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "sticky",
+                "forward: auto\nhold: {0%: 0s}\ngates: {least: 0}");
+                Guard first = new Guard(journal.context);
+                Guard second = new Guard(journal.context)) {
             journal.go("5%");
             first.judge();
             assertThat(journal.context.history().read().step()).hasToString("20%");

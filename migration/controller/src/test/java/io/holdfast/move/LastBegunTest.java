@@ -69,7 +69,8 @@ class LastBegunTest {
 
     @Test
     void finishedWorkflowIsDatedByItsLastUpdate() throws Exception {
-        page("", "", Map.of("gid", "a", "update_time", Instant.EPOCH.toString()), Map.of("gid", "b", "update_time", Instant.now().toString()));
+        page("", "", Map.of("gid", "a", "update_time", Instant.EPOCH.toString()),
+                Map.of("gid", "b", "update_time", Instant.now().toString()));
         assertThat(lately()).containsExactly("transaction b");
     }
 }

@@ -111,8 +111,8 @@ class MoveCommandsIT {
             journal.requests("dtm", 1, "yes", 10, 0);
             journal.context.records().update("update holdfast_journal set taken = 'submitted' where service = 'early'");
             TestJournal.ENGINE.status = 500;
- Path key = signingKey();
- Path report = directory.resolve("report.json");
+            Path key = signingKey();
+            Path report = directory.resolve("report.json");
 
             Ended ended = move("early", GATES, "finish", "--key", key.toString(), "--out", report.toString());
 
@@ -149,8 +149,10 @@ class MoveCommandsIT {
     }
 
     private Path signingKey() throws Exception {
-        return Files.writeString(directory.resolve("key.pem"), "-----BEGIN PRIVATE KEY-----\n" + Base64.getEncoder().encodeToString(KeyPairGenerator
-                .getInstance("Ed25519").generateKeyPair().getPrivate().getEncoded()) + "\n-----END PRIVATE KEY-----\n");
+        return Files.writeString(directory.resolve("key.pem"),
+                "-----BEGIN PRIVATE KEY-----\n" + Base64.getEncoder().encodeToString(KeyPairGenerator
+                        .getInstance("Ed25519").generateKeyPair().getPrivate().getEncoded())
+                        + "\n-----END PRIVATE KEY-----\n");
     }
 
     @Test
@@ -169,11 +171,14 @@ class MoveCommandsIT {
 
     @Test
     void finishChecksTheRulesAndTopicsOfEverySource() throws Exception {
-        try (EngineMock east = new EngineMock(); TestJournal journal = new TestJournal(Kind.POSTGRESQL, "east", GATES)) {
+        try (EngineMock east = new EngineMock();
+                TestJournal journal = new TestJournal(Kind.POSTGRESQL, "east", GATES)) {
             String more = GATES + "upstreams: [{name: east, engine: '" + east.url() + "'}]";
-            east.answers.put("queryKV?cat=topics", Map.of("kv", List.of(Map.of("k", "paid", "v", "[{\"url\": \"http://shop/points\"}]"))));
+            east.answers.put("queryKV?cat=topics",
+                    Map.of("kv", List.of(Map.of("k", "paid", "v", "[{\"url\": \"http://shop/points\"}]"))));
             Changes.enter(journal.context, 0, """
-                    {"default": "holdfast", "rules": [{"merchant_id": "m", "upstream": "east", "weight": 100}]}""", null, "test", "test");
+                    {"default": "holdfast", "rules": [{"merchant_id": "m", "upstream": "east", "weight": 100}]}""",
+                    null, "test", "test");
 
             assertThat(move("east", more, "status", "--json").out()).contains("\"upstreams\":[{\"name\":\"east\"");
             assertThat(move("east", more, "finish", "--key", signingKey().toString(), "--look", "1ms").out())
@@ -184,8 +189,10 @@ class MoveCommandsIT {
     @Test
     void planNamesMissingKeysAndRejectedSubscribers() throws Exception {
         try (EngineMock east = new EngineMock(); TestJournal journal = new TestJournal(Kind.POSTGRESQL, "plan", "")) {
-            east.answers.put("queryKV?cat=topics", Map.of("kv", List.of(Map.of("k", "paid", "v", "[{\"url\": \"consul://a/b\"}]"))));
-            TestJournal.ENGINE.answers.put("/api/v1/migration/addresses", Map.of("rejected", List.of(Map.of("address", "consul://a/b", "message", "no consul"))));
+            east.answers.put("queryKV?cat=topics",
+                    Map.of("kv", List.of(Map.of("k", "paid", "v", "[{\"url\": \"consul://a/b\"}]"))));
+            TestJournal.ENGINE.answers.put("/api/v1/migration/addresses",
+                    Map.of("rejected", List.of(Map.of("address", "consul://a/b", "message", "no consul"))));
             Changes.enter(journal.context, 0, """
                     {"rules": [{"merchant_id": "m", "upstream": "holdfast", "weight": 100}]}""", null, "test", "test");
 

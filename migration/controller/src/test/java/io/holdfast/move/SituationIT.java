@@ -206,7 +206,8 @@ class SituationIT {
             journal.go("20%");
             journal.age(HOUR);
             journal.requests("holdfast", 20, "later", 10, 15_000);
-            journal.context.records().update("update holdfast_journal set state = 'WRITING', facts = '@tcc' where service = 'callers'");
+            journal.context.records()
+                    .update("update holdfast_journal set state = 'WRITING', facts = '@tcc' where service = 'callers'");
 
             Side tcc = Situation.of(journal.context).fresh().ofClass("@tcc");
             assertThat(tcc.undecided()).isEqualTo(20);

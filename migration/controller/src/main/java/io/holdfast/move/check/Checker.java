@@ -246,7 +246,9 @@ public final class Checker implements AutoCloseable {
         Watched engine = engines.get(row.upstream());
         try {
             // The timeouts of one engine must not delay the requests of the others.
-            return engine == null || unlisted.getOrDefault(row.upstream(), false) ? null : engine.engine().find(row.gid());
+            return engine == null || unlisted.getOrDefault(row.upstream(), false)
+                    ? null
+                    : engine.engine().find(row.gid());
         } catch (EngineException e) {
             unlisted.replace(row.upstream(), true);
             return null;
@@ -279,9 +281,9 @@ public final class Checker implements AutoCloseable {
             case COMPARE -> {
                 boolean isCommitted = row.state() == RowState.COMMITTED;
                 if (Objects.requireNonNull(finding).status().isCommit() != isCommitted) {
- if (before != null) {
- doubts.put(row.id(), before);
- }
+                    if (before != null) {
+                        doubts.put(row.id(), before);
+                    }
                     doubt(row, "the journal state is " + row.state() + ", but the engine reports " + finding.status());
                 } else {
                     agree(row);
@@ -312,7 +314,8 @@ public final class Checker implements AutoCloseable {
         if (finding.status().isCommit() && row.leftUpstream() != null) {
             Watched left = engines.get(row.leftUpstream());
             // Only a gid that the router generated contains the upstream's name.
-            String renamed = row.gid().replaceFirst(Pattern.quote(row.upstream() + "-"), Matcher.quoteReplacement(row.leftUpstream() + "-"));
+            String renamed = row.gid().replaceFirst(Pattern.quote(row.upstream() + "-"),
+                    Matcher.quoteReplacement(row.leftUpstream() + "-"));
             String gid = JournalId.ofGid(renamed).equals(row.id()) ? renamed : row.gid();
             try {
                 if (left != null && left.engine().find(gid).status().isCommit()) {

@@ -31,7 +31,8 @@ final class Contradictions {
             return "reported to the client as rejected, but the engine has committed it";
         }
         String facts = row.facts();
-        if (status.isCommit() && facts != null && !facts.startsWith(Side.CLASS_PREFIX) && !found.facts().isEmpty() && !facts.equals(found.facts())) {
+        if (status.isCommit() && facts != null && !facts.startsWith(Side.CLASS_PREFIX) && !found.facts().isEmpty()
+                && !facts.equals(found.facts())) {
             return "the facts differ: the journal has " + facts + ", the engine has " + found.facts();
         }
         return null;

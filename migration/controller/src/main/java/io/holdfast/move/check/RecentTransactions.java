@@ -18,7 +18,6 @@ public final class RecentTransactions {
 
     /** How far concurrent inserts and the clocks of dtm's nodes may disturb the order of creation times. */
     private static final long SKEW_MILLIS = 10_000;
-    
 
     private final DtmClient engine;
     private final long ageMillis;
@@ -67,7 +66,9 @@ public final class RecentTransactions {
             }
         }
         boolean isNewestFirst = isByTime && !isByGid && newest - oldest > 2 * SKEW_MILLIS;
-        String next = isNewestFirst && startMillis - oldest - SKEW_MILLIS > ageMillis ? "" : page.value().nextPosition();
+        String next = isNewestFirst && startMillis - oldest - SKEW_MILLIS > ageMillis
+                ? ""
+                : page.value().nextPosition();
         hasNext = !next.isEmpty() && !next.equals(position);
         position = next;
         return recent;
@@ -82,7 +83,9 @@ public final class RecentTransactions {
     }
 
     private List<DtmTransaction> withoutRepeats(List<DtmTransaction> page) {
-        List<DtmTransaction> unseen = page.stream().filter(one -> !one.gid().isEmpty() && lastPages.stream().noneMatch(gids -> gids.contains(one.gid()))).toList();
+        List<DtmTransaction> unseen = page.stream()
+                .filter(one -> !one.gid().isEmpty() && lastPages.stream().noneMatch(gids -> gids.contains(one.gid())))
+                .toList();
         lastPages.addLast(page.stream().map(DtmTransaction::gid).collect(Collectors.toSet()));
         if (lastPages.size() > DtmClient.PAGE_OVERLAP) {
             lastPages.removeFirst();

@@ -33,7 +33,8 @@ public final class Evidence {
     private static final String PROXIED = "coalesce(facts, '') like '" + Side.CLASS_PREFIX + "%'";
     private static final String UNDECIDED = "state = 'WRITING' and began_at_millis < ?";
     /** Excludes transactions that the engine accepted from the proxy: their clients decide how long they run. */
-    private static final String FAILED = "told = 'unknown' or " + UNDECIDED + " and not (" + PROXIED + " and told is not null)";
+    private static final String FAILED = "told = 'unknown' or " + UNDECIDED + " and not (" + PROXIED
+            + " and told is not null)";
     private static final long PATIENCE_MILLIS = 10_000;
     /** The last request by older rules comes soon after a change, or its process does not follow the new ones. */
     private static final long SWITCH_MILLIS = 60_000;
@@ -139,16 +140,21 @@ public final class Evidence {
                 Stream.concat(ALL.stream().flatMap(state -> Stream.of(service, from)), Stream.of(upstream)).toArray());
     }
 
-    private record Count(String upstream, String left, boolean isFailed, boolean isUndecided, int bucket, String requestClass, long rows) {}
+    private record Count(String upstream, String left, boolean isFailed, boolean isUndecided, int bucket,
+            String requestClass, long rows) {}
 
     /** The requests of each upstream that came after the first time, up to the second. */
     public Map<String, Side> sides(long from, long to) {
         long overdue = now() - PATIENCE_MILLIS;
-        List<Count> counts = rows("select upstream, coalesce(left_upstream, ''), case when " + FAILED + " then 1 else 0 end,"
-                + " case when " + UNDECIDED + " then 1 else 0 end, " + Times.sql("took_millis")
-                + ", case when " + PROXIED + " then facts else '' end, count(*) from holdfast_journal where service = ? and " + ALL_STATES
-                + " and began_at_millis > ? and began_at_millis <= ? and instance <> '" + Adopted.INSTANCE + "' group by 1, 2, 3, 4, 5, 6",
-                row -> new Count(row.getString(1), row.getString(2), row.getInt(3) == 1, row.getInt(4) == 1, row.getInt(5), row.getString(6), row.getLong(7)),
+        List<Count> counts = rows(
+                "select upstream, coalesce(left_upstream, ''), case when " + FAILED + " then 1 else 0 end,"
+                        + " case when " + UNDECIDED + " then 1 else 0 end, " + Times.sql("took_millis")
+                        + ", case when " + PROXIED
+                        + " then facts else '' end, count(*) from holdfast_journal where service = ? and " + ALL_STATES
+                        + " and began_at_millis > ? and began_at_millis <= ? and instance <> '" + Adopted.INSTANCE
+                        + "' group by 1, 2, 3, 4, 5, 6",
+                row -> new Count(row.getString(1), row.getString(2), row.getInt(3) == 1, row.getInt(4) == 1,
+                        row.getInt(5), row.getString(6), row.getLong(7)),
                 overdue, overdue, service, from, to);
         Map<String, Side> sides = new HashMap<>();
         for (Count count : counts) {
@@ -210,7 +216,8 @@ public final class Evidence {
     /** Returns whether the journal has requests, and none of them used dtm's protocol through the proxy. */
     public boolean hasOnlyLibraryRequests() {
         String exists = "select 1 from holdfast_journal where service = ? and rules > 0";
-        return number(exists + " limit 1", service) == 1 && patient().number(exists + " and " + PROXIED + " limit 1", service) == 0;
+        return number(exists + " limit 1", service) == 1
+                && patient().number(exists + " and " + PROXIED + " limit 1", service) == 0;
     }
 
     /** How many requests came without the library since then. */

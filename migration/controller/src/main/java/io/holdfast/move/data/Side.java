@@ -12,7 +12,8 @@ import java.util.TreeMap;
  * @param times     how many took how long, by {@link Times#bucket}
  * @param classes   the same requests by class; empty if they are not classified
  */
-public record Side(String name, long requests, long failed, long undecided, long left, TreeMap<Integer, Long> times, Map<String, Side> classes) {
+public record Side(String name, long requests, long failed, long undecided, long left, TreeMap<Integer, Long> times,
+        Map<String, Side> classes) {
 
     /** Marks the facts in which the proxy records a request's class: its mode, and whether the client waited for the result. */
     public static final String CLASS_PREFIX = "@";

@@ -91,7 +91,8 @@ public final class DtmClient {
         if (listed.size() < MIN_TRUNCATED_SIZE || listed.size() >= PAGE_SIZE) {
             return page;
         }
-        return new Timed<>(new Page(listed, page(filter, position, PAGE_SIZE / PAGE_OVERLAP).value().nextPosition()), page.atMillis());
+        return new Timed<>(new Page(listed, page(filter, position, PAGE_SIZE / PAGE_OVERLAP).value().nextPosition()),
+                page.atMillis());
     }
 
     private Timed<Page> page(String filter, String position, int limit) throws EngineException {
@@ -106,7 +107,8 @@ public final class DtmClient {
             do {
                 Page page = page("&status=" + status, position).value();
                 // Some of dtm's stores ignore the filter.
-                page.transactions().stream().filter(one -> one.status().equals(status)).forEach(one -> unfinished.put(one.gid(), one));
+                page.transactions().stream().filter(one -> one.status().equals(status))
+                        .forEach(one -> unfinished.put(one.gid(), one));
                 position = page.nextPosition();
             } while (!position.isEmpty());
         }

@@ -32,8 +32,10 @@ public final class Flows {
             return List.of(workflowName(found.transaction()));
         }
         // SQL stores report no steps, and list each compensation before its action.
-        List<String> forward = found.branches().stream().filter(branch -> FORWARD_OPS.contains(branch.op())).map(DtmDetails.Branch::url).toList();
-        return (forward.isEmpty() ? actions(found) : forward.stream()).filter(url -> !url.isEmpty()).map(Flows::name).distinct().toList();
+        List<String> forward = found.branches().stream().filter(branch -> FORWARD_OPS.contains(branch.op()))
+                .map(DtmDetails.Branch::url).toList();
+        return (forward.isEmpty() ? actions(found) : forward.stream()).filter(url -> !url.isEmpty()).map(Flows::name)
+                .distinct().toList();
     }
 
     private static Stream<String> actions(DtmDetails found) {
@@ -43,12 +45,14 @@ public final class Flows {
     /** Returns whether a configured flow names the first step. Its compensation also matches, because existing settings list those. */
     public static boolean match(DtmDetails found, List<String> flows) {
         Set<String> names = new HashSet<>(steps(found).stream().limit(1).toList());
-        Stream.concat(actions(found).limit(1), found.branches().stream().map(DtmDetails.Branch::url).limit(1)).forEach(url -> names.add(path(url)));
+        Stream.concat(actions(found).limit(1), found.branches().stream().map(DtmDetails.Branch::url).limit(1))
+                .forEach(url -> names.add(path(url)));
         if (found.transaction().transType().equals("workflow")) {
             names.add(name(found.transaction().queryPrepared()));
         }
         List.copyOf(names).forEach(name -> names.add(name.replaceFirst("\\?.*", "")));
-        return flows.stream().anyMatch(flow -> names.contains(name(flow)) || names.contains("/" + flow) || names.contains(WORKFLOW + flow));
+        return flows.stream().anyMatch(
+                flow -> names.contains(name(flow)) || names.contains("/" + flow) || names.contains(WORKFLOW + flow));
     }
 
     /** Returns whether a transaction is the placeholder with which a router or controller has blocked an unused gid. */

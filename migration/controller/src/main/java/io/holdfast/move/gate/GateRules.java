@@ -89,7 +89,8 @@ public final class GateRules {
 
     /** Evaluates an additional upstream. The steps do not control its traffic, so it only blocks advancing. */
     public static Verdict otherUpstream(Gates gates, Side old, Side other) {
-        return at(failsMoreOften(gates, old, other), Level.WAIT, "failed", other.failed() + " of " + other.requests() + " requests failed on " + other.name());
+        return at(failsMoreOften(gates, old, other), Level.WAIT, "failed",
+                other.failed() + " of " + other.requests() + " requests failed on " + other.name());
     }
 
     /**
@@ -99,12 +100,14 @@ public final class GateRules {
     public static Verdict stalled(Gates gates, Side old, Side fresh) {
         Side before = old.ofClass(ASYNC_SAGA);
         Side sagas = fresh.ofClass(ASYNC_SAGA);
-        String text = sagas.undecided() + " of " + sagas.requests() + " Sagas on the new engine are undecided after ten seconds";
+        String text = sagas.undecided() + " of " + sagas.requests()
+                + " Sagas on the new engine are undecided after ten seconds";
         if (before.requests() < MIN_BASELINE) {
             return at(sagas.undecided() > SMALL + sagas.requests() / 2.0, Level.WAIT, "stalled", text);
         }
         double expected = sagas.requests() * ((double) before.undecided() / before.requests() + gates.slow());
-        return at(isSignificant(sagas.undecided(), expected, variance(expected, before, sagas)), Level.BAD, "stalled", text);
+        return at(isSignificant(sagas.undecided(), expected, variance(expected, before, sagas)), Level.BAD, "stalled",
+                text);
     }
 
     private static Verdict failed(Gates gates, Side old, Side fresh) {
@@ -125,7 +128,8 @@ public final class GateRules {
             if (count > 0 && before.timed() >= Math.clamp(gates.least(), 1, MIN_BASELINE)) {
                 long p95 = before.percentile(OLD_P95);
                 compared += count;
-                slower += count * entry.getValue().slowerThan(Math.max(Math.round(p95 * SLOW_FACTOR), p95 + SLOW_MARGIN_MILLIS));
+                slower += count * entry.getValue()
+                        .slowerThan(Math.max(Math.round(p95 * SLOW_FACTOR), p95 + SLOW_MARGIN_MILLIS));
                 variance += count * OLD_P95 * (1 - OLD_P95) * (1 + (double) count / before.timed());
                 baselines.add(p95 + " ms" + entry.getKey().replace(Side.CLASS_PREFIX, " for "));
             }
@@ -134,7 +138,9 @@ public final class GateRules {
             return new Verdict("slow", Level.GOOD, "too few requests to compare");
         }
         return at(slower > compared * gates.slow() + SLOW_DEVIATIONS * Math.sqrt(variance), Level.BAD, "slow",
-                percent(slower / compared) + " of the requests on the new engine clearly exceed the old engine's p95 latency of " + String.join(", ", baselines));
+                percent(slower / compared)
+                        + " of the requests on the new engine clearly exceed the old engine's p95 latency of "
+                        + String.join(", ", baselines));
     }
 
     private static Verdict changedOver(Gates gates, Side fresh) {

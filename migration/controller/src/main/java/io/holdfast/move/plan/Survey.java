@@ -56,7 +56,8 @@ public final class Survey {
         inspectAll(List.copyOf(unfinished));
         RecentTransactions recent = new RecentTransactions(source, ageMillis);
         while (recent.hasNext()) {
-            inspectAll(recent.next().stream().map(DtmTransaction::gid).filter(gid -> !unfinished.contains(gid)).toList());
+            inspectAll(
+                    recent.next().stream().map(DtmTransaction::gid).filter(gid -> !unfinished.contains(gid)).toList());
         }
     }
 
@@ -64,12 +65,16 @@ public final class Survey {
         ExecutorService queries = Executors.newFixedThreadPool(CONCURRENT_QUERIES, Thread.ofVirtual().factory());
         try {
             List<Inspected> results = new ArrayList<>();
-            for (Future<Optional<Inspected>> result : gids.stream().map(gid -> queries.submit(() -> inspect(gid))).toList()) {
+            for (Future<Optional<Inspected>> result : gids.stream().map(gid -> queries.submit(() -> inspect(gid)))
+                    .toList()) {
                 result.get().ifPresent(results::add);
             }
             // A dry run names only the first problem of a transaction.
-            Map<String, String> addresses = target == null ? Map.of() : target.rejectedAddresses(
-                    results.stream().filter(one -> one.rejection().isPresent()).flatMap(one -> one.details().addresses().stream()).toList());
+            Map<String, String> addresses = target == null
+                    ? Map.of()
+                    : target.rejectedAddresses(
+                            results.stream().filter(one -> one.rejection().isPresent())
+                                    .flatMap(one -> one.details().addresses().stream()).toList());
             results.forEach(result -> collect(result, addresses));
         } catch (ExecutionException e) {
             throw new EngineException(String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
@@ -93,7 +98,11 @@ public final class Survey {
         if (!details.isKnown() || Flows.isBlockedGid(details)) {
             return Optional.empty();
         }
-        return Optional.of(new Inspected(details, snapshot.json().transaction().path("protocol").asText().equals("grpc"), target == null || details.flow().equals(Flows.UNNAMED_WORKFLOW) ? Optional.empty() : target.importRejection(snapshot.restarted())));
+        return Optional
+                .of(new Inspected(details, snapshot.json().transaction().path("protocol").asText().equals("grpc"),
+                        target == null || details.flow().equals(Flows.UNNAMED_WORKFLOW)
+                                ? Optional.empty()
+                                : target.importRejection(snapshot.restarted())));
     }
 
     private void collect(Inspected result, Map<String, String> rejectedAddresses) {
@@ -102,7 +111,7 @@ public final class Survey {
         String flow = details.transaction().transType() + " " + String.join(" ", details.paths());
         count(flows, flow, gid, flow);
         usesGrpc |= result.isGrpc();
-unmatched.removeIf(configured -> Flows.match(details, List.of(configured)));
+        unmatched.removeIf(configured -> Flows.match(details, List.of(configured)));
         Map<String, String> byServer = new TreeMap<>();
         for (String address : details.addresses()) {
             String reason = rejectedAddresses.get(address);
@@ -111,7 +120,8 @@ unmatched.removeIf(configured -> Flows.match(details, List.of(configured)));
             }
         }
         byServer.forEach((server, reason) -> count(rejections, server, gid, server + ": " + reason));
-        result.rejection().filter(reason -> byServer.values().stream().noneMatch(known -> cause(reason).startsWith(cause(known))))
+        result.rejection()
+                .filter(reason -> byServer.values().stream().noneMatch(known -> cause(reason).startsWith(cause(known))))
                 .ifPresent(reason -> count(rejections, cause(reason), gid, reason));
     }
 
@@ -122,7 +132,8 @@ unmatched.removeIf(configured -> Flows.match(details, List.of(configured)));
 
     private static void count(Map<String, Group> groups, String key, String gid, String text) {
         boolean fits = groups.size() < MAX_GROUPS || groups.containsKey(key);
-        groups.merge(fits ? key : OTHERS, new Group(1, gid, fits ? text : OTHERS), (first, next) -> new Group(first.count() + 1, first.gid(), first.text()));
+        groups.merge(fits ? key : OTHERS, new Group(1, gid, fits ? text : OTHERS),
+                (first, next) -> new Group(first.count() + 1, first.gid(), first.text()));
     }
 
     /** Returns the transactions by mode and steps. */

@@ -68,8 +68,11 @@ public final class EngineAccess {
 
     /** Returns the clients of each node, without failover. */
     public List<EngineAccess> nodes() {
-        return settings.engines().stream().map(url -> new EngineAccess(new UpstreamSettings(settings.name(), settings.kind(), settings.mode(),
-                List.of(url), settings.grpc(), settings.ca(), settings.tokenEnv(), settings.flows()), name -> token)).toList();
+        return settings.engines().stream()
+                .map(url -> new EngineAccess(new UpstreamSettings(settings.name(), settings.kind(), settings.mode(),
+                        List.of(url), settings.grpc(), settings.ca(), settings.tokenEnv(), settings.flows()),
+                        name -> token))
+                .toList();
     }
 
     /** Returns the client for the status of transactions. */

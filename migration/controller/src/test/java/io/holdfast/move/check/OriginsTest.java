@@ -81,8 +81,10 @@ class OriginsTest {
 
     @ParameterizedTest
     @CsvSource({"action, http://shop/sell?id=1, /sell", "confirm, 10.0.0.1:80/shop.Shop/Sell, /shop.Shop/Sell",
-            "commit, grpc://shop:80/shop.Shop/Sell, /shop.Shop/Sell", "action, 'etcd://a:1,b:1/shop.rpc/shop.Shop/Sell', /shop.Shop/Sell",
-            "action, discovery:///shop/v1.Shop/Sell, /v1.Shop/Sell", "action, discovery://shop/api/v1/sell, /api/v1/sell",
+            "commit, grpc://shop:80/shop.Shop/Sell, /shop.Shop/Sell",
+            "action, 'etcd://a:1,b:1/shop.rpc/shop.Shop/Sell', /shop.Shop/Sell",
+            "action, discovery:///shop/v1.Shop/Sell, /v1.Shop/Sell",
+            "action, discovery://shop/api/v1/sell, /api/v1/sell",
             "action, http://shop/rpc?method=sell, /rpc?method=sell"})
     void flowIsTheFirstForwardBranch(String op, String url, String flow) throws Exception {
         engine.answers.put("query?gid=g", Map.of("transaction", Map.of("gid", "g"), "branches",

@@ -42,7 +42,8 @@ class RecentTransactionsTest {
             dtm.answers.put("all?limit=250&position=", Map.of("next_position", "7"));
             dtm.answers.put("all?limit=1000&position=7", Map.of("transactions", all.subList(190, 600)));
 
-            assertThat(RecentTransactions.within(new DtmClient(new Http(dtm.url(), ""), List.of()), 60_000)).hasSize(600).doesNotHaveDuplicates();
+            assertThat(RecentTransactions.within(new DtmClient(new Http(dtm.url(), ""), List.of()), 60_000))
+                    .hasSize(600).doesNotHaveDuplicates();
         }
     }
 }

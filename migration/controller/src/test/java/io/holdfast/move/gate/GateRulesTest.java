@@ -90,7 +90,8 @@ class GateRulesTest {
     }
 
     private static Side mix(long messages, int messageBucket, long sagas) {
-        return side("any", messages, 0, 0, messageBucket).inClass("@msg").plus(side("any", sagas, sagas / 10, 0, 140).inClass("@saga+wait"));
+        return side("any", messages, 0, 0, messageBucket).inClass("@msg")
+                .plus(side("any", sagas, sagas / 10, 0, 140).inClass("@saga+wait"));
     }
 
     @Test
@@ -103,13 +104,15 @@ class GateRulesTest {
     void jitterAndMissingLatenciesAreNotSlow() {
         Side fresh = side("new", 1_000, 0, 0, 50);
         assertThat(bad(inputs(side("old", 1_000, 0, 0, 20), fresh))).isEmpty();
-        assertThat(bad(inputs(new Side("old", 1_000, 0, 0, 0, new TreeMap<>()), side("new", 1_000, 0, 0, 99)))).isEmpty();
+        assertThat(bad(inputs(new Side("old", 1_000, 0, 0, 0, new TreeMap<>()), side("new", 1_000, 0, 0, 99))))
+                .isEmpty();
     }
 
     @Test
     void stalledSagasRollBackOnlyIfTheOldEngineCompletesItsOwn() {
         Side stalled = new Side("new", 300, 0, 250, 0, new TreeMap<>()).inClass("@saga");
-        assertThat(GateRules.stalled(GATES, side("old", 300, 0, 0, 20).inClass("@saga"), stalled).level()).isEqualTo(Level.BAD);
+        assertThat(GateRules.stalled(GATES, side("old", 300, 0, 0, 20).inClass("@saga"), stalled).level())
+                .isEqualTo(Level.BAD);
         assertThat(GateRules.stalled(GATES, stalled, stalled).level()).isEqualTo(Level.GOOD);
         assertThat(GateRules.stalled(GATES, Side.empty("old"), stalled).level()).isEqualTo(Level.WAIT);
     }

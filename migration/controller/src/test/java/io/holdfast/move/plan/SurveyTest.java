@@ -15,8 +15,12 @@ class SurveyTest {
     void reportsRejectionsBeyondTheFirstPage() throws Exception {
         try (EngineMock dtm = new EngineMock(); EngineMock holdfast = new EngineMock()) {
             dtm.answers.put("all?limit=1000&position=", Map.of("next_position", "2"));
-            dtm.answers.put("all?limit=1000&position=2", Map.of("transactions", List.of(Map.of("gid", "rare"), Map.of("gid", "expired"))));
-            dtm.answers.put("query?gid=rare", Map.of("transaction", Map.of("gid", "rare", "trans_type", "workflow", "custom_data", "{\"name\": \"monthly\"}"), "branches", List.of()));
+            dtm.answers.put("all?limit=1000&position=2",
+                    Map.of("transactions", List.of(Map.of("gid", "rare"), Map.of("gid", "expired"))));
+            dtm.answers.put("query?gid=rare",
+                    Map.of("transaction",
+                            Map.of("gid", "rare", "trans_type", "workflow", "custom_data", "{\"name\": \"monthly\"}"),
+                            "branches", List.of()));
             holdfast.status = 400;
             holdfast.answers.put("/api/v1/migration/import", Map.of("message", "too large"));
             Survey survey = new Survey(client(dtm), client(holdfast), List.of("workflow:monthly", "/typo"));

@@ -85,12 +85,16 @@ class MoveFileTest {
             "steps: [5%, 500%] | allowed: a percentage such as 5%",
             "forward: maybe | allowed: by hand, auto", "keep: 2 weeks | allowed: for example 60s",
             "hold: {5%: soon} | 5%", "gates: {failed: lots} | gates.failed is \"lots\"; allowed: 0% to 100%",
-            "keep: 7 | has no unit", "keep: 604800 | has no unit", "hold: {0%: 600} | has no unit", "hold: {0%: -5} | out of range",
-"hold: {5: 1m, 5%: 2m} | defined twice", "gates: {window: 60} | has no unit", "gates: {slow: 0.1} | allowed: 0.1% or 10%",
-"gates: {ask: shop/health} | invalid URL", "steps: [0, 0.05, 1] | fractions", "keys: {merchant: {gid: '('}} | not a regular expression",
-"keys: {key: {header: A, query: b}} | one source per entry", "upstreams: [{name: dtm}] | distinct names",
-"upstreams: [{name: x, engine: 'http://u:p@a'}] | contains credentials", "upstreams: [{name: x, engine: 'http://a', grpc: a}] | HOST:PORT",
-"gates: {least: -1} | a non-negative integer"})
+            "keep: 7 | has no unit", "keep: 604800 | has no unit", "hold: {0%: 600} | has no unit",
+            "hold: {0%: -5} | out of range",
+            "hold: {5: 1m, 5%: 2m} | defined twice", "gates: {window: 60} | has no unit",
+            "gates: {slow: 0.1} | allowed: 0.1% or 10%",
+            "gates: {ask: shop/health} | invalid URL", "steps: [0, 0.05, 1] | fractions",
+            "keys: {merchant: {gid: '('}} | not a regular expression",
+            "keys: {key: {header: A, query: b}} | one source per entry", "upstreams: [{name: dtm}] | distinct names",
+            "upstreams: [{name: x, engine: 'http://u:p@a'}] | contains credentials",
+            "upstreams: [{name: x, engine: 'http://a', grpc: a}] | HOST:PORT",
+            "gates: {least: -1} | a non-negative integer"})
     void aMistakeIsNamed(String line, String message) {
         assertThatThrownBy(() -> MoveFile.parse("move.yaml", LEAST + line)).isInstanceOf(ConfigException.class)
                 .hasMessageContaining(message);
@@ -118,7 +122,9 @@ class MoveFileTest {
 
         assertThat(settings.others().getFirst().engines()).containsExactly("http://a:1", "http://b:1");
         assertThat(settings.others().getFirst().flows()).containsExactly("/a", "/b");
-        assertThat(settings.keys().merchant()).containsExactly(new KeySource.Header("X-Shop"), new KeySource.Payload(List.of("items", "0", "shop")));
-        assertThat(settings.toJson()).as("older controllers can read it").isEqualTo(MoveFile.parse("move.yaml", LEAST).toJson());
+        assertThat(settings.keys().merchant()).containsExactly(new KeySource.Header("X-Shop"),
+                new KeySource.Payload(List.of("items", "0", "shop")));
+        assertThat(settings.toJson()).as("older controllers can read it")
+                .isEqualTo(MoveFile.parse("move.yaml", LEAST).toJson());
     }
 }

@@ -88,15 +88,18 @@ final class DtmEngine implements Engine {
         return switch (Json.text(transaction, "trans_type")) {
             case "tcc", "xa" -> missingCall(status, branches);
             // An aborted message has no rollback reason either, but none of it was delivered.
-            case "msg" -> hasFailed && hasCompleted(branches, "action") ? "the message was stopped after a partial delivery" : "";
+            case "msg" ->
+                hasFailed && hasCompleted(branches, "action") ? "the message was stopped after a partial delivery" : "";
             // The client runs a workflow, so dtm does not know which calls are required.
-            case "workflow" -> lacksReason && hasCompleted(branches, "action") && !hasCompleted(branches, "rollback") ? STOPPED : "";
+            case "workflow" ->
+                lacksReason && hasCompleted(branches, "action") && !hasCompleted(branches, "rollback") ? STOPPED : "";
             default -> lacksReason ? STOPPED : missingCall(status, branches);
         };
     }
 
     private static boolean hasCompleted(List<Map<String, Object>> branches, String op) {
-        return branches.stream().anyMatch(branch -> Json.text(branch, "op").equals(op) && Json.text(branch, "status").equals(DONE));
+        return branches.stream()
+                .anyMatch(branch -> Json.text(branch, "op").equals(op) && Json.text(branch, "status").equals(DONE));
     }
 
     private static String missingCall(Status status, List<Map<String, Object>> branches) {

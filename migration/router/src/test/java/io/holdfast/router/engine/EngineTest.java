@@ -112,10 +112,14 @@ class EngineTest {
 
     @ParameterizedTest
     @CsvSource({"saga,submitted,action,prepared,UNDECIDED", "saga,failed,action,prepared,BROKEN",
-            "msg,submitted,action,prepared,COMMITTING", "msg,failed,action,prepared,ROLLED_BACK", "msg,failed,action,succeed,BROKEN",
-            "xa,submitted,commit,prepared,COMMITTING", "xa,failed,rollback,succeed,ROLLED_BACK", "xa,failed,rollback,prepared,BROKEN",
-            "xa,succeed,commit,prepared,BROKEN", "workflow,failed,action,failed,ROLLED_BACK", "workflow,failed,action,succeed,BROKEN"})
-    void statusDependsOnTheMode(String type, String status, String op, String branch, Status expected) throws EngineException {
+            "msg,submitted,action,prepared,COMMITTING", "msg,failed,action,prepared,ROLLED_BACK",
+            "msg,failed,action,succeed,BROKEN",
+            "xa,submitted,commit,prepared,COMMITTING", "xa,failed,rollback,succeed,ROLLED_BACK",
+            "xa,failed,rollback,prepared,BROKEN",
+            "xa,succeed,commit,prepared,BROKEN", "workflow,failed,action,failed,ROLLED_BACK",
+            "workflow,failed,action,succeed,BROKEN"})
+    void statusDependsOnTheMode(String type, String status, String op, String branch, Status expected)
+            throws EngineException {
         answer("/", 200, Json.write(Map.of("transaction", Map.of("gid", "g", "trans_type", type, "status", status),
                 "branches", List.of(Map.of("branch_id", "01", "op", op, "status", branch)))));
         assertThat(Engine.dtm(url).find("g").status()).isEqualTo(expected);
