@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -157,8 +158,8 @@ final class Section {
     private String visible(String key, String value) {
         Matcher pasted = PASTED.matcher(value);
         if (pasted.find()) {
-            throw wrong(key, "contains an invisible or typographic character (U+%04X); allowed: plain text"
-                    .formatted(pasted.group().codePointAt(0)));
+            String code = String.format(Locale.ROOT, "U+%04X", pasted.group().codePointAt(0));
+            throw wrong(key, "contains an invisible or typographic character (" + code + "); allowed: plain text");
         }
         return value;
     }
