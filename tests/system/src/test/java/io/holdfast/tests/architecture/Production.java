@@ -32,7 +32,8 @@ final class Production implements ImportOption {
             Map.entry("etcd", Set.of("files")),
             Map.entry("discovery", Set.of("api", "config", "etcd")),
             Map.entry("server",
-                    Set.of("api", "discovery", "protocol", "config", "core", "wire", "rpc", "engine", "files", "log", "store", "raft")),
+                    Set.of("api", "discovery", "protocol", "config", "core", "wire", "rpc", "engine", "files", "log",
+                            "store", "raft")),
             Map.entry("fence", Set.of("api")),
             Map.entry("router", Set.of("api", "etcd")),
             Map.entry("move", Set.of("api", "discovery", "etcd", "protocol", "rpc", "router", "files", "config")),
@@ -52,7 +53,8 @@ final class Production implements ImportOption {
                     Set.of("api", "core", "wire", "rpc", "engine", "log", "raft", "store", "server", "client", "fence",
                             "testkit")),
             Map.entry("cli",
-                    Set.of("api", "discovery", "check", "move", "core", "wire", "rpc", "engine", "files", "log", "store", "server",
+                    Set.of("api", "discovery", "check", "move", "core", "wire", "rpc", "engine", "files", "log",
+                            "store", "server",
                             "config")));
 
     @Override
