@@ -3,6 +3,7 @@ package io.holdfast.server.dtm;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.internal.ServiceAddress;
 import io.holdfast.protocol.Answers;
 import io.holdfast.protocol.dtm.DtmBody;
 import io.holdfast.protocol.dtm.DtmGrpcRequests;
@@ -97,7 +98,8 @@ final class DtmImportFields {
     }
 
     static boolean isHttp(String url) {
-        return url.startsWith("http://") || url.startsWith("https://");
+        return url.startsWith("http://") || url.startsWith("https://")
+                || ServiceAddress.kindOf(url) == ServiceAddress.Kind.SPRING_CLOUD;
     }
 
     private static boolean isHttp(DtmBody fields) throws DtmProblem {
