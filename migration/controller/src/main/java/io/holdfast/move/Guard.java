@@ -3,6 +3,7 @@ package io.holdfast.move;
 import io.holdfast.move.check.BypassScan;
 import io.holdfast.move.check.Checker;
 import io.holdfast.move.check.Checker.Watched;
+import io.holdfast.move.check.Commits;
 import io.holdfast.move.check.Origins;
 import io.holdfast.move.data.GuardMark;
 import io.holdfast.move.data.Records;
@@ -11,6 +12,7 @@ import io.holdfast.move.gate.Verdict.Level;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.Step;
 import io.holdfast.move.settings.UpstreamSettings;
+import io.holdfast.router.engine.Engine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,9 +72,12 @@ final class Guard implements AutoCloseable {
                 context.records().flow(flow, agoMillis);
             }
         };
-        return new Watched(upstream.name(), upstream.mode(), context.access(upstream).engine(),
+        Engine engine = context.access(upstream).engine();
+        boolean isDtm = engine.provesAbsence() && !engine.takesUpAgain();
+        return new Watched(upstream.name(), upstream.mode(), engine,
                 new Origins(context.transactions(upstream), context.settings(), upstream.name(), upstream.flows(),
-                        bypassing));
+                        bypassing),
+                isDtm ? Commits.ofDtm(context.transactions(upstream)) : Commits.RELIABLE);
     }
 
     void start() {

@@ -40,7 +40,7 @@ class FiltersTest {
     void malformedTargetIsRejected() {
         for (String target : List.of("http://shop:81", "shop:81/pay", "shop:81?a", " shop:81", "shop:", ":81", "81",
                 "*",
-                "a:1,b:2", "::1", "branch:stock/eu", "branch:stock~a")) {
+                "a:1;b:2", "::1", "branch:stock/eu", "branch:stock~a")) {
             assertThat(error("'target':'" + target + "'")).as(target).contains("filter.target", "HOST:PORT");
         }
     }

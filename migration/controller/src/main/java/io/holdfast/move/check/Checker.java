@@ -59,7 +59,12 @@ public final class Checker implements AutoCloseable {
      * @param mode     of the flows there
      * @param missing  tells which transactions without a row need one
      */
-    public record Watched(String upstream, Mode mode, Engine engine, Missing missing) {}
+    public record Watched(String upstream, Mode mode, Engine engine, Missing missing, Commits commits) {
+
+        public Watched(String upstream, Mode mode, Engine engine, Missing missing) {
+            this(upstream, mode, engine, missing, Commits.RELIABLE);
+        }
+    }
 
     /** Judges a transaction that has no row. */
     public interface Missing {
@@ -207,8 +212,9 @@ public final class Checker implements AutoCloseable {
         for (OpenRow row : rows) {
             open.add(row.id());
             Finding finding = recent.get(new Place(row.upstream(), row.gid()));
-            // Lists do not show whether every call of a roll-back was made.
-            boolean isClear = finding != null && finding.status() != Status.ROLLED_BACK
+            // Lists do not show whether every call of a rollback, or of a commit on dtm, was made.
+            boolean isClear = finding != null && commits(row).equals(Commits.RELIABLE)
+                    && finding.status() != Status.ROLLED_BACK
                     && Contradictions.in(row, finding) == null
                     && Move.of(row.state(), RecordState.of(finding.status())) == Move.TAKE;
             if (isClear) {
@@ -310,7 +316,24 @@ public final class Checker implements AutoCloseable {
         }
     }
 
+    private Commits commits(OpenRow row) {
+        Watched engine = engines.get(row.upstream());
+        return engine == null ? Commits.RELIABLE : engine.commits();
+    }
+
+    private boolean maySkipCalls(OpenRow row) {
+        try {
+            return commits(row).maySkipCalls(row.gid());
+        } catch (EngineException e) {
+            return true;
+        }
+    }
+
     private void take(OpenRow row, Finding finding) {
+        if (finding.status() == Status.COMMITTING && maySkipCalls(row)) {
+            records.retry(row);
+            return;
+        }
         if (finding.status().isCommit() && row.leftUpstream() != null) {
             Watched left = engines.get(row.leftUpstream());
             // Only a gid that the router generated contains the upstream's name.

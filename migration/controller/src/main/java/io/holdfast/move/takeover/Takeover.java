@@ -98,7 +98,6 @@ public final class Takeover {
     public void wake(List<Open> open) throws EngineException {
         for (Open one : open) {
             Unfinished transaction = read(one.gid());
-            // On Redis, the request could overwrite a concurrent stop.
             if (transaction.mayBeWoken() && journal.notedStatus(one.gid()).isEmpty()) {
                 dtm.send(new DtmRequest.RetryNow(one.gid()));
             }
@@ -151,6 +150,10 @@ public final class Takeover {
         String gid = transaction.gid();
         if (transaction.obstacle().isPresent()) {
             return transaction.obstacle();
+        }
+        if (journal.collides(gid)) {
+            return Optional
+                    .of("its gid ends like that of another transaction, so the journal cannot record the takeover");
         }
         if (!journal.has(gid) && !dtm.belongsToService(gid)) {
             return Optional.of("belongs to another service: its first step is not in old.flows");

@@ -33,6 +33,12 @@ public final class TakeoverJournal {
         return evidence.find(JournalId.ofGid(gid)) != null;
     }
 
+    /** Returns whether another gid occupies the entry. Gids that end like those of the Java router can share a key. */
+    boolean collides(String gid) {
+        OpenRow row = evidence.find(JournalId.ofGid(gid));
+        return row != null && !row.gid().equals(gid);
+    }
+
     /** Returns whether the transaction is pinned to another upstream than the source. */
     boolean isElsewhere(String gid) {
         OpenRow row = evidence.find(JournalId.ofGid(gid));
@@ -49,8 +55,10 @@ public final class TakeoverJournal {
     }
 
     private Optional<String> column(String name, String gid) {
-        return evidence.rows("select " + name + " from holdfast_journal where id = ? and " + name + " is not null",
-                row -> row.getString(1), JournalId.ofGid(gid)).stream().findFirst();
+        return evidence
+                .rows("select " + name + " from holdfast_journal where id = ? and gid = ? and " + name + " is not null",
+                        row -> row.getString(1), JournalId.ofGid(gid), gid)
+                .stream().findFirst();
     }
 
     /** Records the status that the stop will overwrite. Without it, an interrupted takeover could not resume. */
@@ -59,9 +67,11 @@ public final class TakeoverJournal {
         if (!has(gid)) {
             records.adopt(id, gid, source);
         }
-        if (!has(gid) || records.update("update holdfast_journal set taken = ? where id = ? and upstream = ?", status,
-                id, source) != 1) {
-            throw new IllegalStateException("its journal entry is missing, or belongs to another service or upstream");
+        if (!has(gid) || collides(gid)
+                || records.update("update holdfast_journal set taken = ? where id = ? and upstream = ?", status,
+                        id, source) != 1) {
+            throw new IllegalStateException(
+                    "its journal entry is missing, or belongs to another gid, service or upstream");
         }
     }
 

@@ -189,11 +189,11 @@ final class Unfinished {
     }
 
     /**
-     * Returns whether {@code resetNextCronTime} is harmless. It restarts the delay of a message. On Redis and BoltDB, which report the steps,
-     * it also hides the time of the next pass.
+     * Returns whether {@code resetNextCronTime} is harmless. It restarts the delay of a message. On Redis and BoltDB, which assign no row ID,
+     * it rewrites the whole record and can erase a concurrent decision.
      */
     boolean mayBeWoken() {
-        return isOpen() && !isDelayed() && (!needsRest() || transaction.steps().isEmpty());
+        return isOpen() && !isDelayed() && snapshot.json().transaction().path("id").asLong() > 0;
     }
 
     private boolean isDelayed() {

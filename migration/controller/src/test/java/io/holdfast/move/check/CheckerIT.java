@@ -73,7 +73,9 @@ class CheckerIT {
         /** Lists do not show branches. */
         private static Finding listed(Finding finding) {
             return finding.status() == Status.BROKEN
-                    ? new Finding(finding.gid(), Status.ROLLED_BACK, "", finding.facts())
+                    ? new Finding(finding.gid(),
+                            finding.reason().contains("never confirmed") ? Status.COMMITTED : Status.ROLLED_BACK,
+                            "", finding.facts())
                     : finding;
         }
 
@@ -336,5 +338,21 @@ class CheckerIT {
 
         awaitProblems(1);
         assertThat(evidence.problems(1).getFirst().problem()).contains("COMMITTING");
+    }
+
+    @Test
+    void commitThatSkipsAConfirmNeedsManualReview() {
+        checker.close();
+        checker = new Checker(evidence, records,
+                List.of(new Watched("old", Mode.TCC, old, missing::contains, gid -> true)));
+        String gid = gid("old", 1);
+        row(gid, "old", "yes", "", 0);
+        old.enter(gid, Status.COMMITTING, "");
+        checker.round();
+
+        old.records.put(gid, new Finding(gid, Status.BROKEN, "branch 01 was never confirmed", ""));
+        awaitProblems(1);
+
+        assertThat(evidence.problems(1).getFirst().problem()).contains("never confirmed");
     }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.move.takeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.move.EngineMock;
@@ -126,5 +127,15 @@ class TakeoverStepsIT {
         assertThat(take()).isEqualTo(Result.ENDED);
         assertThat(holdfast.requests).isEmpty();
         assertThat(journal.incomplete()).isEmpty();
+    }
+
+    @Test
+    void entryOfAnotherGidIsNeverUsed() {
+        String suffix = JournalId.hash(gid);
+        journal.note("shop-pay-" + suffix, "submitted");
+
+        assertThat(journal.collides("shop-ship-" + suffix)).isTrue();
+        assertThat(journal.notedStatus("shop-ship-" + suffix)).isEmpty();
+        assertThatThrownBy(() -> journal.note("shop-ship-" + suffix, "submitted")).hasMessageContaining("another gid");
     }
 }

@@ -92,4 +92,10 @@ class UnfinishedTest {
 
         assertThat(saga.isResting()).isEqualTo(isResting);
     }
+
+    @Test
+    void onlySqlStoresAreAskedToRetry() throws IOException {
+        assertThat(read(200, "tcc", "submitted", Map.of("id", 7)).mayBeWoken()).isTrue();
+        assertThat(read(200, "tcc", "submitted", Map.of("id", 0)).mayBeWoken()).isFalse();
+    }
 }
