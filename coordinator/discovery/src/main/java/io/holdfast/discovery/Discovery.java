@@ -95,6 +95,11 @@ public final class Discovery implements AutoCloseable {
         }
     }
 
+    /** Completes when {@link #register} has first written its entry, or at once if there is nothing to register. */
+    public synchronized CompletableFuture<Void> whenRegistered() {
+        return registration == null ? CompletableFuture.completedFuture(null) : registration.whenRegistered();
+    }
+
     /** Leaves the registry and waits briefly for clients to notice. Call it before a drain; addresses are still resolved afterwards. */
     public synchronized void deregister() {
         if (registration != null) {

@@ -2,6 +2,7 @@ package io.holdfast.discovery;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -21,6 +22,7 @@ final class Registration {
     private final BooleanSupplier ready;
     private final Duration interval;
     private final CountDownLatch leaving = new CountDownLatch(1);
+    private final CompletableFuture<Void> registered = new CompletableFuture<>();
     private final Thread thread = Thread.ofPlatform().name("discovery-registration").daemon().unstarted(this::run);
     private int unreadyRounds = MAX_UNREADY_ROUNDS;
     private State state = State.ABSENT;
@@ -37,6 +39,10 @@ final class Registration {
 
     void start() {
         thread.start();
+    }
+
+    CompletableFuture<Void> whenRegistered() {
+        return registered.copy();
     }
 
     /** Removes the entry, and then gives clients one interval to notice. */
@@ -68,6 +74,7 @@ final class Registration {
         try {
             if (wanted == State.REGISTERED) {
                 registry.register();
+                registered.complete(null);
             } else if (state != State.ABSENT) {
                 registry.deregister();
             }

@@ -61,8 +61,10 @@ class RegistryOutageTest {
         assertThat(registry.requests).hasValue(0);
         ready.set(true);
         awaitRequests();
+        assertThat(registration.whenRegistered()).isNotDone();
         registry.down = false;
-        await("registration", () -> registry.entries.equals(ONE));
+        await("registration", () -> registration.whenRegistered().isDone());
+        assertThat(registry.entries).isEqualTo(ONE);
         ready.set(false);
         await("withdrawal", () -> registry.entries.isEmpty());
         ready.set(true);

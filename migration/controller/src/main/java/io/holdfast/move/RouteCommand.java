@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -26,6 +26,8 @@ public final class RouteCommand implements Callable<Integer> {
 
     /** The gid indexes can occupy one connection per engine. */
     private static final int MIN_CONNECTIONS = 4;
+    /** A registry outage must not keep the proxy out of a load balancer for longer than this. */
+    private static final int REGISTRATION_TIMEOUT_SECONDS = 30;
 
     record Listening(String url) {}
 
@@ -68,20 +70,24 @@ public final class RouteCommand implements Callable<Integer> {
             throw options.usage(
                     "--discovery-driver requires --discovery-endpoint: the proxy uses the registry only to register");
         }
-        CountDownLatch stopping = new CountDownLatch(1);
+        CompletableFuture<Void> stopping = new CompletableFuture<>();
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         try (Discovery discovery = new Discovery(registry.config(discoveryEndpoint));
                 Context context = options.open();
                 RouteServer server = open(context)) {
             // The JVM ends as soon as the hook returns.
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-                stopping.countDown();
+                stopping.complete(null);
                 stopped.join();
             }));
+            // A rolling restart stops the next instance once this one is ready, so clients must be able to find it by then.
+            discovery.register(() -> true);
+            CompletableFuture.anyOf(discovery.whenRegistered(), stopping)
+                    .completeOnTimeout(false, REGISTRATION_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+            server.markReady();
             options.print(List.of("routing " + context.settings().service() + " at " + server.url()),
                     new Listening(server.url()));
-            discovery.register(() -> true);
-            stopping.await();
+            stopping.join();
             discovery.deregister();
             server.drain(delay);
             return ExitCode.OK;

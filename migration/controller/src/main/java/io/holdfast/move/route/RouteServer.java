@@ -32,7 +32,11 @@ public final class RouteServer implements AutoCloseable {
     private final DtmProxy proxy;
     private final RoutingApi api;
     private final WebServer server;
-    private volatile boolean isDraining;
+    private volatile Phase phase = Phase.STARTING;
+
+    private enum Phase {
+        STARTING, READY, DRAINING
+    }
 
     /**
      * Starts to listen.
@@ -80,12 +84,20 @@ public final class RouteServer implements AutoCloseable {
     private AggregatedHttpResponse serve(String path, AggregatedHttpRequest request) {
         return switch (path) {
             case "/health", "/health/live" -> health(HttpStatus.OK, "live");
-            case "/health/ready" ->
-                isDraining ? health(HttpStatus.SERVICE_UNAVAILABLE, "draining") : health(HttpStatus.OK, "ready");
+            case "/health/ready" -> switch (phase) {
+                case STARTING -> health(HttpStatus.SERVICE_UNAVAILABLE, "starting");
+                case READY -> health(HttpStatus.OK, "ready");
+                case DRAINING -> health(HttpStatus.SERVICE_UNAVAILABLE, "draining");
+            };
             default -> path.startsWith("/api/") || path.startsWith(GrpcFrames.SERVICE)
                     ? proxy.serve(path, request)
                     : api.serve(path, request);
         };
+    }
+
+    /** Lets {@code /health/ready} succeed. Requests are served before that too. */
+    public void markReady() {
+        phase = Phase.READY;
     }
 
     private static AggregatedHttpResponse health(HttpStatus status, String state) {
@@ -98,7 +110,7 @@ public final class RouteServer implements AutoCloseable {
      * @param delay how long to keep accepting connections, so that load balancers can react
      */
     public void drain(Duration delay) throws InterruptedException {
-        isDraining = true;
+        phase = Phase.DRAINING;
         Thread.sleep(delay);
         server.drain();
     }

@@ -85,7 +85,7 @@ public final class WebServer implements AutoCloseable {
         }
         String host = place.address().getHostAddress();
         url = (isTls ? "https://" : "http://") + (host.contains(":") ? "[" + host + "]" : host) + ":"
-                + server.activeLocalPort();
+                + server.activePorts().keySet().iterator().next().getPort();
     }
 
     /** Returns the request with the path that was authorized, and without the token of this server. */

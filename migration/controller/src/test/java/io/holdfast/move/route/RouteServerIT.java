@@ -77,6 +77,15 @@ class RouteServerIT {
     }
 
     @Test
+    void isNotReadyUntilMarked() throws Exception {
+        proxy.start();
+        AggregatedHttpRequest probe = AggregatedHttpRequest.of(HttpMethod.GET, "/health/ready");
+        assertThat(proxy.send(probe).status().code()).isEqualTo(503);
+        proxy.server().markReady();
+        assertThat(proxy.send(probe).status().code()).isEqualTo(200);
+    }
+
+    @Test
     void keysAndGidsAreReadAsDtmReadsThemAndForwardedUnchanged() throws Exception {
         proxy.start();
         String body = "{\"gid\": \"other\",  \"Gid\": \"" + gid

@@ -2,11 +2,15 @@ package io.holdfast.move.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.holdfast.config.ConfigException;
 import io.holdfast.move.web.WebServer.Reply;
 import io.holdfast.testkit.tls.TestAuthority;
 import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -65,6 +69,18 @@ class WebServerTest {
                     .isEqualTo(401);
             assertThat(http.send(HttpRequest.newBuilder(url).header("Authorization", "Bearer " + TOKEN).build(),
                     BodyHandlers.ofString()).body()).isEqualTo("GET /a?b=c ");
+        }
+    }
+
+    @Test
+    void startsOnASpecificNonLoopbackAddress() throws Exception {
+        String address = NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses)
+                .filter(found -> found instanceof Inet4Address && !found.isLoopbackAddress())
+                .map(InetAddress::getHostAddress).findFirst().orElse("");
+        assumeFalse(address.isEmpty(), "this machine has only loopback addresses");
+        Path token = Files.writeString(directory.resolve("token"), TOKEN);
+        try (WebServer server = open("--listen", address, "--token-file", token.toString(), "--insecure")) {
+            assertThat(server.url()).startsWith("http://" + address + ":").doesNotEndWith(":0");
         }
     }
 
