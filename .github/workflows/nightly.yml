@@ -42,8 +42,16 @@ jobs:
       - if: matrix.name == 'fence-databases'
         uses: mamba-org/setup-micromamba@v2
       - run: sudo scripts/components.sh
+      # The repository variable DTM_URL names a dtm executable. Without it, the jobs that need one fail as skipped.
+      - if: vars.DTM_URL != ''
+        run: |
+          curl -fsSL "$DTM_URL" -o "$RUNNER_TEMP/dtm"
+          chmod +x "$RUNNER_TEMP/dtm"
+          echo "HOLDFAST_TEST_DTM=$RUNNER_TEMP/dtm" >>"$GITHUB_ENV"
+        env:
+          DTM_URL: ${{ vars.DTM_URL }}
       # Tests with network namespaces and small disks require root.
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/nightly "$STEP"
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "HOLDFAST_TEST_DTM=$HOLDFAST_TEST_DTM" .ci/nightly "$STEP"
         env:
           STEP: ${{ matrix.name }}
       - if: failure()
