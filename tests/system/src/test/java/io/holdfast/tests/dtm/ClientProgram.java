@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param place the directory in which it is built and runs
  */
-record ClientProgram(Path place) {
+public record ClientProgram(Path place) {
 
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -34,6 +34,15 @@ record ClientProgram(Path place) {
         copy(modules + ".go.mod", "go.mod");
         copy(modules + ".go.sum", "go.sum");
         run(new ProcessBuilder("go", "build", "-o", name, "."));
+    }
+
+    /** Builds the Go module in a directory, and returns the executable, which has the name of the directory. */
+    public Path buildGoModule(Path module) throws Exception {
+        Components.require("install Go, from 1.21", "go");
+        Path executable = place.resolve(module.getFileName().toString());
+        run(new ProcessBuilder("go", "build", "-C", module.toString(), "-buildvcs=false", "-o", executable.toString(),
+                "."));
+        return executable;
     }
 
     /** Installs the packages of Python programs, and returns the directory that has them. */

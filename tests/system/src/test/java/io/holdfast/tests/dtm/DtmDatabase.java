@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A database that dtm's clients use, with the table of their barrier, and how it names the transactions that it has prepared. */
-enum DtmDatabase {
+public enum DtmDatabase {
     MARIADB("mysql", "xa recover",
             """
                     create table dtm_barrier.barrier (id bigint primary key auto_increment, trans_type varchar(45), gid varchar(128),
@@ -34,7 +34,7 @@ enum DtmDatabase {
     /** As the client for Go calls it. */
     final String driver;
     final String inDoubt;
-    final String barrier;
+    public final String barrier;
 
     DtmDatabase(String driver, String inDoubt, String barrier) {
         this.driver = driver;

@@ -20,10 +20,10 @@ import java.util.regex.Pattern;
  * Names carry the pid of the test, and whoever opens a network clears away those of tests that are gone, with the processes in
  * them. Not thread-safe.
  */
-final class FaultNetwork implements AutoCloseable {
+public final class FaultNetwork implements AutoCloseable {
 
     /** Instead of a node's number: the clients and participants. */
-    static final int CLIENTS = -1;
+    public static final int CLIENTS = -1;
 
     private static final String PREFIX = "hft";
     private static final Pattern OURS = Pattern.compile("\\b" + PREFIX + "(\\d+)[bnv]\\d*\\b");
@@ -42,7 +42,7 @@ final class FaultNetwork implements AutoCloseable {
     }
 
     /** Makes one for so many nodes. Skips the test, and says why, where that is not possible or not allowed. */
-    static FaultNetwork open(int size) throws IOException, InterruptedException {
+    public static FaultNetwork open(int size) throws IOException, InterruptedException {
         Components.require("install iproute2, nftables and util-linux", "ip", "nft", "nsenter");
         sweep();
         String probe = PREFIX + ProcessHandle.current().pid() + "n" + 0;
@@ -106,17 +106,17 @@ final class FaultNetwork implements AutoCloseable {
     }
 
     /** Of a node, or of {@link #CLIENTS}. */
-    String address(int node) {
+    public String address(int node) {
         return subnet + (node == CLIENTS ? CLIENTS_HOST : node + 1);
     }
 
     /** All addresses, in the notation of an allow-list. */
-    String range() {
+    public String range() {
         return subnet + "0/24";
     }
 
     /** Where a server is node {@code node}. */
-    Place place(int node, Map<String, String> environment) {
+    public Place place(int node, Map<String, String> environment) {
         return new Place(address(node), List.of("nsenter", "--net=/run/netns/" + namespace(node)), environment);
     }
 
@@ -151,6 +151,13 @@ final class FaultNetwork implements AutoCloseable {
     void detour(int from, int to, int port, int clientsPort) throws IOException, InterruptedException {
         within(from, "nft", "add rule ip detours leaving ip daddr " + address(to) + " tcp dport " + port + " dnat to "
                 + address(CLIENTS) + ":" + clientsPort);
+    }
+
+    /** Lets the other hosts of this network reach a port of a node, even if its server listens only on loopback. */
+    public void publish(int node, int port) throws IOException, InterruptedException {
+        within(node, "sh", "-c", "echo 1 >/proc/sys/net/ipv4/conf/eth0/route_localnet");
+        within(node, "nft", "add chain ip detours arriving { type nat hook prerouting priority -100; }; "
+                + "add rule ip detours arriving ip saddr " + range() + " tcp dport " + port + " dnat to 127.0.0.1");
     }
 
     /** Ends what runs in networks of tests that are gone, and removes these. */

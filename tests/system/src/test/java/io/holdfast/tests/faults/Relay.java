@@ -3,11 +3,13 @@ package io.holdfast.tests.faults;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -32,7 +34,8 @@ public final class Relay implements AutoCloseable {
     private record Piece(byte[] bytes, long dueNanos) {}
 
     private final ServerSocket listening;
-    private final InetSocketAddress target;
+    private final List<InetSocketAddress> targets;
+    private final AtomicLong connections = new AtomicLong();
     private final long mostNanos;
     private final SplittableRandom random;
     private final AtomicLong pieces = new AtomicLong();
@@ -47,7 +50,16 @@ public final class Relay implements AutoCloseable {
      * @param mostMillis each piece is held back between nothing and so long
      */
     Relay(String address, InetSocketAddress target, long mostMillis, long seed) throws IOException {
-        this.target = target;
+        this(address, List.of(target), mostMillis, seed);
+    }
+
+    /** A TCP load balancer: each connection goes to the next target that accepts it. */
+    public Relay(String address, List<InetSocketAddress> targets) throws IOException {
+        this(address, targets, 0, 0);
+    }
+
+    private Relay(String address, List<InetSocketAddress> targets, long mostMillis, long seed) throws IOException {
+        this.targets = targets;
         this.mostNanos = TimeUnit.MILLISECONDS.toNanos(mostMillis);
         this.random = new SplittableRandom(seed);
         this.listening = new ServerSocket(0, 0, InetAddress.getByName(address));
@@ -97,14 +109,26 @@ public final class Relay implements AutoCloseable {
         }
     }
 
+    private Socket connect() throws IOException {
+        long first = connections.getAndIncrement();
+        for (int i = 0; i < targets.size() && !isCut; i++) {
+            InetSocketAddress target = targets.get(Math.floorMod(first + i, targets.size()));
+            try {
+                return new Socket(target.getAddress(), target.getPort());
+            } catch (ConnectException e) {
+                // The next one may be up.
+            }
+        }
+        throw new ConnectException("no connection to " + targets);
+    }
+
     private void relay(Socket client) {
-        try (client; Socket server = new Socket()) {
+        try (client; Socket server = connect()) {
             open.add(client);
             open.add(server);
             if (isCut) {
                 return;
             }
-            server.connect(target);
             client.setTcpNoDelay(true);
             server.setTcpNoDelay(true);
             var back = threads.submit(() -> oneWay(server, client));

@@ -48,21 +48,6 @@ class TakeoverIT {
     private static final int EACH = Integer.getInteger("holdfast.transactions", 35);
     private static final int KILLS = 5;
     private static final Duration LIMIT = Duration.ofMinutes(6);
-    /** What dtm reads and writes in a database. */
-    private static final List<String> DTM_TABLES = List.of("""
-            create table trans_global (id bigint auto_increment primary key, gid varchar(128) not null unique,
-              trans_type varchar(45) not null, status varchar(12) not null, query_prepared varchar(1024) not null,
-              protocol varchar(45) not null, result varchar(1024), rollback_reason varchar(1024),
-              options varchar(1024), custom_data varchar(1024), ext_data text, owner varchar(128) not null default '',
-              next_cron_interval int, next_cron_time datetime, create_time datetime, update_time datetime,
-              finish_time datetime, rollback_time datetime, key due (status, next_cron_time), key owned (owner))""", """
-            create table trans_branch_op (id bigint auto_increment primary key, gid varchar(128) not null,
-              branch_id varchar(128) not null, op varchar(45) not null, status varchar(45) not null,
-              url varchar(1024) not null, data text, bin_data blob, create_time datetime, update_time datetime,
-              finish_time datetime, rollback_time datetime, unique key one (gid, branch_id, op))""",
-            """
-                    create table kv (id bigint auto_increment primary key, cat varchar(45) not null, k varchar(128) not null,
-                      v text, version bigint default 1, create_time datetime, update_time datetime, unique key one (cat, k))""");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     @SuppressWarnings("NullAway.Init") // set by JUnit
@@ -160,7 +145,7 @@ class TakeoverIT {
             String url = server.url("dtm");
             try (Connection connection = DriverManager.getConnection(url);
                     Statement statement = connection.createStatement()) {
-                for (String table : DTM_TABLES) {
+                for (String table : DtmSchema.TABLES) {
                     statement.execute(table);
                 }
             }

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /** A group of servers, each a process with a directory of its own. Not thread-safe. */
 public final class ServerGroup implements AutoCloseable {
 
+    /** In the lines of the configuration, stands for each node's own {@code HOST:PORT}. */
+    public static final String OWN_ENDPOINT = "OWN_ENDPOINT";
+
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration ELECTION_LIMIT = Duration.ofSeconds(60);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
@@ -104,7 +107,8 @@ public final class ServerGroup implements AutoCloseable {
 
     private void launch(int number, List<String> members) throws IOException {
         Path config = Files.writeString(directory.resolve("n" + (number + 1) + ".yaml"),
-                more + "listen: " + places.get(number).address() + "\ncluster:\n  node: n" + (number + 1)
+                more.replace(OWN_ENDPOINT, places.get(number).address() + ":" + apiPorts.get(number)) + "listen: "
+                        + places.get(number).address() + "\ncluster:\n  node: n" + (number + 1)
                         + "\n  members:\n    - " + String.join("\n    - ", members) + "\n");
         servers.add(ServerProcess.start(places.get(number), data(number), apiPorts.get(number), "--config",
                 config.toString()));
