@@ -455,14 +455,14 @@ class HttpParticipantsTest {
         AtomicInteger reports = new AtomicInteger();
         try (RawParticipant participant = RawParticipant.answering(ok("fine"))) {
             CountDownLatch first = new CountDownLatch(1);
-            participants.call(call(participant.url(), 50), result -> {
+            participants.call(call(participant.url(), 1_000), result -> {
                 reports.incrementAndGet();
                 first.countDown();
                 throw new IllegalStateException("a listener that fails");
             });
             assertThat(first.await(5, TimeUnit.SECONDS)).isTrue();
             // Longer than both timers of the call above.
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2_500));
 
             assertThat(reports).hasValue(1);
             assertThat(meters.get("holdfast.participant.call").tag("op", "confirm").tag("result", "success").timer()

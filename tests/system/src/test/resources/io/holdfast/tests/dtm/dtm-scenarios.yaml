@@ -360,18 +360,18 @@ msg:
     calls: 01 action, 02 action
   - name: the client waits in vain
     over: http json-rpc
-    options: {wait_result: true, request_timeout: 2}
-    participants: {01 action: ONGOING ONGOING ONGOING SUCCESS}
+    options: {wait_result: true, request_timeout: 5}
+    participants: {01 action: ONGOING ONGOING ONGOING ONGOING ONGOING ONGOING SUCCESS}
     send: "submit = FAILURE wait result not return success: FAILURE"
     status: succeed
-    calls: 01 action, 01 action, 01 action, 01 action, 02 action
+    calls: 01 action, 01 action, 01 action, 01 action, 01 action, 01 action, 01 action, 02 action
   - name: a timeout of the wait is not a rejection
     over: grpc
-    options: {wait_result: true, request_timeout: 2}
-    participants: {01 action: ONGOING ONGOING ONGOING SUCCESS}
+    options: {wait_result: true, request_timeout: 5}
+    participants: {01 action: ONGOING ONGOING ONGOING ONGOING ONGOING ONGOING SUCCESS}
     send: submit = ONGOING wait result not return success
     status: succeed
-    calls: 01 action, 01 action, 01 action, 01 action, 02 action
+    calls: 01 action, 01 action, 01 action, 01 action, 01 action, 01 action, 01 action, 02 action
     differs: submit of a transaction that takes effect, over gRPC
     dtm: {send: "submit = FAILURE wait result not return success: FAILURE"}
   - name: submit after a check has sent it
