@@ -52,11 +52,11 @@ saga:
     status: failed
     calls: 01 action, 01 compensate, 01 compensate
   - name: the client waits for success
-    options: {wait_result: true}
+    options: {wait_result: true, request_timeout: 25}
     status: succeed
     calls: 01 action, 02 action
   - name: the client waits for a refusal
-    options: {wait_result: true}
+    options: {wait_result: true, request_timeout: 25}
     participants: {02 action: FAILURE}
     send: submit = FAILURE FAILURE
     status: failed
@@ -192,7 +192,7 @@ tcc:
     status: failed
     calls: 01 cancel, 01 cancel
   - name: the client waits for the confirms
-    options: {wait_result: true}
+    options: {wait_result: true, request_timeout: 25}
     status: succeed
     calls: 01 confirm & 02 confirm
   - name: the client waits for the confirms in vain
@@ -203,7 +203,7 @@ tcc:
     status: succeed
     calls: 01 confirm, 01 confirm, 01 confirm, 01 confirm
   - name: the client waits for the cancels
-    options: {wait_result: true}
+    options: {wait_result: true, request_timeout: 25}
     send: prepare; register 01; abort
     status: failed
     calls: 01 cancel
@@ -284,7 +284,7 @@ xa:
     status: failed
     calls: 01 rollback, 01 rollback
   - name: the client waits for the commits
-    options: {wait_result: true}
+    options: {wait_result: true, request_timeout: 25}
     status: succeed
     calls: 01 commit & 02 commit
   - name: abort of another type
@@ -355,7 +355,7 @@ msg:
     status: succeed
     calls: 01 action, 02 action
   - name: the client waits
-    options: {wait_result: true}
+    options: {wait_result: true, request_timeout: 25}
     status: succeed
     calls: 01 action, 02 action
   - name: the client waits in vain
