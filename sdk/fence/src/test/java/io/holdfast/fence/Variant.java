@@ -143,7 +143,8 @@ enum Variant {
 
         private static String start() {
             try {
-                EmbeddedPostgres server = EmbeddedPostgres.builder()
+                // Statistics would change the query plans, and so the predicate locks, at a random point of the run.
+                EmbeddedPostgres server = EmbeddedPostgres.builder().setServerConfig("autovacuum", "off")
                         .setServerConfig("max_prepared_transactions", "100").start();
                 return server.getJdbcUrl("postgres", "postgres");
             } catch (IOException e) {

@@ -150,6 +150,38 @@ class XaIT extends XaContract {
         assertThat(balance(account)).isEqualTo(1 + Collections.frequency(results, account));
     }
 
+    /** PostgreSQL scans a small fence table sequentially, so every decision reads the rows of all prepared branches. */
+    @Test
+    void aDecisionHasNoSerializationConflictWithAnotherPreparedBranch() throws Exception {
+        assumeTrue(variant == Variant.POSTGRESQL_SERIALIZABLE);
+        String account = newAccount();
+        String confirmed = Participant.newGid();
+        String conflicting = Participant.newGid();
+        assertThat(deliver(gid, TRY)).isEqualTo(RAN);
+        assertThat(deliver(confirmed, TRY)).isEqualTo(RAN);
+        deliver(conflicting, TRY, () -> {
+            try (Connection connection = joining.getConnection()) {
+                Variant.execute(connection, "select balance from xa_account where id = '" + account + "'");
+            }
+            return threads.submit(() -> deposit(account)).get();
+        });
+        try (SmallPool scanning = new SmallPool(() -> {
+            Connection connection = variant.open();
+            Variant.execute(connection, "set enable_indexscan = off; set enable_bitmapscan = off");
+            return connection;
+        })) {
+            Fence fence = fenceOn(scanning.dataSource());
+            assertThat(fence.pass(delivery(CANCEL), () -> null).result()).isEqualTo(RAN);
+            Delivery confirm = new Delivery(new BranchCall(confirmed, "account.1", CONFIRM), Duration.ofSeconds(3));
+            assertThat(fence.pass(confirm, () -> null).result()).isEqualTo(RAN);
+            assertThat(fence.pass(confirm, () -> null).result()).isEqualTo(ALREADY_DONE);
+        } finally {
+            deliver(conflicting, CANCEL);
+        }
+        assertThat(List.of(deliver(gid, CANCEL), deliver(confirmed, CONFIRM))).containsOnly(ALREADY_DONE);
+        assertThat(List.of(effects(gid), effects(confirmed))).containsExactly(0, 1);
+    }
+
     @Test
     void locksCanBeReleasedBeforeARouteIsSelected() throws Exception {
         Fence fence = fenceOn(db);

@@ -31,7 +31,7 @@ public final class FenceIds {
 
     /** Null if the table has no id yet. */
     public static @Nullable String find(OwnTable table, Connection connection) throws SQLException {
-        String stored = table.findId(connection);
+        String stored = SerializationConflicts.<@Nullable String>avoid(connection, table::findId);
         if (stored == null || stored.length() != LENGTH) {
             return stored;
         }

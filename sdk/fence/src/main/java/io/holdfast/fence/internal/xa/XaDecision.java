@@ -7,11 +7,13 @@ import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.internal.BranchState;
 import io.holdfast.fence.internal.CommitVerification;
 import io.holdfast.fence.internal.FenceTable;
+import io.holdfast.fence.internal.SerializationConflicts;
 import io.holdfast.fence.internal.SqlErrors;
 import io.holdfast.fence.internal.TimedConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One Confirm or Cancel of an XA branch. Its result is read from the fence row, never from the database's reply to the commit or rollback.
@@ -32,7 +34,10 @@ public record XaDecision(XaDatabase xa, Xid xid, FenceTable rows, BranchCall cal
                 : verifyRollback(connection, wasPrepared);
         if ((!wasPrepared || call.operation() == Operation.CANCEL) && result.isSuccess()) {
             // Without a timeout: PostgreSQL reports success if one interrupts the wait for its standby.
-            rows.rewrite(connection, call);
+            SerializationConflicts.avoid(connection, session -> {
+                rows.rewrite(session, call);
+                return true;
+            });
         }
         return result;
     }
@@ -62,8 +67,13 @@ public record XaDecision(XaDatabase xa, Xid xid, FenceTable rows, BranchCall cal
         return xa.prepared(connection).contains(xid);
     }
 
+    private @Nullable BranchState committedState(Connection connection) throws SQLException {
+        return SerializationConflicts.<@Nullable BranchState>avoid(connection,
+                session -> rows.committedState(session, call));
+    }
+
     private FenceResult verifyCommit(Connection connection, boolean wasPrepared) throws SQLException {
-        BranchState found = rows.committedState(connection, call);
+        BranchState found = committedState(connection);
         if (found == null) {
             if (wasPrepared) {
                 throw notEnded(connection);
@@ -77,7 +87,7 @@ public record XaDecision(XaDatabase xa, Xid xid, FenceTable rows, BranchCall cal
     }
 
     private FenceResult verifyRollback(Connection connection, boolean wasPrepared) throws SQLException {
-        BranchState found = rows.committedState(connection, call);
+        BranchState found = committedState(connection);
         if (found == null) {
             found = writeCancelled(connection, wasPrepared);
         }
