@@ -44,6 +44,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers, boolean mustExist,
         @Nullable DiscoveryConfig discovery,
         int dtmGrpcPort, int dtmXaRepeatMillis, TrustedNetworks trusted) {
+    static final int DEFAULT_XA_REPEAT_MILLIS = 1_000;
 
     public static final int DEFAULT_PORT = 36_789;
     public static final int DEFAULT_MAX_REQUEST_BYTES = Bounds.DEFAULT_MAX_REQUEST_BYTES;
@@ -82,7 +83,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
             @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers) {
         this(data, listen, port, allow, token, tls, insecure, limits, snapshots, maxRequestBytes, drainMillis, backups,
                 cluster,
-                workers, false, null, 0, 0, TrustedNetworks.NONE);
+                workers, false, null, 0, DEFAULT_XA_REPEAT_MILLIS, TrustedNetworks.NONE);
     }
 
     private static void requireFit(ClusterConfig cluster, String listen, int port, @Nullable Tls tls,

@@ -5,6 +5,7 @@ import io.holdfast.engine.Participants;
 import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Completes an XA branch only after its second success. dtm's Go client acknowledges a commit that MariaDB has ignored because the preparing
@@ -18,16 +19,18 @@ public final class RepeatedXaCalls extends ForwardingParticipants {
     private record BranchKey(String gid, String branchId) {}
 
     private final long delayMillis;
+    private final LongSupplier nanoClock;
     private final LinkedHashMap<BranchKey, Long> firstSuccessNanos = new LinkedHashMap<>();
 
-    private RepeatedXaCalls(Participants next, long delayMillis) {
+    RepeatedXaCalls(Participants next, long delayMillis, LongSupplier nanoClock) {
         super(next);
+        this.nanoClock = nanoClock;
         this.delayMillis = delayMillis;
     }
 
     /** Returns {@code next} itself if the delay is 0. */
     public static Participants around(Participants next, long delayMillis) {
-        return delayMillis == 0 ? next : new RepeatedXaCalls(next, delayMillis);
+        return delayMillis == 0 ? next : new RepeatedXaCalls(next, delayMillis, System::nanoTime);
     }
 
     @Override
@@ -36,7 +39,7 @@ public final class RepeatedXaCalls extends ForwardingParticipants {
             next.call(call, whenDone);
             return;
         }
-        long startNanos = System.nanoTime();
+        long startNanos = nanoClock.getAsLong();
         next.call(call, result -> whenDone.accept(
                 result instanceof Result.Success
                         && !isRepetition(new BranchKey(call.gid(), call.branchId()), startNanos)
@@ -45,7 +48,7 @@ public final class RepeatedXaCalls extends ForwardingParticipants {
     }
 
     private synchronized boolean isRepetition(BranchKey branch, long startNanos) {
-        Long first = firstSuccessNanos.putIfAbsent(branch, System.nanoTime());
+        Long first = firstSuccessNanos.putIfAbsent(branch, nanoClock.getAsLong());
         if (first != null && startNanos - first >= TimeUnit.MILLISECONDS.toNanos(delayMillis)) {
             firstSuccessNanos.remove(branch);
             return true;

@@ -9,6 +9,7 @@ import io.holdfast.core.Payload;
 import io.holdfast.engine.Participants;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class RepeatedXaCallsTest {
@@ -26,11 +27,12 @@ class RepeatedXaCallsTest {
     }
 
     @Test
-    void secondSuccessAfterTheDelayCompletesTheBranch() throws InterruptedException {
-        Participants participants = RepeatedXaCalls.around(SUCCEEDS, 1);
+    void secondSuccessAfterTheDelayCompletesTheBranch() {
+        AtomicLong nanos = new AtomicLong();
+        Participants participants = new RepeatedXaCalls(SUCCEEDS, 1, nanos::get);
 
         assertThat(completes(participants, Attributes.XA)).isFalse();
-        Thread.sleep(2);
+        nanos.addAndGet(1_000_000);
         assertThat(completes(participants, Attributes.XA)).isTrue();
     }
 

@@ -46,8 +46,11 @@ final class DtmScenarioRun implements AutoCloseable {
     private final JsonRpcParticipant jsonRpc;
     private final boolean isDtm;
 
-    /** @param calls that participants have got so far */
-    private record Play(DtmScenario scenario, String gid, List<String> calls) {}
+    /**
+     * @param calls that participants have got so far
+     * @param awaitingRepetition acknowledged XA calls, which Holdfast sends once more. The table does not list the repetition
+     */
+    private record Play(DtmScenario scenario, String gid, List<String> calls, Set<String> awaitingRepetition) {}
 
     DtmScenarioRun(DtmWire wire, DtmCaller caller, boolean isDtm) throws IOException {
         this.wire = wire;
@@ -70,10 +73,16 @@ final class DtmScenarioRun implements AutoCloseable {
             throw new AssertionError("a call for another gid: " + call);
         }
         String name = call.branchId() + " " + call.op();
+        if (play.awaitingRepetition.remove(name)) {
+            return 200;
+        }
         List<String> answers = play.scenario.participants().getOrDefault(name, List.of("SUCCESS"));
         int before = (int) play.calls.stream().filter(one -> one.startsWith(name)).count();
         play.calls.add(name + wrong(play.scenario, call));
         String answer = answers.get(Math.min(before, answers.size() - 1));
+        if (!isDtm && play.scenario.mode().equals("xa") && answer.equals("SUCCESS")) {
+            play.awaitingRepetition.add(name);
+        }
         return switch (answer) {
             case "SUCCESS" -> 200;
             case "FAILURE" -> 409;
@@ -121,7 +130,7 @@ final class DtmScenarioRun implements AutoCloseable {
     /** Runs it until its end, and returns what the client saw, by field. */
     Map<String, String> seen(DtmScenario scenario) throws Exception {
         String gid = gid(scenario);
-        Play play = new Play(scenario, gid, new CopyOnWriteArrayList<>());
+        Play play = new Play(scenario, gid, new CopyOnWriteArrayList<>(), ConcurrentHashMap.newKeySet());
         plays.put(gid, play);
         List<String> sent = new ArrayList<>();
         clients.acquire();
@@ -283,6 +292,9 @@ final class DtmScenarioRun implements AutoCloseable {
             next.clear();
         }
         groups.addAll(seen);
+        if (play != null) {
+            play.awaitingRepetition.forEach(name -> groups.add(name + " was not repeated"));
+        }
         return String.join(", ", groups);
     }
 

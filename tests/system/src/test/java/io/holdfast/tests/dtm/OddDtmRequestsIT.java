@@ -42,7 +42,8 @@ class OddDtmRequestsIT {
     private static final Set<Integer> KNOWN = Set.of(200, 400, 404, 405, 409, 413, 425, 429);
     /** What dtm answers with 500, and clients compare. */
     private static final Pattern WORDS = Pattern
-            .compile("unknow trans type|no TransGlobal with gid|registered already|no gid specified");
+            .compile("unknow trans type|no TransGlobal with gid|registered already|no gid specified"
+                    + "|this run must stop|cannot be resumed");
     private static final List<String> VALUES = List.of("null", "true", "-1", "0", "1.5", "1e308", "9223372036854775808",
             "\"\"", "\" \"", "\"\\u0000\"", "\"\\ud800\"", "\"..\"", "\"a/../b\"", "\"x;y\\nz\"", "\"tcc\"", "\"saga\"",
             "\"workflow\"", "\"msg\"", "\"xa\"", "\"ftp://127.0.0.1/\"", "\"http://127.0.0.1:1/%zz\"", "[]", "{}",

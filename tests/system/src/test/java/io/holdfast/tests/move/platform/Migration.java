@@ -58,7 +58,6 @@ final class Migration implements AutoCloseable {
                         insecure: true
                         allow: [%s]
                         trustedNetworks: [%s/32, %s/32]
-                        dtm: {xaRepeatMillis: 1s}
                         discovery: {driver: go-zero, target: "%s", endpoint: "%s"}
                         """.formatted(TOKEN, network.range(), place(Host.SHOPS).address(), place(Host.BANKS).address(),
                         platform.registration(CLUSTER_KEY), ServerGroup.OWN_ENDPOINT),
