@@ -103,7 +103,7 @@ final class FinishCommand implements Callable<Integer> {
                     "  1. the controllers, the router library and holdfast route (point its clients at Holdfast first)",
                     "  2. the rules key in etcd, if used",
                     "  3. the tables holdfast_rules, holdfast_journal, holdfast_sums, holdfast_guard, holdfast_flows,",
-                    "     and holdfast_gids and holdfast_gid_scans if the proxy has created them",
+                    "     and holdfast_gids, holdfast_gid_scans and holdfast_leases if the proxy has created them",
                     "  4. " + sources),
                     new Finished(out.toString(), signature.toString()));
             return ExitCode.OK;

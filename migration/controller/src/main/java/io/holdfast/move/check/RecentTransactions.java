@@ -74,6 +74,11 @@ public final class RecentTransactions {
         return recent;
     }
 
+    /** Returns the age of a listed transaction when the first page was read, by the engine's clock. */
+    public long ageMillis(DtmTransaction transaction) {
+        return Math.max(0, startMillis - transaction.begunMillis().orElse(startMillis));
+    }
+
     private void observeOrder(String gid, long created) {
         isByTime &= created - SKEW_MILLIS <= oldest;
         isByGid &= previousGid.compareTo(gid) <= 0;

@@ -27,7 +27,7 @@ final class DtmProxy implements AutoCloseable {
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(8);
     /** How long a new transaction waits for a leader before it fails over. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration PING_TIMEOUT = GidLookup.OUTAGE_TIMEOUT;
 
     private final List<Upstream> upstreams;
     private final IssuedGids gids;
@@ -35,12 +35,15 @@ final class DtmProxy implements AutoCloseable {
     private final TopicRouting topics;
     private final Placement placement;
     private final Outcomes outcomes;
+    private final SubmitGuard submits;
 
     DtmProxy(Settings settings, List<EngineAccess> engines, Set<String> retired, Database database, Journal journal) {
         upstreams = engines.stream()
                 .map(engine -> new Upstream(engine, engines, retired.contains(engine.settings().name()))).toList();
         gids = new IssuedGids(settings.service(), settings.keep(), InstantSource.system());
-        lookup = new GidLookup(database, settings, upstreams);
+        Leases leases = new Leases(database);
+        submits = new SubmitGuard(leases, RETRY_TIMEOUT);
+        lookup = new GidLookup(database, leases, settings, upstreams);
         topics = new TopicRouting(upstreams, lookup);
         placement = new Placement(settings, database, journal, upstreams, lookup, gids, topics);
         outcomes = new Outcomes(journal);
@@ -105,7 +108,9 @@ final class DtmProxy implements AutoCloseable {
                                 + "', and the engine has deleted the transaction; it cannot run again. FAILURE");
             }
         }
-        Upstream.Delivery delivery = route.upstream().forward(call, RETRY_TIMEOUT, RETRY_TIMEOUT);
+        Upstream.Delivery delivery = SubmitGuard.applies(call, route.upstream())
+                ? new Upstream.Delivery(submits.submit(call, route.upstream()), false)
+                : route.upstream().forward(call, RETRY_TIMEOUT, RETRY_TIMEOUT);
         // A client that reuses the gid of a Saga, or of a message that it has not prepared, must see the conflict.
         boolean mayReuseGid = call.canBegin()
                 && (call.type().equals("saga") || call.field("query_prepared").asText().isEmpty());
@@ -156,7 +161,7 @@ final class DtmProxy implements AutoCloseable {
         Upstream primary = placement.defaultUpstream();
         Reply reply = forward(call, primary);
         // An error such as "this url exists" is replicated too, so that repeating a change repairs a difference.
-        if (!reply.hadNoEffect()) {
+        if (TopicRouting.isInEffect(reply)) {
             topics.replicate(call, primary);
         }
         return reply;

@@ -1,6 +1,9 @@
 package io.holdfast.move.route;
 
+import io.holdfast.move.check.DirectTransactions;
 import io.holdfast.move.check.RecentTransactions;
+import io.holdfast.move.data.Evidence;
+import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.journal.Database;
 import io.holdfast.router.journal.JournalException;
@@ -17,14 +20,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The gids of one engine, copied to the journal's database so that they are known while the engine is down. All instances of the proxy
- * share the index, and take turns to refresh it. Thread-safe.
+ * share the index, and take turns to refresh it. It proves absence only if a complete scan began after {@code unsafe_until_millis}, the
+ * time up to which callers may have reached the engine directly. Thread-safe.
  */
 final class GidIndex implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(GidIndex.class);
     private static final Map<String, String> TABLES = Map.of("holdfast_gids",
-            "source varchar(16) not null, id varchar(16) not null, primary key (source, id)", "holdfast_gid_scans",
-            "source varchar(16) not null primary key, due_at_millis bigint not null, covered_to_millis bigint");
+            "source varchar(16) not null, id varchar(16) not null, seen_at_millis bigint not null, primary key (source, id)",
+            "holdfast_gid_scans",
+            "source varchar(16) not null primary key, due_at_millis bigint not null, covered_to_millis bigint,"
+                    + " unsafe_until_millis bigint not null default 0");
     private static final long POLL_MILLIS = 1_000;
     /** Another instance takes over a scan that has made no progress for this long. */
     private static final long LEASE_MILLIS = 15_000;
@@ -32,6 +38,9 @@ final class GidIndex implements AutoCloseable {
     private static final int PAUSE_FACTOR = 19;
     /** Covers slow inserts and clock skew between the engine's nodes. */
     private static final long OVERLAP_MILLIS = 60_000;
+    /** The first requests of a cold process can time out. */
+    private static final int STARTUP_ATTEMPTS = 2;
+    private static final long QUIET_MILLIS = DirectTransactions.QUIET_PERIOD.toMillis();
     private static final Duration BULK_TIMEOUT = Duration.ofMinutes(5);
 
     private final Statements quick;
@@ -40,32 +49,36 @@ final class GidIndex implements AutoCloseable {
     private final String service;
     private final Upstream upstream;
     private final String source;
-    private final long maxPauseMillis;
+    private final Leases leases;
+    private final Evidence evidence;
+    private final Duration keep;
     private final CountDownLatch attempted = new CountDownLatch(1);
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile boolean isPrepared;
 
     /** @param keep the retention period of the journal; a gid must be indexed before its entry expires */
-    GidIndex(Database database, String service, Upstream upstream, Duration keep) {
+    GidIndex(Database database, Leases leases, String service, Upstream upstream, Duration keep) {
         quick = new Statements(database, Database.PATIENCE);
         bulk = new Statements(database, BULK_TIMEOUT);
         now = database.now();
         this.service = service;
         this.upstream = upstream;
         source = JournalId.hash(service + "\n" + upstream.name());
-        maxPauseMillis = keep.toMillis() / 4;
+        this.leases = leases;
+        this.keep = keep;
+        evidence = new Evidence(database, service);
         Thread.ofVirtual().name("holdfast-gid-index").start(this::run);
     }
 
     Presence find(String gid) {
         if (isPrepared) {
-            boolean isComplete = quick.exists(
-                    "select 1 from holdfast_gid_scans where source = ? and covered_to_millis is not null", source);
+            Set<String> margin = quick.column("select covered_to_millis - unsafe_until_millis from holdfast_gid_scans"
+                    + " where source = ? and covered_to_millis is not null", source);
             if (quick.exists("select 1 from holdfast_gids where source = ? and id = ?", source, JournalId.ofGid(gid))) {
                 return Presence.PRESENT;
             }
-            if (isComplete) {
-                return Presence.ABSENT;
+            if (!margin.isEmpty()) {
+                return Long.parseLong(margin.iterator().next()) >= 0 ? Presence.ABSENT : Presence.UNKNOWN;
             }
         }
         // A new engine receives its transactions through the journal, which has them all until the first entry expires.
@@ -82,19 +95,23 @@ final class GidIndex implements AutoCloseable {
 
     private void run() {
         boolean isWarned = false;
+        int failures = 0;
         try {
             do {
                 try {
                     if (refresh()) {
                         isWarned = false;
                     }
+                    attempted.countDown();
                 } catch (EngineException | JournalException e) {
                     if (!isWarned && closed.getCount() > 0) {
                         LOG.warn("cannot refresh the gid index of {}: {}", upstream.name(), e.getMessage());
                     }
                     isWarned = true;
+                    if (++failures == STARTUP_ATTEMPTS) {
+                        attempted.countDown();
+                    }
                 }
-                attempted.countDown();
             } while (!closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -102,18 +119,11 @@ final class GidIndex implements AutoCloseable {
     }
 
     private void prepare() {
-        TABLES.forEach((table, columns) -> {
-            try {
-                bulk.update("create table if not exists " + table + " (" + columns + ")");
-            } catch (JournalException e) {
-                // The table may exist nevertheless: creation can race, or be reserved for an administrator.
-                quick.exists("select 1 from " + table + " limit 1");
-            }
-        });
+        leases.prepare();
+        TABLES.forEach(bulk::createTable);
         if (!quick.exists("select 1 from holdfast_gid_scans where source = ?", source)) {
             quick.update("insert into holdfast_gid_scans (source, due_at_millis) values (?, 0)", source);
         }
-        isPrepared = true;
     }
 
     /** Returns false if no scan is due. */
@@ -121,21 +131,29 @@ final class GidIndex implements AutoCloseable {
         if (!isPrepared) {
             prepare();
         }
+        // No instance has watched the engine.
+        distrustIfStale("due_at_millis");
+        isPrepared = true;
         if (quick.update("update holdfast_gid_scans set due_at_millis = " + now
                 + " + ? where source = ? and due_at_millis <= " + now, LEASE_MILLIS, source) == 0) {
             return false;
         }
         long began = System.nanoTime();
-        long maxPause = maxPauseMillis;
+        long maxPause = keep.toMillis() / 4;
         try {
             // A short list is refreshed soon even if this scan was slow.
             maxPause = Math.min(maxPause, (scan() - 1) * POLL_MILLIS);
             return true;
         } catch (EngineException e) {
+            if (closed.getCount() > 0 && GidLookup.responds(upstream, GidLookup.OUTAGE_TIMEOUT)) {
+                // Only its list fails, so it can still accept transactions.
+                distrustIfStale("covered_to_millis");
+            }
             began = System.nanoTime();
             // The engine may never return, and the journal entries since the last scan will expire.
             bulk.update(
-                    "insert into holdfast_gids (source, id) select ?, j.id from holdfast_journal j where j.service = ?"
+                    "insert into holdfast_gids (source, id, seen_at_millis) select ?, j.id, " + now
+                            + " from holdfast_journal j where j.service = ?"
                             + " and j.upstream = ? and j.state in ('VERIFYING', 'COMMITTED', 'ROLLED_BACK')"
                             + " and not exists (select 1 from holdfast_gids g where g.source = ? and g.id = j.id)",
                     source, service, upstream.name(), source);
@@ -147,13 +165,20 @@ final class GidIndex implements AutoCloseable {
         }
     }
 
-    /** Adds the transactions that began since the start of the last complete scan. Returns the number of pages read. */
+    /**
+    * Adds the transactions that began since the start of the last complete scan. Once per retention period it reads all of them, and removes
+    * those that the engine has deleted. Returns the number of pages read.
+    */
     private int scan() throws EngineException {
-        long began = System.nanoTime();
-        long ageMillis = quick.column("select " + now
-                + " - covered_to_millis from holdfast_gid_scans where source = ? and covered_to_millis is not null",
-                source).stream().map(age -> (long) Double.parseDouble(age) + OVERLAP_MILLIS).findFirst()
-                .orElse(Long.MAX_VALUE);
+        boolean isFull = leases.tryAcquire("full scan\n" + source, keep);
+        long startMillis = (long) Double.parseDouble(quick.column("select " + now).iterator().next());
+        long ageMillis = Long.MAX_VALUE;
+        if (!isFull) {
+            ageMillis = quick.column(
+                    "select covered_to_millis from holdfast_gid_scans where source = ? and covered_to_millis is not null",
+                    source).stream().map(covered -> startMillis - Long.parseLong(covered) + OVERLAP_MILLIS).findFirst()
+                    .orElse(ageMillis);
+        }
         RecentTransactions pages = new RecentTransactions(upstream.client(), ageMillis);
         int count = 0;
         while (pages.hasNext()) {
@@ -161,25 +186,56 @@ final class GidIndex implements AutoCloseable {
             if (closed.getCount() == 0) {
                 return count;
             }
-            add(pages.next().stream().map(transaction -> JournalId.ofGid(transaction.gid())).distinct().toList());
+            List<DtmTransaction> page = pages.next();
+            if (isFull && count == 1) {
+                // This scan can take long, and notices no new caller meanwhile.
+                distrustUntil(startMillis);
+            }
+            DirectTransactions
+                    .among(page.stream().filter(one -> pages.ageMillis(one) < QUIET_MILLIS).toList(), evidence)
+                    .stream().mapToLong(pages::ageMillis).min()
+                    .ifPresent(age -> distrustUntil(startMillis - age + QUIET_MILLIS));
+            add(page.stream().map(one -> JournalId.ofGid(one.gid())).distinct().toList(), startMillis, isFull);
             postpone(LEASE_MILLIS);
         }
-        quick.update("update holdfast_gid_scans set covered_to_millis = " + now + " - ? where source = ?",
-                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began), source);
+        quick.update("update holdfast_gid_scans set covered_to_millis = ? where source = ?", startMillis, source);
+        if (isFull) {
+            bulk.update("delete from holdfast_gids where source = ? and seen_at_millis < ?", source,
+                    startMillis - keep.toMillis());
+            leases.deleteExpired();
+        }
         return count;
     }
 
-    private void add(List<String> ids) {
+    private void distrustUntil(long millis) {
+        quick.update(
+                "update holdfast_gid_scans set unsafe_until_millis = greatest(unsafe_until_millis, ?) where source = ?",
+                millis, source);
+    }
+
+    /** Requires another complete scan if a timestamp is older than the quiet period. */
+    private void distrustIfStale(String column) {
+        quick.update("update holdfast_gid_scans set unsafe_until_millis = covered_to_millis + 1 where source = ?"
+                + " and unsafe_until_millis <= covered_to_millis and " + column + " < " + now + " - ?", source,
+                QUIET_MILLIS);
+    }
+
+    private void add(List<String> ids, long seenMillis, boolean renewsKnown) {
         if (ids.isEmpty()) {
             return;
         }
-        Set<String> known = bulk.column(
-                "select id from holdfast_gids where source = ? and id in (?" + ", ?".repeat(ids.size() - 1) + ")",
-                Stream.concat(Stream.of(source), ids.stream()).toArray());
+        String selection = " where source = ? and id in (?" + ", ?".repeat(ids.size() - 1) + ")";
+        Object[] values = Stream.concat(Stream.of(source), ids.stream()).toArray();
+        if (renewsKnown) {
+            bulk.update("update holdfast_gids set seen_at_millis = " + seenMillis + selection, values);
+        }
+        Set<String> known = bulk.column("select id from holdfast_gids" + selection, values);
         List<String> missing = ids.stream().filter(id -> !known.contains(id)).toList();
         if (!missing.isEmpty()) {
-            bulk.update("insert into holdfast_gids (source, id) values (?, ?)" + ", (?, ?)".repeat(missing.size() - 1),
-                    missing.stream().flatMap(id -> Stream.of(source, id)).toArray());
+            bulk.update(
+                    "insert into holdfast_gids (source, id, seen_at_millis) values (?, ?, ?)"
+                            + ", (?, ?, ?)".repeat(missing.size() - 1),
+                    missing.stream().flatMap(id -> Stream.<Object>of(source, id, seenMillis)).toArray());
         }
     }
 

@@ -15,12 +15,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /** Determines whether an engine has a gid: by a query while it is responsive, otherwise from its index. Thread-safe. */
 final class GidLookup implements AutoCloseable {
 
-    /** The longest that a request waits for an engine whose index can stand in for it. */
-    private static final Duration QUICK_TIMEOUT = Duration.ofMillis(500);
+    /** An engine that takes longer counts as down, so that its index can stand in for it. */
+    static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration FULL_TIMEOUT = Duration.ofSeconds(3);
     private static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -28,20 +29,18 @@ final class GidLookup implements AutoCloseable {
     private final Set<Upstream> unresponsive = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
-    GidLookup(Database database, Settings settings, List<Upstream> upstreams) {
+    GidLookup(Database database, Leases leases, Settings settings, List<Upstream> upstreams) {
         upstreams.stream().filter(Upstream::isActive).forEach(upstream -> indexes.put(upstream,
-                new GidIndex(database, settings.service(), upstream, settings.keep())));
+                new GidIndex(database, leases, settings.service(), upstream, settings.keep())));
     }
 
     /** Opens connections and gives small engines time to be indexed, so that the first requests are served like later ones. */
     void warmUp() throws InterruptedException {
         for (Map.Entry<Upstream, GidIndex> entry : indexes.entrySet()) {
-            if (responds(entry.getKey(), FULL_TIMEOUT)) {
-                entry.getValue().awaitFirstScan(FULL_TIMEOUT.multipliedBy(3));
-            } else {
+            if (!responds(entry.getKey(), FULL_TIMEOUT)) {
                 suspend(entry.getKey());
-                entry.getValue().awaitFirstScan(QUICK_TIMEOUT);
             }
+            entry.getValue().awaitFirstScan(FULL_TIMEOUT.multipliedBy(3));
         }
     }
 
@@ -51,7 +50,7 @@ final class GidLookup implements AutoCloseable {
             return Presence.ABSENT;
         }
         if (isResponsive(upstream)) {
-            Presence live = query(upstream, gid, QUICK_TIMEOUT);
+            Presence live = query(upstream, gid, OUTAGE_TIMEOUT);
             if (live != Presence.UNKNOWN) {
                 return live;
             }
@@ -67,18 +66,23 @@ final class GidLookup implements AutoCloseable {
     }
 
     private static Presence query(Upstream upstream, String gid, Duration timeout) {
+        String status = status(upstream, gid, timeout);
+        return status == null ? Presence.UNKNOWN : status.isEmpty() ? Presence.ABSENT : Presence.PRESENT;
+    }
+
+    /** Returns dtm's status of a transaction: empty if the engine does not have it, null if the engine does not respond. */
+    static @Nullable String status(Upstream upstream, String gid, Duration timeout) {
         Reply reply = upstream.send(new Protocol.Rest(false),
                 AggregatedHttpRequest.of(HttpMethod.GET, Call.REST + "query?gid=" + Http.encoded(gid)), timeout);
         if (reply.kind() != Reply.Kind.SUCCESS) {
-            return reply.code().equals(ErrorCode.INVALID.wireName()) ? Presence.ABSENT : Presence.UNKNOWN;
+            return reply.code().equals(ErrorCode.INVALID.wireName()) ? "" : null;
         }
         JsonNode body = Reply.json(reply.response().content().array());
-        return !body.isObject()
-                ? Presence.UNKNOWN
-                : body.path("transaction").isEmpty() ? Presence.ABSENT : Presence.PRESENT;
+        JsonNode transaction = body.path("transaction");
+        return !body.isObject() ? null : transaction.isEmpty() ? "" : transaction.path("status").asText("unknown");
     }
 
-    private static boolean responds(Upstream upstream, Duration timeout) {
+    static boolean responds(Upstream upstream, Duration timeout) {
         return query(upstream, "holdfast-route-probe", timeout) != Presence.UNKNOWN;
     }
 
@@ -91,7 +95,7 @@ final class GidLookup implements AutoCloseable {
         if (unresponsive.add(upstream)) {
             Thread.ofVirtual().name("holdfast-engine-probe").start(() -> {
                 try {
-                    while (!isClosed && !responds(upstream, QUICK_TIMEOUT)) {
+                    while (!isClosed && !responds(upstream, OUTAGE_TIMEOUT)) {
                         LockSupport.parkNanos(PROBE_NANOS);
                     }
                 } finally {

@@ -155,7 +155,8 @@ final class Placement {
         Presence presence = lookup.find(upstream, gid);
         if (presence == Presence.UNKNOWN) {
             throw new Unroutable("the gid may exist on " + upstream.name()
-                    + ", which does not respond and has not been indexed; retry later, or start the proxy with --retired "
+                    + ", which does not respond, and has direct callers or no current index;"
+                    + " retry later, or start the proxy with --retired "
                     + upstream.name() + " if that engine is gone permanently");
         }
         return presence == Presence.PRESENT;

@@ -1,6 +1,7 @@
 package io.holdfast.move.route;
 
 import io.holdfast.router.journal.Database;
+import io.holdfast.router.journal.JournalException;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -34,6 +35,15 @@ record Statements(Database database, Duration timeout) {
                 }
             }
         });
+    }
+
+    void createTable(String table, String columns) {
+        try {
+            update("create table if not exists " + table + " (" + columns + ")");
+        } catch (JournalException e) {
+            // The table may exist nevertheless: creation can race, or be reserved for an administrator.
+            exists("select 1 from " + table + " limit 1");
+        }
     }
 
     boolean exists(String sql, Object... values) {

@@ -4,18 +4,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.move.topics.Topics;
 import io.holdfast.router.engine.EngineException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Applies subscription changes to all engines, and keeps a message away from an engine that has other subscribers. Thread-safe. */
 final class TopicRouting {
 
-    private static final Logger LOG = LoggerFactory.getLogger(TopicRouting.class);
+    /** The errors of a change that an engine already reflects. */
+    private static final Pattern REDUNDANT = Pattern
+            .compile("this url exists|no such a topic|this topic is empty|no such an url|storage: NotFound");
     private static final String SCHEME = "topic://";
     private static final Duration COPY_TIMEOUT = Duration.ofSeconds(2);
 
@@ -31,19 +33,30 @@ final class TopicRouting {
         this.lookup = lookup;
     }
 
-    /** Repeats a change on the engines other than the one that has applied it. */
-    void replicate(Call change, Upstream applied) {
+    /** Returns whether the engine's subscriptions reflect the change that it responded to. */
+    static boolean isInEffect(Reply reply) {
+        return reply.kind() == Reply.Kind.SUCCESS
+                || (reply.kind() == Reply.Kind.ERROR && REDUNDANT.matcher(reply.message()).find());
+    }
+
+    /** Repeats a change on the other engines, and throws unless all have it: a rule change can send the next message to any of them. */
+    void replicate(Call change, Upstream applied) throws Unroutable {
+        List<String> failures = new ArrayList<>();
         for (Upstream upstream : upstreams) {
             if (upstream.equals(applied) || !upstream.isActive()) {
                 continue;
             }
             Reply reply = upstream.send(change.protocol(), change.request(),
                     lookup.isResponsive(upstream) ? COPY_TIMEOUT : COPY_TIMEOUT.dividedBy(4));
-            if (reply.hadNoEffect() || reply.kind() == Reply.Kind.LOST) {
+            if (!isInEffect(reply)) {
                 compared.values().removeIf(Boolean::booleanValue);
-                LOG.warn("a topic change did not reach {}: {}; `holdfast migrate plan` lists the differences",
-                        upstream.name(), reply.message());
+                failures.add(upstream.name() + " (" + reply.message() + ")");
             }
+        }
+        if (!failures.isEmpty()) {
+            throw new Unroutable(
+                    "the topic change was applied on " + applied.name() + ", but not on " + String.join(", ", failures)
+                            + "; repeat it, or start the proxy with --retired NAME if an engine is gone permanently");
         }
     }
 

@@ -57,6 +57,7 @@ public final class Takeover {
     private final TakeoverJournal journal;
     private final boolean allWorkflows;
     private final Waits waits;
+    private final DirectCallers directCallers;
 
     /** @param allWorkflows whether to include workflows whose client is not known to use the proxy */
     public Takeover(DtmClient dtm, DtmClient holdfast, TakeoverJournal journal, boolean allWorkflows) {
@@ -69,6 +70,7 @@ public final class Takeover {
         this.journal = journal;
         this.allWorkflows = allWorkflows;
         this.waits = waits;
+        this.directCallers = new DirectCallers(dtm, journal);
     }
 
     /** Lists dtm's unfinished transactions and the incomplete takeovers. Changes nothing. */
@@ -164,6 +166,12 @@ public final class Takeover {
         if (transaction.isWorkflow() && !allWorkflows && !journal.isRouted(gid)) {
             return Optional.of(
                     "the workflow's client may still use dtm: point it at the proxy or at Holdfast, then pass --all-workflows");
+        }
+        Optional<String> direct = directCallers.find(gid);
+        if (direct.isPresent()) {
+            return Optional
+                    .of("a caller began " + direct.get() + " directly on dtm less than two minutes ago, and would see"
+                            + " a transferred transaction as failed: point all callers at the proxy or the router");
         }
         return holdfast.importRejection(transaction.toImport(transaction.status()))
                 .map(reason -> "Holdfast would reject it: " + reason);

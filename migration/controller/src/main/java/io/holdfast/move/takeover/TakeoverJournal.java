@@ -1,9 +1,11 @@
 package io.holdfast.move.takeover;
 
+import io.holdfast.move.check.DirectTransactions;
 import io.holdfast.move.data.Adopted;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.data.Records;
+import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.router.journal.JournalId;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +50,10 @@ public final class TakeoverJournal {
     /** Returns whether a router wrote the entry, so that the caller's later requests follow the journal. */
     boolean isRouted(String gid) {
         return column("instance", gid).filter(instance -> !instance.equals(Adopted.INSTANCE)).isPresent();
+    }
+
+    List<DtmTransaction> direct(List<DtmTransaction> page) {
+        return DirectTransactions.among(page, evidence);
     }
 
     Optional<String> notedStatus(String gid) {

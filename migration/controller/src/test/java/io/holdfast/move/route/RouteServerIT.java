@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpMethod;
+import io.holdfast.router.journal.JournalId;
 import io.holdfast.rpc.dtm.DtmProto;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -136,6 +139,106 @@ class RouteServerIT {
         assertThat(succeeds("submit", gid + 2, "saga")).isTrue();
         assertThat(succeeds("submit", gid, "saga")).isFalse();
         assertThat(fresh.calls).hasSize(2);
+    }
+
+    @Test
+    void theIndexProvesNothingWhileCallersBypassTheProxy() throws Exception {
+        old.created = Instant.now();
+        old.gids.add(gid + "direct");
+        proxy.start();
+        old.close();
+
+        assertThat(succeeds("submit", gid, "saga")).isFalse();
+        assertThat(fresh.calls).isEmpty();
+    }
+
+    @Test
+    void theIndexProvesNothingAfterAnUnobservedPeriod() throws Exception {
+        createTables();
+        old.close();
+        proxy.sql.update("insert into holdfast_gid_scans values (?, 1, 1, 0)", oldIndex());
+        proxy.start();
+
+        assertThat(succeeds("submit", gid, "saga")).isFalse();
+        assertThat(fresh.calls).isEmpty();
+    }
+
+    private static void createTables() throws Exception {
+        try (TestProxy other = new TestProxy()) {
+            other.start();
+        }
+    }
+
+    private String oldIndex() {
+        return JournalId.hash(proxy.service + "\ndtm");
+    }
+
+    @Test
+    void aSlowEngineKeepsAGidThatIsNotIndexedYet() throws Exception {
+        proxy.start();
+        old.latency = Duration.ofMillis(600);
+        old.gids.add(gid);
+
+        assertThat(succeeds("submit", gid, "saga")).isTrue();
+        assertThat(fresh.calls).isEmpty();
+    }
+
+    @Test
+    void theIndexDropsOnlyGidsThatTheEngineHasDeleted() throws Exception {
+        createTables();
+        old.gids.add(gid);
+        proxy.sql.update("insert into holdfast_gids values (?, ?, 0), (?, 'deleted', 0)", oldIndex(),
+                JournalId.ofGid(gid), oldIndex());
+        proxy.start();
+
+        assertThat(proxy.sql.column("select id from holdfast_gids where source = ?", oldIndex()))
+                .containsExactly(JournalId.ofGid(gid));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void concurrentSubmitsReachDtmOnce(Client client) throws Exception {
+        old.gids.add(gid);
+        old.script = call -> {
+            old.status = "submitted";
+            return call.protocol().success();
+        };
+        proxy.start();
+        for (String type : List.of("tcc", "xa")) {
+            old.status = "prepared";
+            CompletableFuture<Reply.Kind> other = CompletableFuture
+                    .supplyAsync(() -> send(client, "submit", gid, type));
+            assertThat(List.of(send(client, "submit", gid, type), other.join())).containsOnly(Reply.Kind.SUCCESS);
+        }
+
+        assertThat(old.calls).extracting(Call::type).containsExactly("tcc", "xa");
+    }
+
+    @Test
+    @Tag("extended")
+    void aSubmitThatMayStillArriveBlocksOtherInstances() throws Exception {
+        old.gids.add(gid);
+        old.respondWith(504, "");
+        proxy.start();
+        succeeds("submit", gid, "tcc");
+        proxy.start();
+
+        assertThat(succeeds("submit", gid, "tcc")).isFalse();
+        old.status = "submitted";
+        assertThat(succeeds("submit", gid, "tcc")).isTrue();
+        assertThat(old.calls).hasSize(1);
+    }
+
+    @Test
+    void aTopicChangeFailsUntilEveryEngineHasIt() throws Exception {
+        proxy.start();
+        AggregatedHttpRequest change = AggregatedHttpRequest.of(HttpMethod.GET,
+                Call.REST + "unsubscribe?topic=news&url=a");
+        fresh.respondWith(500, "");
+        assertThat(proxy.send(change).contentUtf8()).contains("unavailable", "but not on holdfast");
+
+        fresh.script = call -> ScriptedEngine.json(500, Map.of("message", "no such a topic"));
+        assertThat(proxy.send(change).status().code()).isEqualTo(200);
     }
 
     @Test

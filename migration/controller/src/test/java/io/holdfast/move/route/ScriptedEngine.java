@@ -9,12 +9,15 @@ import com.linecorp.armeria.server.Server;
 import io.holdfast.move.json.JsonCodec;
 import io.holdfast.protocol.dtm.DtmProblem;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
@@ -27,13 +30,17 @@ final class ScriptedEngine implements AutoCloseable {
     volatile String subscriber = "http://127.0.0.1/a";
     volatile Function<Call, AggregatedHttpResponse> script = call -> call.protocol().success();
     volatile boolean hangs;
+    volatile String status = "prepared";
+    volatile Instant created = Instant.EPOCH;
+    volatile Duration latency = Duration.ZERO;
 
     private final Server server = Server.builder().http(new InetSocketAddress("127.0.0.1", 0))
             .service("glob:/**", (context, request) -> hangs
                     ? HttpResponse.streaming()
                     : HttpResponse.of(request.aggregate().thenApplyAsync(
                             whole -> ForwardedHeaders.response(serve(context.path(), whole)),
-                            context.blockingTaskExecutor())))
+                            CompletableFuture.delayedExecutor(latency.toMillis(), TimeUnit.MILLISECONDS,
+                                    context.blockingTaskExecutor()))))
             .build();
     final String url;
 
@@ -59,9 +66,13 @@ final class ScriptedEngine implements AutoCloseable {
         }
         return switch (path.substring(path.lastIndexOf('/') + 1)) {
             case "NewGid" -> call.protocol().gid("g");
-            case "all" -> json(200, Map.of("transactions", gids.stream().map(gid -> Map.of("gid", gid)).toList()));
+            case "all" -> json(200, Map.of("transactions",
+                    gids.stream().map(gid -> Map.of("gid", gid, "create_time", created.toString())).toList()));
             case "query" ->
-                json(200, gids.contains(call.gid()) ? Map.of("transaction", Map.of("gid", call.gid())) : Map.of());
+                json(200,
+                        gids.contains(call.gid())
+                                ? Map.of("transaction", Map.of("gid", call.gid(), "status", status))
+                                : Map.of());
             case "queryKV" -> json(200, Map.of("kv",
                     List.of(Map.of("cat", "topics", "k", "news", "v", "[{\"url\": \"" + subscriber + "\"}]"))));
             default -> {

@@ -31,6 +31,7 @@ final class TestProxy implements AutoCloseable {
     final ScriptedEngine third = new ScriptedEngine();
     final Database database;
     final Statements sql;
+    ListenOptions listen = new ListenOptions();
 
     private final HikariDataSource pool = new HikariDataSource();
     private @Nullable RouteServer server;
@@ -63,7 +64,7 @@ final class TestProxy implements AutoCloseable {
                 .formatted(service, pool.getJdbcUrl(), old.url, yaml));
         server = new RouteServer(settings,
                 settings.all().stream().map(one -> new EngineAccess(one, name -> "secret")).toList(), retired, pool,
-                new ListenOptions(), 0);
+                listen, 0);
     }
 
     RouteServer server() {

@@ -16,6 +16,7 @@ import io.holdfast.router.journal.Database;
 import io.holdfast.router.journal.JournalId;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -110,6 +111,20 @@ class TakeoverStepsIT {
         assertThat(take().text()).contains(reason);
         assertThat(dtm.requests).noneMatch(request -> request.contains("forceStop"));
         assertThat(journal.incomplete()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, '', true", "130, '', false", "0, /other, false"})
+    void recentDirectCallerOfTheSameFlowPreventsTheStop(int ageSeconds, String flow, boolean isSkipped)
+            throws Exception {
+        noted("tcc", "submitted", "");
+        Map<String, Object> direct = Map.of("gid", "direct", "status", "succeed", "steps",
+                List.of(Map.of("action", flow)), "create_time", Instant.now().minusSeconds(ageSeconds).toString());
+        dtm.answers.put("all?limit=1000&position=", Map.of("transactions", List.of(direct)));
+        dtm.answers.put("query?gid=direct", Map.of("transaction", direct));
+
+        assertThat(take().text().contains("directly on dtm")).isEqualTo(isSkipped);
+        assertThat(dtm.requests.stream().noneMatch(request -> request.contains("forceStop"))).isEqualTo(isSkipped);
     }
 
     @Test

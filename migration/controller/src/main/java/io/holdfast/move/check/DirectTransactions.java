@@ -1,0 +1,37 @@
+package io.holdfast.move.check;
+
+import io.holdfast.api.Ids;
+import io.holdfast.move.data.Adopted;
+import io.holdfast.move.data.Evidence;
+import io.holdfast.move.dtm.DtmTransaction;
+import io.holdfast.router.journal.JournalId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/** Recognizes the transactions that callers began on an engine without the proxy or a router. */
+public final class DirectTransactions {
+
+    /** Direct callers count as active for this long after their last transaction began. */
+    public static final Duration QUIET_PERIOD = Duration.ofMinutes(2);
+
+    private DirectTransactions() {
+    }
+
+    /** Returns the direct transactions of a page. A router writes its entry before the engine receives the transaction. */
+    public static List<DtmTransaction> among(List<DtmTransaction> page, Evidence evidence) {
+        // The proxy forwards a longer gid without an entry.
+        List<DtmTransaction> candidates = page.stream()
+                .filter(one -> one.begunMillis().isPresent() && one.gid().length() <= Ids.MAX_CHARS).toList();
+        if (candidates.isEmpty()) {
+            return candidates;
+        }
+        // A takeover creates a transaction on its target under an adopted entry.
+        Set<String> routed = Set.copyOf(evidence.rows(
+                "select id from holdfast_journal where (instance <> '" + Adopted.INSTANCE
+                        + "' or taken is not null or left_upstream is not null) and id in (?"
+                        + ", ?".repeat(candidates.size() - 1) + ")",
+                row -> row.getString(1), candidates.stream().map(one -> JournalId.ofGid(one.gid())).toArray()));
+        return candidates.stream().filter(one -> !routed.contains(JournalId.ofGid(one.gid()))).toList();
+    }
+}

@@ -1,0 +1,59 @@
+package io.holdfast.move.route;
+
+import io.holdfast.router.journal.Database;
+import io.holdfast.router.journal.JournalException;
+import io.holdfast.router.journal.JournalId;
+import java.time.Duration;
+
+/** Expiring locks that all instances of the proxy share, by the database's clock. Thread-safe. */
+final class Leases {
+
+    private final Statements sql;
+    private final String now;
+    private volatile boolean isPrepared;
+
+    Leases(Database database) {
+        sql = new Statements(database, Database.PATIENCE);
+        now = database.now();
+    }
+
+    void prepare() {
+        sql.createTable("holdfast_leases", "id varchar(16) not null primary key, until_millis bigint not null");
+        isPrepared = true;
+    }
+
+    /** Returns whether the table exists. */
+    boolean isPrepared() {
+        return isPrepared;
+    }
+
+    boolean tryAcquire(String name, Duration duration) {
+        String id = JournalId.hash(name);
+        if (exists(id)) {
+            return sql.update(
+                    "update holdfast_leases set until_millis = " + now + " + ? where id = ? and until_millis < " + now,
+                    duration.toMillis(), id) == 1;
+        }
+        try {
+            return sql.update("insert into holdfast_leases (id, until_millis) values (?, " + now + " + ?)", id,
+                    duration.toMillis()) == 1;
+        } catch (JournalException e) {
+            if (exists(id)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private boolean exists(String id) {
+        return sql.exists("select 1 from holdfast_leases where id = ?", id);
+    }
+
+    void release(String name) {
+        sql.update("delete from holdfast_leases where id = ?", JournalId.hash(name));
+    }
+
+    void deleteExpired() {
+        sql.update("delete from holdfast_leases where until_millis < " + now);
+    }
+}

@@ -1,0 +1,54 @@
+package io.holdfast.move.takeover;
+
+import io.holdfast.move.check.DirectTransactions;
+import io.holdfast.move.check.RecentTransactions;
+import io.holdfast.move.dtm.DtmClient;
+import io.holdfast.move.dtm.DtmTransaction;
+import io.holdfast.router.engine.EngineException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Detects callers that still use dtm directly. dtm would report a transferred transaction to them as failed. Thread-safe. */
+final class DirectCallers {
+
+    private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final DtmClient dtm;
+    private final TakeoverJournal journal;
+    private final Map<String, String> gidByFlow = new HashMap<>();
+    private @Nullable String gidOfService;
+    private long scannedNanos = System.nanoTime() - VALID_NANOS;
+
+    DirectCallers(DtmClient dtm, TakeoverJournal journal) {
+        this.dtm = dtm;
+        this.journal = journal;
+    }
+
+    /** Returns a recent direct transaction of the service, or of the same flow as the given one. */
+    synchronized Optional<String> find(String gid) throws EngineException {
+        if (System.nanoTime() - scannedNanos >= VALID_NANOS) {
+            scan();
+            scannedNanos = System.nanoTime();
+        }
+        return Optional.ofNullable(
+                gidOfService != null || gidByFlow.isEmpty() ? gidOfService : gidByFlow.get(dtm.query(gid).flow()));
+    }
+
+    private void scan() throws EngineException {
+        gidByFlow.clear();
+        gidOfService = null;
+        RecentTransactions pages = new RecentTransactions(dtm, DirectTransactions.QUIET_PERIOD.toMillis());
+        while (pages.hasNext()) {
+            for (DtmTransaction direct : journal.direct(pages.next())) {
+                if (dtm.belongsToService(direct.gid())) {
+                    gidOfService = direct.gid();
+                    return;
+                }
+                gidByFlow.put(dtm.query(direct.gid()).flow(), direct.gid());
+            }
+        }
+    }
+}
