@@ -12,6 +12,7 @@ import io.holdfast.move.settings.MoveFile;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.router.engine.Engine;
+import io.holdfast.router.internal.AvailabilityCheck;
 import io.holdfast.router.journal.Database;
 import io.holdfast.router.journal.RulesTable;
 import java.util.List;
@@ -105,7 +106,12 @@ final class Context implements AutoCloseable {
     }
 
     EtcdRules etcd() {
-        return new EtcdRules(settings, database);
+        return new EtcdRules(settings, database, availability());
+    }
+
+    AvailabilityCheck availability() {
+        return new AvailabilityCheck(settings.upstreams(),
+                name -> Outages.of(engines.get(settings.upstreams().indexOf(name))));
     }
 
     RulesTable rules() {

@@ -3,16 +3,15 @@ package io.holdfast.move;
 import io.holdfast.move.check.BypassScan;
 import io.holdfast.move.check.Checker;
 import io.holdfast.move.check.Checker.Watched;
-import io.holdfast.move.check.Commits;
 import io.holdfast.move.check.Origins;
 import io.holdfast.move.data.GuardMark;
 import io.holdfast.move.data.Records;
+import io.holdfast.move.etcd.EtcdStatus;
 import io.holdfast.move.gate.Verdict;
 import io.holdfast.move.gate.Verdict.Level;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.Step;
 import io.holdfast.move.settings.UpstreamSettings;
-import io.holdfast.router.engine.Engine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,13 +43,14 @@ final class Guard implements AutoCloseable {
     private final Checker checker;
     /** One for each retired engine whose flows are configured. */
     private final List<BypassScan> bypassScans;
-    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(4, Thread.ofPlatform().daemon()
+    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(5, Thread.ofPlatform().daemon()
             .name("holdfast-guard-", 0).factory());
     private final Map<String, String> problems = new ConcurrentHashMap<>();
     private long badSinceNanos;
     private @Nullable Step judgedStep;
     private long judgedNanos = System.nanoTime() - GAP_NANOS;
     private volatile @Nullable Judged latest;
+    private volatile @Nullable EtcdStatus etcd;
 
     private record Judged(Situation situation, long atNanos) {}
 
@@ -72,12 +72,9 @@ final class Guard implements AutoCloseable {
                 context.records().flow(flow, agoMillis);
             }
         };
-        Engine engine = context.access(upstream).engine();
-        boolean isDtm = engine.provesAbsence() && !engine.takesUpAgain();
-        return new Watched(upstream.name(), upstream.mode(), engine,
+        return new Watched(upstream.name(), upstream.mode(), context.access(upstream).engine(),
                 new Origins(context.transactions(upstream), context.settings(), upstream.name(), upstream.flows(),
-                        bypassing),
-                isDtm ? Commits.ofDtm(context.transactions(upstream)) : Commits.RELIABLE);
+                        bypassing));
     }
 
     void start() {
@@ -90,6 +87,18 @@ final class Guard implements AutoCloseable {
         unused = threads.scheduleWithFixedDelay(
                 () -> safely("bypass scan failed", () -> bypassScans.forEach(BypassScan::scan)), 0, JUDGE_MILLIS,
                 TimeUnit.MILLISECONDS);
+        unused = threads.scheduleWithFixedDelay(() -> safely("etcd check failed", this::checkEtcd), 0, JUDGE_MILLIS,
+                TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs as a separate task, so that an unreachable etcd delays neither the gates nor the page. */
+    void checkEtcd() {
+        etcd = context.etcd().status().orElse(null);
+    }
+
+    /** Returns the result of the last check; empty before the first one, or if no etcd is configured. */
+    Optional<EtcdStatus> etcd() {
+        return Optional.ofNullable(etcd);
     }
 
     /** What was judged last; null before the first time, and if that is long ago. */
@@ -135,7 +144,7 @@ final class Guard implements AutoCloseable {
         troubles.addAll(overdue);
         say("bypass scan overdue", String.join("; ", overdue));
         context.records().guard(String.join("; ", troubles));
-        boolean isRollbackDue = isTimeToGoBack(now) && now.sendsToNew();
+        boolean isRollbackDue = isTimeToGoBack(now) && (now.sendsToNew() || now.isOtherUpstreamFailing());
         Optional<String> obstacle = isRollbackDue ? now.rollbackObstacle() : Optional.empty();
         say("rollback withheld", obstacle.map(reason -> "rollback withheld: " + reason).orElse(""));
         safely("rollback deferred to the next evaluation", () -> {

@@ -1,6 +1,7 @@
 package io.holdfast.move;
 
 import io.holdfast.move.data.OpenRow;
+import io.holdfast.move.etcd.EtcdStatus;
 import io.holdfast.move.json.JsonCodec;
 import io.holdfast.move.web.ListenOptions;
 import io.holdfast.move.web.WebServer;
@@ -9,6 +10,7 @@ import io.holdfast.move.web.WebServer.Request;
 import io.holdfast.router.journal.JournalException;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What the guard sees, as a page, as JSON and as metrics. It changes nothing. */
 final class GuardPage implements AutoCloseable {
@@ -57,7 +59,8 @@ final class GuardPage implements AutoCloseable {
     private Reply show(String path, Situation now) {
         return switch (path) {
             case "/status.json" ->
-                new Reply(200, "application/json", JsonCodec.write(StatusDocument.of(now, problems())));
+                new Reply(200, "application/json", JsonCodec.write(
+                        new StatusCommand.Status(StatusDocument.of(now, problems()), guard.etcd().orElse(null))));
             case "/metrics" -> new Reply(200, "text/plain; version=0.0.4; charset=utf-8", MigrationMetrics.scrape(now));
             default -> new Reply(200, "text/html; charset=utf-8", page(now));
         };
@@ -69,7 +72,8 @@ final class GuardPage implements AutoCloseable {
 
     private String page(Situation now) {
         StringBuilder text = new StringBuilder();
-        StatusText.lines(now, problems()).forEach(line -> text.append(escaped(MoveOptions.clean(line))).append('\n'));
+        Stream.concat(StatusText.lines(now, problems()).stream(), guard.etcd().map(EtcdStatus::line).stream())
+                .forEach(line -> text.append(escaped(MoveOptions.clean(line))).append('\n'));
         return """
                 <!doctype html><html lang="en"><meta charset="utf-8"><meta http-equiv="refresh" content="5">
                 <title>%s: %s</title><style>body{font:15px/1.6 ui-monospace,monospace;margin:2em;color-scheme:light dark}</style>

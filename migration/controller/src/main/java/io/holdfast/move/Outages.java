@@ -1,7 +1,7 @@
 package io.holdfast.move;
 
 import io.holdfast.move.settings.EngineAccess;
-import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.internal.AvailabilityCheck;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,8 +12,6 @@ import java.util.concurrent.Executors;
 
 /** Detects engines that cannot serve requests. */
 final class Outages {
-
-    private static final String PROBE_GID = "holdfast-migration-probe";
 
     private Outages() {
     }
@@ -34,13 +32,7 @@ final class Outages {
         return failure.isPresent() && access.settings().engines().size() == 1 ? probe(access) : failure;
     }
 
-    /** Uses a query, because dtm responds to a ping even while its store is down. */
     private static Optional<String> probe(EngineAccess access) {
-        try {
-            access.engine().find(PROBE_GID);
-            return Optional.empty();
-        } catch (EngineException e) {
-            return Optional.of(access.settings().name() + " is unavailable: " + e.getMessage());
-        }
+        return AvailabilityCheck.probe(access.settings().name(), access.engine());
     }
 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,6 +35,9 @@ final class RulesCommand implements Callable<Integer> {
     @Option(names = "--reason", paramLabel = "TEXT", defaultValue = "rules", description = "Reason to record in the rule history.")
     private String reason = "rules";
 
+    @Option(names = "--force", description = "Applies the rules without checking that the engines that gain traffic are available.")
+    private boolean isForced;
+
     @Override
     public Integer call() throws IOException {
         try (Context context = options.open()) {
@@ -46,6 +50,13 @@ final class RulesCommand implements Callable<Integer> {
             String document = read(file);
             Rules rules = Rules.parse(document);
             requireKnownUpstreams(rules, context.settings().upstreams(), file);
+            Optional<String> outage = isForced
+                    ? Optional.empty()
+                    : context.availability().obstacle(row.document(), document);
+            if (outage.isPresent()) {
+                throw new MoveException("cannot apply " + file + " because " + outage.get()
+                        + ". Nothing was changed. To apply it anyway, add --force");
+            }
             long revision = Changes.enter(context, row.revision(), document, null, MoveOptions.user(), reason);
             String fresh = context.settings().fresh().name();
             options.print(List.of("revision " + revision + " is active"

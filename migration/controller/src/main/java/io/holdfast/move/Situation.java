@@ -84,7 +84,12 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
         }
         verdicts.add(engines(settings, outages));
         List<Side> others = settings.others().stream().map(other -> side(sides, other.name())).toList();
-        others.forEach(other -> verdicts.add(GateRules.otherUpstream(settings.gates(), inputs.old(), other)));
+        // Failures under earlier rules must not undo the change that followed them.
+        long changed = row.changedAt() == 0 ? now : row.changedAt();
+        Map<String, Side> ofRules = changed > window && !others.isEmpty() ? evidence.sides(changed, now) : sides;
+        others.stream().map(Side::name).filter(name -> Step.sendsTo(present.rules(), name))
+                .forEach(name -> verdicts
+                        .add(GateRules.otherUpstream(settings.gates(), inputs.old(), side(ofRules, name))));
         if (step != null) {
             verdicts.add(GateRules.stalled(settings.gates(), side(ofStep, settings.old().name()),
                     side(ofStep, settings.fresh().name())));
@@ -193,6 +198,12 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
         return isFailing
                 ? Optional.of(old.failed() + " of " + old.requests() + " recent requests failed on " + old.name())
                 : Optional.ofNullable(outages.get(old.name()));
+    }
+
+    /** Returns whether an additional upstream that receives traffic calls for a rollback. */
+    boolean isOtherUpstreamFailing() {
+        return verdicts.stream()
+                .anyMatch(verdict -> verdict.gate().equals(GateRules.UPSTREAMS) && verdict.level() != Level.GOOD);
     }
 
     /** The worst that the gates say. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.move.TestJournal.Kind;
 import io.holdfast.move.settings.Step;
 import io.holdfast.move.web.ListenOptions;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -95,6 +97,42 @@ class GuardIT {
             assertThat(Changes.back(journal.context, "test", "rollback")).isEqualTo(4);
             List.of(first, second).forEach(Guard::judge);
             assertThat(journal.context.rules().latest().revision()).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void failingAdditionalUpstreamIsRolledBackOnce() {
+        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "third",
+                "upstreams: [{name: third, kind: holdfast, engine: '" + TestJournal.ENGINE.url() + "'}]");
+                Guard guard = new Guard(journal.context)) {
+            Changes.enter(journal.context, 0, """
+                    {"rules": [{"merchant_id": "m", "upstream": "third", "weight": 100}]}""", null, "test", "test");
+            journal.requests("third", 30, "unknown", 10, 0);
+
+            guard.judge();
+            guard.judge();
+
+            assertThat(journal.context.rules().latest().revision()).isEqualTo(2);
+            assertThat(journal.context.rules().latest().reason()).contains("failed on third");
+        }
+    }
+
+    @Test
+    void pageShowsTheStateOfEtcd() throws Exception {
+        try (Socket notListening = new Socket()) {
+            notListening.bind(new InetSocketAddress("127.0.0.1", 0));
+            try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "page",
+                    "rules: etcd://root:s3cret@127.0.0.1:" + notListening.getLocalPort());
+                    Guard guard = new Guard(journal.context);
+                    GuardPage page = new GuardPage(guard, journal.context, new ListenOptions(), 0)) {
+                guard.checkEtcd();
+                guard.judge();
+
+                for (String path : List.of("", "status.json")) {
+                    assertThat(answer(HttpRequest.newBuilder(URI.create(page.url() + path))))
+                            .contains("etcd is unreachable").doesNotContain("s3cret");
+                }
+            }
         }
     }
 }

@@ -202,4 +202,16 @@ class MoveCommandsIT {
             assertThat(ended.out()).contains("missing: keys.merchant", "topic paid: no consul");
         }
     }
+
+    @Test
+    void rulesThatMoveTrafficOntoAnUnavailableEngineNeedForce() throws Exception {
+        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "forced", GATES)) {
+            journal.go("20%");
+            TestJournal.ENGINE.status = 500;
+            String file = Files.writeString(directory.resolve("rules.json"), "{}").toString();
+
+            assertThat(move("forced", GATES, "rules", file).out()).contains("dtm is unavailable", "--force");
+            assertThat(move("forced", GATES, "rules", file, "--force").out()).contains("revision 2 is active");
+        }
+    }
 }

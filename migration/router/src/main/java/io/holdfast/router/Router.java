@@ -4,6 +4,7 @@ import io.holdfast.api.Mode;
 import io.holdfast.router.engine.Engine;
 import io.holdfast.router.engine.Finding;
 import io.holdfast.router.engine.Status;
+import io.holdfast.router.internal.AvailabilityCheck;
 import io.holdfast.router.internal.CircuitBreaker;
 import io.holdfast.router.internal.CurrentRules;
 import io.holdfast.router.internal.Reasons;
@@ -22,6 +23,7 @@ import io.holdfast.router.rules.Choice;
 import io.holdfast.router.rules.Share;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -90,7 +92,9 @@ public final class Router<T> implements AutoCloseable {
         CurrentRules rules = new CurrentRules(table, upstreams.keySet());
         RulesFollower etcd = builder.rules == null
                 ? null
-                : RulesFollower.start(builder.rules, service, database);
+                : RulesFollower.start(builder.rules, service, database,
+                        new AvailabilityCheck(List.copyOf(builder.upstreams.keySet()),
+                                name -> AvailabilityCheck.probe(name, upstream(name).engine())));
         Notes notes = new Notes(journal);
         parts = new Parts(database, journal, notes, new Verdicts(journal, notes, troubles), rules, new Shadows(notes),
                 new CircuitBreaker(), etcd);

@@ -1,14 +1,20 @@
 package io.holdfast.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.router.internal.AvailabilityCheck;
 import io.holdfast.router.internal.RulesFromEtcd;
 import io.holdfast.router.journal.Database;
 import io.holdfast.router.journal.RulesRow;
 import io.holdfast.router.journal.RulesTable;
 import io.holdfast.router.source.Reading;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,6 +26,9 @@ class EtcdRollbackIT {
     private static final String SERVICE = "shop";
     private static final String EMPTY = "{}";
 
+    private final Set<String> down = new HashSet<>();
+    private final AvailabilityCheck availability = new AvailabilityCheck(List.of("old", "new"),
+            name -> Optional.of(name).filter(down::contains));
     private HikariDataSource pool;
     private Database database;
     private RulesTable table;
@@ -44,9 +53,9 @@ class EtcdRollbackIT {
 
     private String activeAfter(String cluster, long revision, @Nullable String value) throws IOException {
         Reading reading = new Reading(cluster, revision, value == null ? 0 : revision, value);
-        new RulesFromEtcd(database, SERVICE).synchronize(() -> reading);
+        new RulesFromEtcd(database, SERVICE, availability).synchronize(() -> reading);
         RulesRow latest = table.latest();
-        new RulesFromEtcd(database, SERVICE).synchronize(() -> reading);
+        new RulesFromEtcd(database, SERVICE, availability).synchronize(() -> reading);
         assertThat(table.latest()).as("a second pass changes nothing").isEqualTo(latest);
         return latest.document();
     }
@@ -81,7 +90,7 @@ class EtcdRollbackIT {
 
     @Test
     void rollbackWhileEtcdIsBeingReadWins() throws IOException {
-        new RulesFromEtcd(database, SERVICE).synchronize(() -> {
+        new RulesFromEtcd(database, SERVICE, availability).synchronize(() -> {
             table.enter(1, EMPTY, null, null, "ann", "errors");
             return new Reading("7", 11, 11, percent(100));
         });
@@ -131,11 +140,34 @@ class EtcdRollbackIT {
             restricted.setJdbcUrl(pool.getJdbcUrl());
             restricted.setConnectionInitSql("set role appender");
             try (Database appender = new Database(restricted)) {
-                new RulesFromEtcd(appender, SERVICE).synchronize(() -> new Reading("7", 11, 11, percent(100)));
+                new RulesFromEtcd(appender, SERVICE, availability)
+                        .synchronize(() -> new Reading("7", 11, 11, percent(100)));
             }
         }
 
         assertThat(table.latest()).extracting(RulesRow::revision, RulesRow::document).containsExactly(3L, EMPTY);
         assertThat(activeAfter("7", 12, percent(5))).isEqualTo(percent(5));
+    }
+
+    @Test
+    void changeThatRacesWithARollbackIsReported() throws IOException {
+        RulesFromEtcd importer = new RulesFromEtcd(database, SERVICE, availability);
+        rollBackTo(percent(1));
+        assertThat(importer.synchronize(() -> new Reading("7", 10, 10, percent(50)))).isEmpty();
+
+        rollBackTo(EMPTY);
+        assertThat(importer.synchronize(() -> new Reading("7", 11, 11, percent(5)))).contains("was not applied");
+        assertThat(importer.synchronize(() -> new Reading("7", 12, 12, percent(6)))).isEmpty();
+    }
+
+    @Test
+    void changeWaitsForTheEngineThatReceivesTraffic() throws IOException {
+        down.add("old");
+        assertThat(activeAfter("7", 11, percent(60))).isEqualTo(percent(60));
+        assertThatThrownBy(() -> activeAfter("7", 12, EMPTY)).hasMessage("old");
+        assertThat(table.latest().document()).isEqualTo(percent(60));
+
+        down.clear();
+        assertThat(activeAfter("7", 12, EMPTY)).isEqualTo(EMPTY);
     }
 }

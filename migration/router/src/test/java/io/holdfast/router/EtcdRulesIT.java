@@ -6,13 +6,17 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Mode;
 import io.holdfast.components.EtcdServer;
+import io.holdfast.router.internal.AvailabilityCheck;
 import io.holdfast.router.internal.RulesFollower;
 import io.holdfast.router.journal.Database;
 import io.holdfast.testkit.component.Components;
 import io.holdfast.testkit.component.OwnSite;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -85,9 +89,12 @@ class EtcdRulesIT {
         try (URLClassLoader loader = new URLClassLoader(required, ClassLoader.getPlatformClassLoader());
                 AutoCloseable database = (AutoCloseable) loader.loadClass(Database.class.getName())
                         .getConstructor(DataSource.class).newInstance(pool)) {
+            Function<String, Optional<String>> noOutage = name -> Optional.empty();
+            Object availability = loader.loadClass(AvailabilityCheck.class.getName())
+                    .getConstructor(List.class, Function.class).newInstance(List.of("old", "new"), noOutage);
             AutoCloseable follower = (AutoCloseable) loader.loadClass(RulesFollower.class.getName())
-                    .getMethod("start", String.class, String.class, database.getClass())
-                    .invoke(null, etcd.address(), "order-service", database);
+                    .getMethod("start", String.class, String.class, database.getClass(), availability.getClass())
+                    .invoke(null, etcd.address(), "order-service", database, availability);
             try (follower) {
                 awaitUpstream("new");
                 etcd.put(KEY, all("old"));

@@ -3,6 +3,7 @@ package io.holdfast.router;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.router.internal.AvailabilityCheck;
 import io.holdfast.router.internal.CurrentRules;
 import io.holdfast.router.internal.RulesFromEtcd;
 import io.holdfast.router.journal.Database;
@@ -13,6 +14,7 @@ import io.holdfast.router.source.Reading;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -27,6 +29,8 @@ import org.junit.jupiter.api.Test;
 /** Processes that read and enter rules at the same time. */
 class RulesIT {
 
+    private static final AvailabilityCheck AVAILABLE = new AvailabilityCheck(List.of("old", "new"),
+            name -> Optional.empty());
     private static final String SERVICE = "order-service";
     private static final String ALL = "{\"rules\": [{\"upstream\": \"new\", \"weight\": 100}]}";
     private static final String HALF = ALL.replace("100", "50");
@@ -58,7 +62,7 @@ class RulesIT {
     /** A process is slow with a change that another one has entered, and that was taken back since. */
     @Test
     void aLateProcessDoesNotUndoTheWayBack() throws Exception {
-        RulesFromEtcd late = new RulesFromEtcd(slow, SERVICE);
+        RulesFromEtcd late = new RulesFromEtcd(slow, SERVICE, AVAILABLE);
         late.synchronize(() -> new Reading("7", 10, 10, HALF));
         AtomicInteger connections = new AtomicInteger();
         beforeEach.set(() -> {
@@ -74,8 +78,8 @@ class RulesIT {
 
     @Test
     void whileAServiceMovesToAnotherEtcdBothCount() throws Exception {
-        RulesFromEtcd before = new RulesFromEtcd(database, SERVICE);
-        RulesFromEtcd after = new RulesFromEtcd(database, SERVICE);
+        RulesFromEtcd before = new RulesFromEtcd(database, SERVICE, AVAILABLE);
+        RulesFromEtcd after = new RulesFromEtcd(database, SERVICE, AVAILABLE);
         before.synchronize(() -> new Reading("7", 10, 10, HALF));
         after.synchronize(() -> new Reading("8", 3, 3, HALF));
         for (int i = 0; i < 3; i++) {

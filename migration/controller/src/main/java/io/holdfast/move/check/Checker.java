@@ -4,9 +4,11 @@ import io.holdfast.api.Mode;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.data.Records;
+import io.holdfast.move.data.Side;
 import io.holdfast.router.engine.Engine;
 import io.holdfast.router.engine.EngineException;
 import io.holdfast.router.engine.Finding;
+import io.holdfast.router.engine.Inspection;
 import io.holdfast.router.engine.Page;
 import io.holdfast.router.engine.Status;
 import io.holdfast.router.journal.JournalId;
@@ -59,10 +61,10 @@ public final class Checker implements AutoCloseable {
      * @param mode     of the flows there
      * @param missing  tells which transactions without a row need one
      */
-    public record Watched(String upstream, Mode mode, Engine engine, Missing missing, Commits commits) {
+    public record Watched(String upstream, Mode mode, Engine engine, Missing missing) {
 
-        public Watched(String upstream, Mode mode, Engine engine, Missing missing) {
-            this(upstream, mode, engine, missing, Commits.RELIABLE);
+        boolean isDtm() {
+            return engine.provesAbsence() && !engine.takesUpAgain();
         }
     }
 
@@ -200,11 +202,11 @@ public final class Checker implements AutoCloseable {
         if (row.state().isClosed() && !row.isTaken() && row.problem() == null
                 && row.upstream().equals(engine.upstream())
                 && row.gid().equals(finding.gid())) {
-            decide(row, finding);
+            decide(row, finding, false);
         }
     }
 
-    private record Question(OpenRow row, Future<@Nullable Finding> answer) {}
+    private record Question(OpenRow row, Future<@Nullable Inspection> answer) {}
 
     private void check(List<OpenRow> rows, Map<Place, Finding> recent) {
         Set<String> open = new HashSet<>();
@@ -213,19 +215,21 @@ public final class Checker implements AutoCloseable {
             open.add(row.id());
             Finding finding = recent.get(new Place(row.upstream(), row.gid()));
             // Lists do not show whether every call of a rollback, or of a commit on dtm, was made.
-            boolean isClear = finding != null && commits(row).equals(Commits.RELIABLE)
+            boolean isClear = finding != null && !isOnDtm(row)
                     && finding.status() != Status.ROLLED_BACK
                     && Contradictions.in(row, finding) == null
                     && Move.of(row.state(), RecordState.of(finding.status())) == Move.TAKE;
             if (isClear) {
-                decide(row, finding);
+                decide(row, finding, false);
             } else if (isDue(row.id())) {
                 asked.add(new Question(row, questions.submit(() -> find(row))));
             }
         }
         for (Question question : asked) {
             try {
-                decide(question.row(), question.answer().get());
+                Inspection answer = question.answer().get();
+                decide(question.row(), answer == null ? null : answer.finding(),
+                        answer != null && answer.maySkipCalls());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;
@@ -248,20 +252,20 @@ public final class Checker implements AutoCloseable {
     }
 
     /** Null without an answer. */
-    private @Nullable Finding find(OpenRow row) {
+    private @Nullable Inspection find(OpenRow row) {
         Watched engine = engines.get(row.upstream());
         try {
             // The timeouts of one engine must not delay the requests of the others.
             return engine == null || unlisted.getOrDefault(row.upstream(), false)
                     ? null
-                    : engine.engine().find(row.gid());
+                    : engine.engine().inspect(row.gid());
         } catch (EngineException e) {
             unlisted.replace(row.upstream(), true);
             return null;
         }
     }
 
-    private void decide(OpenRow row, @Nullable Finding finding) {
+    private void decide(OpenRow row, @Nullable Finding finding, boolean maySkipCalls) {
         Watched engine = engines.get(row.upstream());
         if (finding != null && finding.status() == Status.UNKNOWN && engine != null
                 && !engine.engine().provesAbsence()) {
@@ -275,7 +279,7 @@ public final class Checker implements AutoCloseable {
         }
         Doubt before = doubts.remove(row.id());
         switch (Move.of(row.state(), RecordState.of(finding == null ? null : finding.status()))) {
-            case TAKE -> take(row, Objects.requireNonNull(finding));
+            case TAKE -> take(row, Objects.requireNonNull(finding), maySkipCalls);
             case VOID -> forbid(row);
             case PERSON -> {
                 if (before != null) {
@@ -316,21 +320,13 @@ public final class Checker implements AutoCloseable {
         }
     }
 
-    private Commits commits(OpenRow row) {
+    private boolean isOnDtm(OpenRow row) {
         Watched engine = engines.get(row.upstream());
-        return engine == null ? Commits.RELIABLE : engine.commits();
+        return engine != null && engine.isDtm();
     }
 
-    private boolean maySkipCalls(OpenRow row) {
-        try {
-            return commits(row).maySkipCalls(row.gid());
-        } catch (EngineException e) {
-            return true;
-        }
-    }
-
-    private void take(OpenRow row, Finding finding) {
-        if (finding.status() == Status.COMMITTING && maySkipCalls(row)) {
+    private void take(OpenRow row, Finding finding, boolean maySkipCalls) {
+        if (maySkipCalls) {
             records.retry(row);
             return;
         }
@@ -374,12 +370,19 @@ public final class Checker implements AutoCloseable {
             return;
         }
         try {
-            if (engine.engine().forbid(row.gid(), engine.mode())) {
+            // A client of the proxy may retry in any mode, and dtm would merge that retry with the placeholder. Its gid can stay
+            // usable, because the proxy never responds from the journal and the retry reopens the entry.
+            if (engine.isDtm() && isProxied(row) || engine.engine().forbid(row.gid(), engine.mode())) {
                 records.close(row, RowState.ROLLED_BACK);
             }
         } catch (EngineException e) {
             // The next round tries again.
         }
+    }
+
+    private static boolean isProxied(OpenRow row) {
+        String facts = row.facts();
+        return row.id().equals(JournalId.hash(row.gid())) || facts != null && facts.startsWith(Side.CLASS_PREFIX);
     }
 
     /** Calls a person if it has lasted. Engines and notes are late by moments all the time. */

@@ -3,6 +3,7 @@ package io.holdfast.move.etcd;
 import io.holdfast.config.ConfigException;
 import io.holdfast.move.etcd.EtcdStatus.State;
 import io.holdfast.move.settings.Settings;
+import io.holdfast.router.internal.AvailabilityCheck;
 import io.holdfast.router.internal.EtcdValue;
 import io.holdfast.router.internal.GrpcRulesSource;
 import io.holdfast.router.internal.RulesFollower;
@@ -11,6 +12,7 @@ import io.holdfast.router.internal.RulesSource;
 import io.holdfast.router.journal.Database;
 import io.holdfast.router.journal.RulesTable;
 import io.holdfast.router.rules.Rules;
+import io.holdfast.router.source.Reading;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -34,8 +36,10 @@ public final class EtcdRules {
     private final Settings settings;
     private final @Nullable String address;
     private final Database database;
+    private final AvailabilityCheck availability;
 
-    public EtcdRules(Settings settings, Database database) {
+    public EtcdRules(Settings settings, Database database, AvailabilityCheck availability) {
+        this.availability = availability;
         this.settings = settings;
         this.address = settings.rules();
         this.database = database;
@@ -48,7 +52,7 @@ public final class EtcdRules {
      */
     public @Nullable RulesFollower follow() {
         try {
-            return address == null ? null : RulesFollower.start(address, settings.service(), database);
+            return address == null ? null : RulesFollower.start(address, settings.service(), database, availability);
         } catch (IllegalArgumentException e) {
             throw new ConfigException("rules: " + e.getMessage());
         }
@@ -65,12 +69,15 @@ public final class EtcdRules {
         }
         FutureTask<String> task = new FutureTask<>(() -> {
             try (RulesSource source = new GrpcRulesSource(etcd, settings.service())) {
-                return new RulesFromEtcd(database, settings.service()).synchronize(source);
+                return new RulesFromEtcd(database, settings.service(), availability).synchronize(source);
             }
         });
         Thread.ofPlatform().daemon().name("holdfast-etcd-checkpoint").start(task);
         try {
-            task.get(CHECKPOINT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            String problem = task.get(CHECKPOINT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            if (!problem.isEmpty()) {
+                LOG.warn("{}", problem);
+            }
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn(
                     "the rules are active, but changes in etcd are ignored until a router or controller has read it: {}",
@@ -88,13 +95,14 @@ public final class EtcdRules {
             return Optional.empty();
         }
         try (RulesSource source = new GrpcRulesSource(address, settings.service())) {
-            return Optional.of(statusOf(source.read().value()));
+            return Optional.of(statusOf(source.read()));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.of(new EtcdStatus(State.UNREACHABLE, "etcd is unreachable: " + e.getMessage()));
         }
     }
 
-    private EtcdStatus statusOf(@Nullable String text) {
+    private EtcdStatus statusOf(Reading reading) {
+        String text = reading.value();
         if (text == null) {
             return new EtcdStatus(State.ABSENT, "etcd has no key " + RulesSource.keyOf(settings.service()));
         }
@@ -109,9 +117,15 @@ public final class EtcdRules {
                     + String.join(", ", unknown) + "; allowed: " + String.join(", ", settings.upstreams()));
         }
         String active = new RulesTable(database, settings.service()).latest().document();
-        return EtcdValue.of(active).fingerprint().equals(value.fingerprint())
-                ? new EtcdStatus(State.ACTIVE, "the rules in etcd are active")
-                : new EtcdStatus(State.INACTIVE, "the rules in etcd are not active. To apply them, change their version"
-                        + " while a router or controller is running");
+        if (EtcdValue.of(active).fingerprint().equals(value.fingerprint())) {
+            return new EtcdStatus(State.ACTIVE, "the rules in etcd are active");
+        }
+        if (new RulesFromEtcd(database, settings.service(), availability).isIgnored(reading)) {
+            return new EtcdStatus(State.IGNORED, RulesFromEtcd.IGNORED);
+        }
+        return new EtcdStatus(State.INACTIVE, "the rules in etcd are not active. "
+                + availability.obstacle(active, value.document())
+                        .map(outage -> "They cannot be applied while " + outage)
+                        .orElse("To apply them, change their version while a router or controller is running"));
     }
 }

@@ -7,7 +7,7 @@ import java.util.Locale;
 public record EtcdStatus(State state, String text) {
 
     public enum State {
-        ACTIVE, INACTIVE, ABSENT, INVALID, UNREACHABLE;
+        ACTIVE, INACTIVE, IGNORED, ABSENT, INVALID, UNREACHABLE;
 
         @JsonValue
         String json() {
@@ -22,6 +22,6 @@ public record EtcdStatus(State state, String text) {
 
     /** Returns the line that {@code status} prints. */
     public String line() {
-        return needsAttention() ? "! " + text : text;
+        return needsAttention() || state == State.IGNORED ? "! " + text : text;
     }
 }

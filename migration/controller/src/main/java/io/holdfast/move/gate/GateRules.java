@@ -13,6 +13,9 @@ import java.util.Map;
 /** Evaluates the gates as a pure function of their inputs. */
 public final class GateRules {
 
+    /** The name of the gate for additional upstreams. */
+    public static final String UPSTREAMS = "upstreams";
+
     /** So many failures more than expected are no accident: five standard deviations, and three for small numbers. */
     private static final double DEVIATIONS = 5;
     private static final double SMALL = 3;
@@ -87,10 +90,12 @@ public final class GateRules {
         return observed > expected + DEVIATIONS * Math.sqrt(variance) + SMALL;
     }
 
-    /** Evaluates an additional upstream. The steps do not control its traffic, so it only blocks advancing. */
+    /** Applies the limits for failures and failovers to an additional upstream. */
     public static Verdict otherUpstream(Gates gates, Side old, Side other) {
-        return at(failsMoreOften(gates, old, other), Level.WAIT, "failed",
-                other.failed() + " of " + other.requests() + " requests failed on " + other.name());
+        return new Verdict(UPSTREAMS,
+                failsMoreOften(gates, old, other) ? Level.BAD_AT_ONCE : changedOver(gates, other).level(),
+                other.failed() + " of " + other.requests() + " requests failed on " + other.name() + ", and "
+                        + other.left() + " more failed over");
     }
 
     /**

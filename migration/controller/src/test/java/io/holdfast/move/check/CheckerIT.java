@@ -22,6 +22,7 @@ import io.holdfast.router.journal.Journal;
 import io.holdfast.router.journal.JournalId;
 import io.holdfast.router.journal.Note;
 import io.holdfast.router.journal.Notes;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -341,18 +342,45 @@ class CheckerIT {
     }
 
     @Test
-    void commitThatSkipsAConfirmNeedsManualReview() {
+    void commitThatSkipsAConfirmNeedsManualReview() throws IOException {
+        try (EngineMock dtm = watchDtm()) {
+            row("g", "old", "yes", "", 0);
+            dtm.answers.put("query?gid=g", unconfirmedTcc("submitted"));
+            checker.round();
+            assertThat(dtm.requests).filteredOn(request -> request.contains("query")).hasSize(1);
+
+            dtm.answers.put("query?gid=g", unconfirmedTcc("succeed"));
+            awaitProblems(1);
+
+            assertThat(evidence.problems(1).getFirst().problem()).contains("never confirmed");
+        }
+    }
+
+    @Test
+    void lostProxyRequestIsClosedWithoutWritingToDtmAndARetryReopensIt() throws IOException {
+        try (EngineMock dtm = watchDtm()) {
+            row("g", "old", "", "", TimeUnit.MINUTES.toMillis(3));
+            checker.round();
+
+            assertThat(evidence.open(1)).isEmpty();
+            assertThat(dtm.requests).allMatch(request -> request.startsWith("GET"));
+
+            new Journal(database, "s", "a").tell(new Note(JournalId.ofGid("g"), "old", "later", "", "@msg", 1, false),
+                    false);
+            assertThat(evidence.open(1)).hasSize(1);
+        }
+    }
+
+    private EngineMock watchDtm() throws IOException {
+        EngineMock dtm = new EngineMock();
         checker.close();
         checker = new Checker(evidence, records,
-                List.of(new Watched("old", Mode.TCC, old, missing::contains, gid -> true)));
-        String gid = gid("old", 1);
-        row(gid, "old", "yes", "", 0);
-        old.enter(gid, Status.COMMITTING, "");
-        checker.round();
+                List.of(new Watched("old", Mode.TCC, Engine.dtm(dtm.url()), missing::contains)));
+        return dtm;
+    }
 
-        old.records.put(gid, new Finding(gid, Status.BROKEN, "branch 01 was never confirmed", ""));
-        awaitProblems(1);
-
-        assertThat(evidence.problems(1).getFirst().problem()).contains("never confirmed");
+    private static Map<String, Object> unconfirmedTcc(String status) {
+        return Map.of("transaction", Map.of("gid", "g", "trans_type", "tcc", "status", status),
+                "branches", List.of(Map.of("branch_id", "01", "op", "confirm", "status", "prepared")));
     }
 }

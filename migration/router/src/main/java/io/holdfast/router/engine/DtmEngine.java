@@ -16,6 +16,8 @@ final class DtmEngine implements Engine {
     private static final String DONE = "succeed";
     private static final String OPEN = "prepared";
     private static final String VOID = "nobody began it in time";
+    /** The {@code custom_data} of a transaction that only exists to block its gid. */
+    private static final String PLACEHOLDER = "{\"holdfast_placeholder\":true}";
     private static final String STOPPED = "it failed without a rollback reason, which suggests forceStop";
     /** A submitted Saga can still roll back; these modes cannot. */
     private static final Set<String> DECIDED_BY_SUBMIT = Set.of("tcc", "xa", "msg");
@@ -31,7 +33,19 @@ final class DtmEngine implements Engine {
 
     @Override
     public Finding find(String gid) throws EngineException {
+        return findingIn(gid, query(gid));
+    }
+
+    /** A repeated {@code submit} makes dtm mark a TCC or XA transaction as succeeded without its pending calls. */
+    @Override
+    public Inspection inspect(String gid) throws EngineException {
         Map<String, Object> found = query(gid);
+        Finding finding = findingIn(gid, found);
+        return new Inspection(finding, isDtm && finding.status() == Status.COMMITTING
+                && !Json.text(Json.object(found.get("transaction")), "trans_type").equals("msg"));
+    }
+
+    private static Finding findingIn(String gid, Map<String, Object> found) throws EngineException {
         Map<String, Object> transaction = Json.object(found.get("transaction"));
         if (transaction.isEmpty()) {
             return Finding.unknown(gid);
@@ -158,26 +172,31 @@ final class DtmEngine implements Engine {
         if (mode == Mode.SAGA) {
             // An empty TCC would not do: a Saga submitted before its abort would be told yes, and call nothing. This one cannot succeed.
             Http.Answer prepared = http.post(ROOT + "/prepare",
-                    Map.of("gid", gid, "trans_type", "saga", "steps",
+                    Map.of("gid", gid, "trans_type", "saga", "custom_data", PLACEHOLDER, "steps",
                             List.of(Map.of("action", http.url() + ROOT + "/abort", "compensate", "")), "payloads",
                             List.of(Json.write(Map.of("gid", gid, "trans_type", "saga")))));
             if (prepared.status() != 400) {
-                return prepared.isSuccess() && abort(gid, "saga");
+                return prepared.isSuccess() && abortPlaceholder(gid);
             }
             // A Holdfast behind dtm's interface prepares no Saga. It refuses one under the gid of a TCC.
         }
-        return http.post(ROOT + "/prepare", Map.of("gid", gid, "trans_type", "tcc")).isSuccess() && abort(gid, "tcc");
+        return http.post(ROOT + "/prepare", Map.of("gid", gid, "trans_type", "tcc", "custom_data", PLACEHOLDER))
+                .isSuccess() && abortPlaceholder(gid);
     }
 
     /**
-     * dtm also acknowledges the prepare if a late attempt has just prepared the gid. Aborting that attempt's message or workflow would
-     * discard work that its client goes on to commit.
+     * dtm acknowledges every prepare of a prepared gid, so the transaction may belong to a late attempt, or such an attempt may have
+     * registered a branch with the placeholder. Both are left alone. The abort itself is atomic: it fails after a submit.
      */
-    private boolean abort(String gid, String preparedType) throws EngineException {
-        if (!Json.text(Json.object(query(gid).get("transaction")), "trans_type").equals(preparedType)) {
-            return false;
-        }
-        return http.post(ROOT + "/abort", Map.of("gid", gid, "trans_type", "tcc", "rollback_reason", VOID)).isSuccess();
+    private boolean abortPlaceholder(String gid) throws EngineException {
+        Map<String, Object> found = query(gid);
+        boolean isUnused = Json.text(Json.object(found.get("transaction")), "custom_data").equals(PLACEHOLDER)
+                && Json.objects(found.get("branches")).stream()
+                        .allMatch(branch -> Set.of("action", "compensate").contains(Json.text(branch, "op")));
+        return isUnused
+                && http.post(ROOT + "/abort", Map.of("gid", gid, "trans_type", "tcc", "rollback_reason", VOID))
+                        .isSuccess()
+                && find(gid).status().isRollback();
     }
 
     @Override

@@ -64,6 +64,11 @@ public interface Engine {
     /** Returns the state of a transaction, with {@link Status#UNKNOWN} if the engine has no record of it. */
     Finding find(String gid) throws EngineException;
 
+    /** Like {@link #find}, but also reports whether a pending commit has to be verified when it ends. */
+    default Inspection inspect(String gid) throws EngineException {
+        return new Inspection(find(gid), false);
+    }
+
     /**
      * Lists transactions, newest first if the engine's store supports that order.
      *

@@ -23,9 +23,9 @@ public final class RulesFollower implements AutoCloseable {
     private volatile boolean isClosed;
     private String problem = "";
 
-    private RulesFollower(String address, String service, Database database) {
+    private RulesFollower(String address, String service, Database database, AvailabilityCheck availability) {
         origins = new RulesOrigins(database, service);
-        importer = new RulesFromEtcd(database, service);
+        importer = new RulesFromEtcd(database, service, availability);
         source = open(address, service, events::release);
     }
 
@@ -34,8 +34,9 @@ public final class RulesFollower implements AutoCloseable {
      *
      * @throws IllegalArgumentException if the address is invalid or needs a library that is missing
      */
-    public static RulesFollower start(String address, String service, Database database) {
-        RulesFollower follower = new RulesFollower(address, service, database);
+    public static RulesFollower start(String address, String service, Database database,
+            AvailabilityCheck availability) {
+        RulesFollower follower = new RulesFollower(address, service, database, availability);
         follower.thread.setDaemon(true);
         follower.thread.start();
         return follower;

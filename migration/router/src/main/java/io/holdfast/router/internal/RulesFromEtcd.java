@@ -10,6 +10,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RulesFromEtcd {
 
+    public static final String IGNORED = "the last change in etcd was not applied, because it may predate a rollback or"
+            + " another change of the rules. To apply it, write it again with a new version";
+
     private static final Logger LOG = System.getLogger(RulesFromEtcd.class.getName());
     /** If none of these rows has a position, the cluster counts as new, which is safe. */
     private static final int MAX_HISTORY_ROWS = 200;
@@ -28,10 +32,12 @@ public final class RulesFromEtcd {
 
     private final RulesTable table;
     private final RulesOrigins origins;
+    private final AvailabilityCheck availability;
     /** The cluster of the last completed pass. */
     private String followed = "";
 
-    public RulesFromEtcd(Database database, String service) {
+    public RulesFromEtcd(Database database, String service, AvailabilityCheck availability) {
+        this.availability = availability;
         table = new RulesTable(database, service);
         origins = new RulesOrigins(database, service);
     }
@@ -39,7 +45,8 @@ public final class RulesFromEtcd {
     /**
      * Brings the table up to date.
      *
-     * @return why the value in etcd is invalid; empty if it is valid
+     * @return why the value in etcd is invalid or was ignored; otherwise empty
+     * @throws IOException if etcd, or an engine that would receive traffic, is unavailable
      */
     public String synchronize(RulesSource source) throws IOException {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
@@ -48,10 +55,16 @@ public final class RulesFromEtcd {
             EtcdValue value = EtcdValue.of(reading.value());
             if (new Pass(history, EtcdPosition.of(reading), value).run()) {
                 followed = reading.cluster();
-                return value.problem();
+                return isIgnored(reading) ? IGNORED : value.problem();
             }
         }
         throw new JournalException("the rules were changed concurrently " + MAX_ATTEMPTS + " times in a row");
+    }
+
+    /** Returns whether the value was recorded in a checkpoint without having been applied. Changes nothing. */
+    public boolean isIgnored(Reading reading) {
+        return new Pass(origins.latest(MAX_HISTORY_ROWS), EtcdPosition.of(reading), EtcdValue.of(reading.value()))
+                .isIgnored();
     }
 
     /** One comparison of the table with etcd. The methods that write return false if another process wrote first. */
@@ -71,7 +84,14 @@ public final class RulesFromEtcd {
             lastImport = last(Kind.IMPORT);
         }
 
-        boolean run() {
+        boolean isIgnored() {
+            List<Kind> sightings = history.stream().filter(row -> row.revision() >= lastImport).filter(this::hasValue)
+                    .map(RulesOrigin::kind).toList();
+            return !position.isDeleted() && !sightings.isEmpty() && !sightings.contains(Kind.IMPORT)
+                    && !EtcdValue.of(document(latestRevision)).fingerprint().equals(value.fingerprint());
+        }
+
+        boolean run() throws IOException {
             if (history.isEmpty()) {
                 return position.isDeleted() || !value.isValid() || apply(RulesOrigin.FIRST_RULES);
             }
@@ -80,10 +100,12 @@ public final class RulesFromEtcd {
                 return checkpoint(RulesOrigin.NEW_CLUSTER);
             }
             boolean isWritten = position.isWrittenSince(positionOf(previous));
-            if (isWritten && value.isFullRollback() && !isRedundantDeletion()) {
+            boolean isOverridden = last(Kind.OVERRIDE) > previous.revision();
+            if (isWritten && value.isFullRollback() && !isRedundantDeletion()
+                    && (!isOverridden || obstacle().isEmpty())) {
                 return apply(position.isDeleted() ? RulesOrigin.KEY_DELETED : RulesOrigin.KEY_CHANGED);
             }
-            if (last(Kind.OVERRIDE) > previous.revision()) {
+            if (isOverridden) {
                 return checkpoint(RulesOrigin.SUPERSEDED);
             }
             if (!value.isValid()) {
@@ -141,7 +163,15 @@ public final class RulesFromEtcd {
                     || EtcdValue.of(document).fingerprint().equals(value.fingerprint());
         }
 
-        private boolean apply(String reason) {
+        private Optional<String> obstacle() {
+            return availability.obstacle(document(latestRevision), value.document());
+        }
+
+        private boolean apply(String reason) throws IOException {
+            Optional<String> obstacle = obstacle();
+            if (obstacle.isPresent()) {
+                throw new IOException(obstacle.get());
+            }
             return table.enter(latestRevision, value.document(), null, position.text(), RulesOrigin.ETCD_AUTHOR,
                     reason);
         }

@@ -20,9 +20,11 @@ public final class Journal {
     /** The reason for a failure that a later outcome does not overwrite: the abort that it causes is no business rejection. */
     public static final String STEP_FAILED = "engine_failed_step";
 
+    /** A note from the proxy, whose facts start with "@", also reopens an entry that was closed as lost. */
     private static final String TOLD = """
             update holdfast_journal set told = ?, reason = ?, facts = ?, took_millis = ?,
-              state = case when ? in ('yes', 'no') then 'VERIFYING' else state end
+              state = case when ? in ('yes', 'no') or (? like '@%%' and state = 'ROLLED_BACK' and settled is null)
+                then 'VERIFYING' else state end
               where id = ? and upstream = ? and taken is null and coalesce(told, '') not in ('yes', 'no')
             and coalesce(reason, '') <> '%s'""".formatted(STEP_FAILED);
     private static final String SHADOW = """
@@ -175,8 +177,9 @@ public final class Journal {
             return;
         }
         update.setString(5, note.told());
-        update.setString(6, note.id());
-        update.setString(7, note.upstream());
+        update.setString(6, note.facts());
+        update.setString(7, note.id());
+        update.setString(8, note.upstream());
     }
 
     /**

@@ -83,8 +83,8 @@ public final class Rules {
     }
 
     /**
-     * Checks a document before it is applied. Unlike {@link #parse}, this rejects blank text, which an interrupted write leaves behind, and
-     * merchants or domains with invisible characters.
+     * Checks a document before it is applied. Unlike {@link #parse}, this rejects blank text, which an interrupted write leaves behind,
+     * merchants or domains with invisible characters, and rules that contradict the strategy.
      *
      * @return the document in a form that routers of earlier versions also accept
      */

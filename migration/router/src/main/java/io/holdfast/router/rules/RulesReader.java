@@ -22,7 +22,6 @@ final class RulesReader {
     /** The strategy name that routers of every version accept. */
     static final String STRATEGY = "weighted_hash";
 
-    /** The fields of each rule decide what it matches, so all names select the same algorithm. */
     private static final List<String> STRATEGIES = List.of(STRATEGY, "domain", "merchant_id", "weight");
     /** Invisible characters, and the replacement for bytes that are not UTF-8. Some languages need the two joiners. */
     private static final Pattern UNMATCHABLE = Pattern
@@ -39,6 +38,7 @@ final class RulesReader {
     private final Map<String, Long> lines = new HashMap<>();
     private String version = "";
     private String strategy = STRATEGY;
+    private long strategyLine;
     private @Nullable String fallback;
     private @Nullable Share shadow;
 
@@ -52,6 +52,7 @@ final class RulesReader {
             throw new RulesException(1, "", "the document is empty; allowed: a JSON object, or {} for a full rollback");
         }
         Rules parsed = read();
+        requireRulesOfStrategy();
         lines.forEach((condition, line) -> {
             Matcher character = UNMATCHABLE.matcher(condition);
             if (character.find()) {
@@ -60,6 +61,18 @@ final class RulesReader {
             }
         });
         return strategy.equals(STRATEGY) ? text : parsed.toJson();
+    }
+
+    /** A strategy names the only condition that rules may have. All strategies allow the catch-all rule. */
+    private void requireRulesOfStrategy() {
+        for (int i = 0; i < rules.size(); i++) {
+            Rule rule = rules.get(i);
+            String condition = rule.merchants().isEmpty() ? "domain" : "merchant_id";
+            if (!rule.isForAll() && !strategy.equals(STRATEGY) && !strategy.equals(condition)) {
+                throw new RulesException(strategyLine, "strategy", "\"" + strategy + "\" contradicts rule " + (i + 1)
+                        + ", which matches by " + condition + "; allowed: remove the rule, or use " + STRATEGY);
+            }
+        }
     }
 
     Rules read() {
@@ -96,6 +109,7 @@ final class RulesReader {
             case "version" -> version = name(parser, field);
             case "strategy" -> {
                 strategy = name(parser, field);
+                strategyLine = parser.currentTokenLocation().getLineNr();
                 if (!STRATEGIES.contains(strategy)) {
                     throw at(parser, field,
                             "\"" + strategy + "\" is not allowed; allowed: " + String.join(", ", STRATEGIES));

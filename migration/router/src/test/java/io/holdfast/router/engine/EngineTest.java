@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -138,5 +139,23 @@ class EngineTest {
         String cluster = url + "/down," + url + "/up";
         assertThat(Engine.dtm(cluster).find("g").status()).isEqualTo(Status.UNKNOWN);
         assertThat(new Http(cluster, "").postJson("/", "{}").status()).isEqualTo(503);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false,aborting,false,false", "true,true,aborting,false,false", "true,false,submitted,true,false",
+            "true,false,aborting,true,true"})
+    void onlyAnUnusedPlaceholderIsAborted(boolean isPlaceholder, boolean hasBranch, String statusAfterAbort,
+            boolean expectsAbort, boolean isBlocked) throws EngineException {
+        AtomicBoolean isAborted = new AtomicBoolean();
+        server.createContext("/", exchange -> {
+            isAborted.compareAndSet(false, exchange.getRequestURI().getPath().endsWith("/abort"));
+            send(exchange, 200, Json.write(Map.of("transaction",
+                    Map.of("trans_type", "tcc", "status", isAborted.get() ? statusAfterAbort : "prepared",
+                            "custom_data", isPlaceholder ? "{\"holdfast_placeholder\":true}" : ""),
+                    "branches", hasBranch ? List.of(Map.of("op", "confirm")) : List.of())));
+        });
+
+        assertThat(Engine.dtm(url).forbid("g", Mode.TCC)).isEqualTo(isBlocked);
+        assertThat(isAborted.get()).isEqualTo(expectsAbort);
     }
 }

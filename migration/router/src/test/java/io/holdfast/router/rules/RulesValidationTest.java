@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RulesValidationTest {
@@ -24,12 +25,20 @@ class RulesValidationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"weighted_hash", "domain", "merchant_id", "weight"})
-    void strategyIsStoredUnderTheNameThatEarlierRoutersAccept(String strategy) {
-        String stored = Rules.validate(DOCUMENT.replace("weighted_hash", strategy));
+    @CsvSource(delimiter = '|', value = {"domain | \"domain\": \"d\",", "merchant_id | \"merchant_id\": \"m\",",
+            "weight | ''"})
+    void strategyIsStoredUnderTheNameThatEarlierRoutersAccept(String strategy, String condition) {
+        String document = """
+                {"strategy": "%s", "rules": [{%s "upstream": "new", "weight": 5}]}""".formatted(strategy, condition);
 
-        assertThat(stored).contains("weighted_hash");
-        assertThat(Rules.parse(stored).toJson()).isEqualTo(Rules.parse(DOCUMENT).toJson());
+        assertThat(Rules.validate(document)).contains("weighted_hash").isEqualTo(Rules.parse(document).toJson());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"domain,1", "merchant_id,2", "weight,1"})
+    void ruleThatContradictsTheStrategyIsRejected(String strategy, int rule) {
+        assertThatThrownBy(() -> Rules.validate(DOCUMENT.replace("weighted_hash", strategy)))
+                .hasMessageContainingAll("line 2", "contradicts rule " + rule);
     }
 
     @ParameterizedTest
