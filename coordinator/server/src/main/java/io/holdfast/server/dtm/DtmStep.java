@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * A recorded step of a workflow, as dtm's clients receive it.
@@ -25,6 +26,8 @@ record DtmStep(WorkflowStep step, Payload result) {
     /** Earlier rules append the phase and the status to the id. */
     private static final int MAX_ID_CHARS = Ids.MAX_CHARS - "-business-succeed".length();
     private static final int MAX_WORD_CHARS = 64;
+    private static final Pattern UNSUCCESSFUL = Pattern
+            .compile("\\s*\\{[^{}]*\"dtm_result\"\\s*:\\s*\"(FAILURE|ONGOING)\"");
 
     static WorkflowStep parse(DtmBody body) throws DtmProblem {
         String id = body.text("branch_id", MAX_ID_CHARS).isEmpty() ? "" : DtmIds.branchId(body);
@@ -67,6 +70,11 @@ record DtmStep(WorkflowStep step, Payload result) {
         String text = new String(result.bytes(), StandardCharsets.UTF_8);
         return step.succeeded() && text.indexOf(0xFFFD) >= 0
                 && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), result.bytes());
+    }
+
+    /** In a workflow, the Go client reads only the HTTP status. It records {@code 200 {"dtm_result":"FAILURE"}} as a success. */
+    boolean isFalseSuccess() {
+        return step.succeeded() && UNSUCCESSFUL.matcher(new String(result.bytes(), StandardCharsets.UTF_8)).lookingAt();
     }
 
     String branchId() {

@@ -18,6 +18,7 @@ import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.participant.AddressGuard;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 /**
  * TCC and XA: prepare begins, registerBranch registers, submit and abort decide. A branch of XA has one address, which is told to commit or
@@ -25,9 +26,12 @@ import java.util.concurrent.CompletableFuture;
  * <p>
  * Two differences from dtm are intended. First, submit of a gid that was never prepared (or was forgotten) is refused; dtm would create a
  * transaction without branches and report success, and no tried branch would ever be confirmed. Second, registering a branch twice with the
- * same contents succeeds, so that a client without an answer can repeat the request; dtm answers 500.
+ * same contents succeeds, so that a client without an answer can repeat the request; dtm answers 500. Nested branches are excepted.
  */
 final class DtmTcc {
+
+    /** dtm's clients append two digits for each level. */
+    private static final Pattern NESTED_BRANCH = Pattern.compile("(0[1-9]|[1-9][0-9]){2,}");
 
     private final AddressGuard guard;
 
@@ -87,7 +91,18 @@ final class DtmTcc {
                                         terms(transType).kind()))
                                 .thenApply(reply -> reply instanceof Reply.Refused refused
                                         ? DtmAnswers.notRegistered(gid, transType, branch.branchId(), refused)
-                                        : DtmAnswers.success()));
+                                        : registered(branch, reply)));
+    }
+
+    /**
+     * Each {@code TccFromQuery} numbers its branches from 01 again. A repeated nested branch can therefore be a second item, whose Try the
+     * barrier would skip.
+     */
+    private static DtmResult registered(BranchSpec branch, Reply reply) {
+        return reply instanceof Reply.Done done && !done.changed() && NESTED_BRANCH.matcher(branch.branchId()).matches()
+                ? DtmAnswers.error("nested branch " + branch.branchId()
+                        + " is registered already. Call TccFromQuery once per request, and use its result for all branches")
+                : DtmAnswers.success();
     }
 
     private static KindTerms terms(String transType) {

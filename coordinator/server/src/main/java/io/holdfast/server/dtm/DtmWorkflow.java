@@ -192,12 +192,26 @@ final class DtmWorkflow {
                 DtmStep.succeeded(end, "req_extra.status") ? Decision.CONFIRM : Decision.CANCEL,
                 Text.clip(end.anyText("rollback_reason")), Command.CallChanges.NONE, 0,
                 end.text("result", MAX_RESULT_CHARS));
+        if (resolve.decision() == Decision.CANCEL) {
+            return resolve(request, resolve);
+        }
+        return request.coordinator().find(gid).thenComposeAsync(view -> {
+            List<DtmStep> steps = view != null && view.transaction().isPrepared() ? DtmStep.of(view) : List.of();
+            return steps.stream().filter(DtmStep::isFalseSuccess).findFirst()
+                    .map(step -> CompletableFuture.completedFuture(DtmAnswers.error("the workflow cannot succeed: step "
+                            + step.branchId() + " responded with status 200, but its dtm_result is not a success."
+                            + " Make the participant respond with 409 or 425, and settle this workflow manually")))
+                    .orElseGet(() -> resolve(request, resolve));
+        }, request.executor());
+    }
+
+    private static CompletableFuture<DtmResult> resolve(DtmRequest request, Command.Resolve resolve) {
         return request.coordinator().submit(resolve).thenApply(reply -> switch (reply.ofTransaction()) {
             case Reply.Done done -> DtmAnswers.success();
             case Reply.Refused refused -> refused.code() == ErrorCode.WRONG_STATE && refused.transaction() != null
                     && refused.transaction().isPrepared()
                             ? DtmAnswers.error(refused.message())
-                            : DtmAnswers.notSubmitted(gid, WORKFLOW, refused);
+                            : DtmAnswers.notSubmitted(resolve.gid(), WORKFLOW, refused);
         });
     }
 

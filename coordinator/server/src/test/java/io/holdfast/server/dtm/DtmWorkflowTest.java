@@ -303,6 +303,18 @@ class DtmWorkflowTest {
                 workflow(state, step(recorded)))).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"FAILURE,succeed,500", "ONGOING,succeed,500", "SUCCESS,succeed,200", "FAILURE,failed,200"})
+    void rejectionWithStatus200NeverEndsAsASuccess(String word, String outcome, int status) {
+        server.coordinator.answers(changed(workflow(State.CONFIRMED)));
+        server.coordinator.knows(new TransactionView(workflow(State.TRYING, step("01-action-succeed")), List.of(),
+                List.of(("{\"dtm_result\": \"" + word + "\"}").getBytes(StandardCharsets.UTF_8)), 0));
+
+        assertThat(server.dtm("submit",
+                "{\"gid\":\"w1\",\"trans_type\":\"workflow\",\"req_extra\":{\"status\":\"" + outcome + "\"}}").status())
+                .isEqualTo(status);
+    }
+
     @Test
     void diagnosisNamesContradictingRuns() {
         Transaction both = workflow(State.TRYING, step("01-commit-succeed"), step("02-rollback-succeed"));

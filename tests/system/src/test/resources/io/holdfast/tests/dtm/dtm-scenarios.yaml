@@ -234,6 +234,10 @@ tcc:
     status: unknown
     differs: submit of a TCC with an unknown gid
     dtm: {send: submit, status: succeed}
+  - name: a nested branch cannot be registered twice
+    send: prepare; register 0101; register 0101 = ERROR; abort
+    status: failed
+    calls: 0101 cancel
   - name: the same branch again
     send: prepare; register 01; register 01; submit
     status: succeed
