@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.holdfast.move.json.JsonCodec;
 import io.holdfast.router.engine.EngineException;
+import io.holdfast.router.engine.HiddenBranches;
 import io.holdfast.router.engine.Http;
 import java.io.IOException;
 import java.time.Instant;
@@ -69,6 +70,13 @@ public final class DtmClient {
     /** Returns a transaction with its branches. */
     public DtmDetails query(String gid) throws EngineException {
         return get("query?gid=" + Http.encoded(gid), DtmDetails.class).value();
+    }
+
+    /** Returns a gid because of which dtm on BoltDB may have omitted branches from its response. */
+    public Optional<String> hidingGid(DtmDetails details) throws EngineException {
+        return details.hasAllSteps()
+                ? Optional.empty()
+                : new HiddenBranches(http).hidingGid(details.transaction().gid(), details.branches().size());
     }
 
     /** Returns whether a transaction belongs to one of the service's flows. */

@@ -100,9 +100,18 @@ public final class Survey {
         }
         return Optional
                 .of(new Inspected(details, snapshot.json().transaction().path("protocol").asText().equals("grpc"),
-                        target == null || details.flow().equals(Flows.UNNAMED_WORKFLOW)
-                                ? Optional.empty()
-                                : target.importRejection(snapshot.restarted())));
+                        rejection(snapshot, details)));
+    }
+
+    private Optional<String> rejection(DtmSnapshot snapshot, DtmDetails details) throws EngineException {
+        if (target == null || details.flow().equals(Flows.UNNAMED_WORKFLOW)) {
+            return Optional.empty();
+        }
+        Optional<String> rejection = target.importRejection(snapshot.restarted());
+        // Missing branches are a fault of dtm's store, not of the flow.
+        return rejection.isPresent() && source.hidingGid(details).isPresent()
+                ? target.rejectedAddresses(details.addresses()).values().stream().findFirst()
+                : rejection;
     }
 
     private void collect(Inspected result, Map<String, String> rejectedAddresses) {

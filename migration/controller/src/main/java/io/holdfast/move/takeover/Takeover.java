@@ -167,6 +167,10 @@ public final class Takeover {
             return Optional.of(
                     "the workflow's client may still use dtm: point it at the proxy or at Holdfast, then pass --all-workflows");
         }
+        Optional<String> hidden = hiddenBranches(transaction);
+        if (hidden.isPresent()) {
+            return hidden;
+        }
         Optional<String> direct = directCallers.find(gid);
         if (direct.isPresent()) {
             return Optional
@@ -175,6 +179,11 @@ public final class Takeover {
         }
         return holdfast.importRejection(transaction.toImport(transaction.status()))
                 .map(reason -> "Holdfast would reject it: " + reason);
+    }
+
+    private Optional<String> hiddenBranches(Unfinished transaction) throws EngineException {
+        return dtm.hidingGid(transaction.details()).map(other -> "gid " + other
+                + " hides its branches in BoltDB, so neither engine can complete it. Review the business data");
     }
 
     private Result take(String gid) throws EngineException, InterruptedException {
@@ -228,6 +237,10 @@ public final class Takeover {
         if (!stopped.isKnown()) {
             throw new IllegalStateException(
                     "dtm no longer has the transaction, so its pending calls are unknown. Review the business data, then run: holdfast migrate settle GID --reason TEXT");
+        }
+        Optional<String> hidden = hiddenBranches(stopped);
+        if (hidden.isPresent()) {
+            throw new IllegalStateException(hidden.get());
         }
         if (stopped.isFinished(noted)) {
             journal.release(gid);

@@ -81,6 +81,10 @@ final class Unfinished {
         }
     }
 
+    DtmDetails details() {
+        return snapshot.details();
+    }
+
     String gid() {
         return transaction.gid();
     }

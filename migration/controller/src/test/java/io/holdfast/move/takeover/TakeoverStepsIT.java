@@ -17,6 +17,7 @@ import io.holdfast.router.journal.JournalId;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -152,5 +153,20 @@ class TakeoverStepsIT {
         assertThat(journal.collides("shop-ship-" + suffix)).isTrue();
         assertThat(journal.notedStatus("shop-ship-" + suffix)).isEmpty();
         assertThatThrownBy(() -> journal.note("shop-ship-" + suffix, "submitted")).hasMessageContaining("another gid");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1, true", "-pay, 0, true", "001, 2, true", "1, 2, false", "x, 0, false"})
+    void transactionWithHiddenBranchesIsNotStopped(String suffix, int visibleRows, boolean isSkipped) throws Exception {
+        journal.note(gid, "submitted");
+        dtm.answers.put("query?gid=" + gid,
+                Map.of("transaction", Map.of("gid", gid, "trans_type", "msg", "status", "submitted"),
+                        "branches", Collections.nCopies(visibleRows, Map.of("op", "action"))));
+        dtm.answers.put("all?limit=1&position=",
+                Map.of("transactions", List.of(Map.of("gid", gid)), "next_position", gid));
+        dtm.answers.put("all?limit=100&position=" + gid, Map.of("transactions", List.of(Map.of("gid", gid + suffix))));
+
+        assertThat(take().text().contains("hides its branches")).isEqualTo(isSkipped);
+        assertThat(dtm.requests.stream().noneMatch(request -> request.contains("forceStop"))).isEqualTo(isSkipped);
     }
 }

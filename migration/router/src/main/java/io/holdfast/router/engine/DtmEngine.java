@@ -41,17 +41,26 @@ final class DtmEngine implements Engine {
     public Inspection inspect(String gid) throws EngineException {
         Map<String, Object> found = query(gid);
         Finding finding = findingIn(gid, found);
-        return new Inspection(finding, isDtm && finding.status() == Status.COMMITTING
-                && !Json.text(Json.object(found.get("transaction")), "trans_type").equals("msg"));
+        Map<String, Object> transaction = Json.object(found.get("transaction"));
+        // Only SQL stores, which keep no steps, cannot hide the branches of a message.
+        boolean isReliable = Json.text(transaction, "trans_type").equals("msg")
+                && Json.objects(transaction.get("steps")).isEmpty();
+        return new Inspection(finding, isDtm && finding.status() == Status.COMMITTING && !isReliable);
     }
 
-    private static Finding findingIn(String gid, Map<String, Object> found) throws EngineException {
+    private Finding findingIn(String gid, Map<String, Object> found) throws EngineException {
         Map<String, Object> transaction = Json.object(found.get("transaction"));
         if (transaction.isEmpty()) {
             return Finding.unknown(gid);
         }
         Finding finding = finding(transaction);
-        String broken = brokenIn(finding.status(), transaction, Json.objects(found.get("branches")));
+        List<Map<String, Object>> branches = Json.objects(found.get("branches"));
+        String broken = brokenIn(finding.status(), transaction, branches);
+        if (isDtm && broken.isEmpty()) {
+            broken = new HiddenBranches(http).causeOfSkippedCalls(transaction, branches)
+                    .map(other -> "dtm may have skipped calls, because gid " + other + " hides its branches in BoltDB")
+                    .orElse("");
+        }
         return broken.isEmpty() ? finding : new Finding(gid, Status.BROKEN, broken, finding.facts());
     }
 

@@ -158,4 +158,19 @@ class EngineTest {
         assertThat(Engine.dtm(url).forbid("g", Mode.TCC)).isEqualTo(isBlocked);
         assertThat(isAborted.get()).isEqualTo(expectsAbort);
     }
+
+    @ParameterizedTest
+    @CsvSource({"tcc,false,10,BROKEN", "tcc,false,30,COMMITTED", "msg,true,10,BROKEN", "msg,false,10,COMMITTED"})
+    void commitThatDtmReadWithHiddenBranchesNeedsReview(String type, boolean wasRetried, int secondOfOther,
+            Status expected) throws EngineException {
+        answer("/api/dtmsvr/query", 200, """
+                {"transaction": {"gid": "g1", "trans_type": "%s", "status": "succeed", "wait_result": %s,
+                  "steps": [{}, {}], "create_time": "2026-01-01T00:00:00Z", "finish_time": "2026-01-01T00:00:20Z"},
+                 "branches": [{"branch_id": "01"}]}""".formatted(type, wasRetried));
+        answer("/api/dtmsvr/all", 200, """
+                {"transactions": [{"gid": "g10", "create_time": "2026-01-01T00:00:%sZ"}], "next_position": "g10"}"""
+                .formatted(secondOfOther));
+
+        assertThat(Engine.dtm(url).find("g1").status()).isEqualTo(expected);
+    }
 }

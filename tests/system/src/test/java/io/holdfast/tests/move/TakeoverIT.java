@@ -194,7 +194,8 @@ class TakeoverIT {
                     old: {engine: "%s", flows: [/ok, /down]}
                     new: {engine: "%s"}
                     """.formatted(database.url("postgres"), dtm.url(), holdfast.url()));
-            for (int i = 0; i < EACH; i++) {
+            // No gid may be the prefix of another: dtm on BoltDB would lose its branches.
+            for (int i = 10_000; i < 10_000 + EACH; i++) {
                 saga(dtm, "forward-" + i, shop.url(), List.of("01 action", "02 action", "03 action"), "/ok", "/ok",
                         "/down", "/ok", "/ok", "/ok");
                 saga(dtm, "back-" + i, shop.url(), List.of("01 action", "01 compensate"), "/ok", "/down", "/no", "/ok");

@@ -115,7 +115,9 @@ final class CaseText {
     private void why() {
         lines.add("");
         Cases.pausedServer(transaction).ifPresent(text -> line("Warning", text));
-        line(transaction.path("finished").asBoolean() ? "Summary" : isDelayed() ? "Why it is waiting" : "Why it is stuck", text("whyStuck"));
+        line(transaction.path("finished").asBoolean()
+                ? "Summary"
+                : isDelayed() ? "Why it is waiting" : "Why it is stuck", text("whyStuck"));
         line("If nothing is done", text("ifNothingIsDone"));
         List<String> held = new ArrayList<>();
         transaction.path("held").forEach(branch -> held.add(Words.clean(branch.asText())));

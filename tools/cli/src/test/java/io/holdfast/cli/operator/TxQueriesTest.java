@@ -253,7 +253,8 @@ class TxQueriesTest {
             server.coordinator
                     .knows(Transactions.in(state, mode, "g1", Transactions.branch("01", Progress.IDLE, Progress.DONE)));
             assertThat(tx.run("show", "g1")).as(tx.err()).isZero();
-            assertThat(tx.out()).contains(state.isFinished() ? "Summary" : "Why it is stuck", state.isFinished() ? "No action is required." : "Next");
+            assertThat(tx.out()).contains(state.isFinished() ? "Summary" : "Why it is stuck",
+                    state.isFinished() ? "No action is required." : "Next");
         }
     }
 
