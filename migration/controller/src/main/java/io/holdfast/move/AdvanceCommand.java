@@ -45,17 +45,21 @@ final class AdvanceCommand implements Callable<Integer> {
                                         : "advance drain"));
             }
             List<String> obstacles = new ArrayList<>(now.obstacles(to));
-            List<String> uncopied = obstacles.isEmpty() || reason != null ? Subscriptions.copy(context) : List.of();
+            List<String> lines = new ArrayList<>();
+            List<String> uncopied = obstacles.isEmpty() || reason != null
+                    ? Subscriptions.copy(context, lines::add)
+                    : List.of();
             if (to.weight() > 0 && !to.equals(now.step())) {
                 obstacles.addAll(uncopied);
             }
             if (!obstacles.isEmpty() && reason == null) {
-                List<String> lines = new ArrayList<>(obstacles);
+                String unchanged = lines.isEmpty() ? "Nothing was changed." : "The rules were not changed.";
+                lines.addAll(obstacles);
                 if (now.step() != null && !context.settings().judgesAs(now.settings())) {
                     lines.add("The settings file has changed since the last advance. To apply it: holdfast migrate"
                             + " advance " + now.step());
                 }
-                lines.add("Nothing was changed. To override the gates: holdfast migrate advance " + to
+                lines.add(unchanged + " To override the gates: holdfast migrate advance " + to
                         + " --reason TEXT");
                 options.print(lines, new Blocked(false, obstacles));
                 return MoveCommand.FOUND;
@@ -63,7 +67,6 @@ final class AdvanceCommand implements Callable<Integer> {
             long revision = Changes.go(context, now.row().revision(), context.settings(), to, true, MoveOptions.user(),
                     reason == null ? "advance" : reason);
             long switched = Changes.awaitSwitch(context, revision);
-            List<String> lines = new ArrayList<>();
             lines.add(context.settings().service() + " is at " + to + " (revision " + revision + "). "
                     + (switched < 0
                             ? "No request has used the new rules yet."

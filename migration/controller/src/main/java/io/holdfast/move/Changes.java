@@ -1,5 +1,6 @@
 package io.holdfast.move;
 
+import io.holdfast.move.data.Completion;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.Step;
 import io.holdfast.move.settings.UpstreamSettings;
@@ -80,6 +81,13 @@ final class Changes {
     /** @param after the revision that was judged */
     static long back(Context context, long after, String by, String reason) {
         return enter(context, after, BACK, null, by, reason);
+    }
+
+    /** Records the {@link Completion} of the migration under the rules that were checked. */
+    static void finish(Context context, History.Present checked, long idleSinceMillis) {
+        enter(context, checked.newest().revision(),
+                checked.problem().isEmpty() ? checked.newest().document() : checked.rules().toJson(),
+                null, Completion.AUTHOR, Completion.reason(idleSinceMillis));
     }
 
     /** @throws MoveException if there is a newer revision */

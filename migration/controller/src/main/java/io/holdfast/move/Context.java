@@ -3,6 +3,7 @@ package io.holdfast.move;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.config.ConfigException;
+import io.holdfast.move.data.Completion;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.data.Records;
 import io.holdfast.move.dtm.DtmClient;
@@ -83,6 +84,10 @@ final class Context implements AutoCloseable {
             }
             return settings;
         }
+    }
+
+    boolean isFinished() {
+        return Completion.read(evidence(), settings.service()).isPresent();
     }
 
     History history() {

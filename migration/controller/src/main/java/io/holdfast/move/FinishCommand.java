@@ -68,14 +68,15 @@ final class FinishCommand implements Callable<Integer> {
             for (UpstreamSettings source : context.settings().sources()) {
                 try {
                     requireIdle(context, source, pause, silence);
-                    Subscriptions.missing(context, source).forEach(topic -> missing
-                            .add(topic.text() + ". To copy the subscriptions: holdfast migrate advance drain"));
                 } catch (EngineException e) {
                     missing.add("cannot query " + context.settings().describe(source) + ": " + e.getMessage());
                 } catch (MoveException e) {
                     missing.add(String.valueOf(e.getMessage()));
                 }
             }
+            long idleSince = context.evidence().now() - silence.toMillis();
+            History.Present checked = context.history().read();
+            missing.addAll(Subscriptions.differences(context));
             if (missing.isEmpty()) {
                 // The looks take minutes, in which anything can have begun.
                 step(context);
@@ -87,6 +88,7 @@ final class FinishCommand implements Callable<Integer> {
                 options.print(lines, new Blocked(missing));
                 return MoveCommand.FOUND;
             }
+            Changes.finish(context, checked, idleSince);
             byte[] report = Report.write(context.evidence(), context.settings().service())
                     .getBytes(StandardCharsets.UTF_8);
             Path signature = out.resolveSibling(out.getFileName() + ".sig");

@@ -60,7 +60,8 @@ final class GuardPage implements AutoCloseable {
         return switch (path) {
             case "/status.json" ->
                 new Reply(200, "application/json", JsonCodec.write(
-                        new StatusCommand.Status(StatusDocument.of(now, problems()), guard.etcd().orElse(null))));
+                        new StatusCommand.Status(StatusDocument.of(now, problems()), guard.etcd().orElse(null),
+                                context.isFinished(), List.of())));
             case "/metrics" -> new Reply(200, "text/plain; version=0.0.4; charset=utf-8", MigrationMetrics.scrape(now));
             default -> new Reply(200, "text/html; charset=utf-8", page(now));
         };
@@ -72,7 +73,8 @@ final class GuardPage implements AutoCloseable {
 
     private String page(Situation now) {
         StringBuilder text = new StringBuilder();
-        Stream.concat(StatusText.lines(now, problems()).stream(), guard.etcd().map(EtcdStatus::line).stream())
+        Stream.concat(StatusText.lines(now, problems(), context.isFinished()).stream(),
+                guard.etcd().map(EtcdStatus::line).stream())
                 .forEach(line -> text.append(escaped(MoveOptions.clean(line))).append('\n'));
         return """
                 <!doctype html><html lang="en"><meta charset="utf-8"><meta http-equiv="refresh" content="5">

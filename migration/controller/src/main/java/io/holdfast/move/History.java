@@ -110,6 +110,17 @@ final class History {
                 .map(line -> rules(parse(document(line.revision())))).orElse(Rules.NONE);
     }
 
+    /** Returns whether any recent revision has routed traffic to the new engine. */
+    boolean hasSentToNew() {
+        return lines().stream().anyMatch(line -> known(line).sendsToNew());
+    }
+
+    /** Returns whether any recent revision was the drain step. */
+    boolean hasDrained() {
+        return lines().stream().map(line -> known(line).step())
+                .anyMatch(step -> step != null && step.kind() == Step.Kind.DRAIN);
+    }
+
     private Known known(Line line) {
         return known.computeIfAbsent(line, one -> parse(document(one.revision())).small());
     }

@@ -210,9 +210,16 @@ final class PlanCommand implements Callable<Integer> {
     }
 
     private void topics(Context context, UpstreamSettings source) throws EngineException {
+        Topics.Scope scope;
+        try {
+            scope = Subscriptions.scope(context);
+        } catch (JournalException e) {
+            // The tables do not exist before the migration, which another check reports.
+            scope = Topics.Scope.SUBSCRIBERS;
+        }
         for (Topics.Difference topic : new Topics(context.transactions(source), context.freshTransactions())
                 .differences()) {
-            if (topic.extra().isEmpty()) {
+            if (topic.isCopyable(scope)) {
                 lines.add("note: " + topic.text() + ". The next advance copies the subscriptions");
             } else {
                 miss("equal subscribers of " + topic.text());

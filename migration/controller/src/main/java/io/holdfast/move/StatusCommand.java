@@ -6,13 +6,13 @@ import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.etcd.EtcdStatus;
 import io.holdfast.router.journal.JournalException;
 import io.holdfast.router.rules.Choice;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -27,7 +27,9 @@ final class StatusCommand implements Callable<Integer> {
     private static final int PROBLEMS = 50;
 
     record Status(@JsonUnwrapped StatusDocument migration,
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EtcdStatus etcd) {}
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EtcdStatus etcd,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean finished,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> topics) {}
 
     record Unavailable(String problem) {}
 
@@ -82,9 +84,14 @@ final class StatusCommand implements Callable<Integer> {
         Situation now = Situation.of(context);
         List<OpenRow> problems = context.evidence().problems(PROBLEMS);
         Optional<EtcdStatus> etcd = context.etcd().status();
-        options.print(
-                Stream.concat(StatusText.lines(now, problems).stream(), etcd.map(EtcdStatus::line).stream()).toList(),
-                new Status(StatusDocument.of(now, problems), etcd.orElse(null)));
+        boolean isFinished = context.isFinished();
+        List<String> topics = now.row().revision() > 0 && now.outages().isEmpty()
+                ? Subscriptions.differences(context)
+                : List.of();
+        List<String> lines = new ArrayList<>(StatusText.lines(now, problems, isFinished));
+        topics.forEach(topic -> lines.add("  ! " + topic));
+        etcd.map(EtcdStatus::line).ifPresent(lines::add);
+        options.print(lines, new Status(StatusDocument.of(now, problems), etcd.orElse(null), isFinished, topics));
     }
 
     private int where(Context context, String user) {

@@ -19,7 +19,7 @@ final class StatusText {
     }
 
     /** @param problems rows that wait for a person */
-    static List<String> lines(Situation now, List<OpenRow> problems) {
+    static List<String> lines(Situation now, List<OpenRow> problems, boolean isFinished) {
         List<String> lines = new ArrayList<>();
         Step step = now.step();
         lines.add(now.settings().service() + "   " + (step == null ? withoutStep(now) : step) + "   "
@@ -53,7 +53,10 @@ final class StatusText {
             lines.add("  ! no controller is running, so there is no automatic rollback. Start one:"
                     + " holdfast migrate guard");
         }
-        lines.add(next(now));
+        lines.add(isFinished
+                ? "The migration is finished, and only the topic subscriptions of " + now.settings().fresh().name()
+                        + " apply. Point all clients at it, then remove the proxy or router and the old engine."
+                : next(now));
         return lines;
     }
 

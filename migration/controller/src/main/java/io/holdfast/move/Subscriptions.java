@@ -1,10 +1,14 @@
 package io.holdfast.move;
 
+import io.holdfast.move.dtm.DtmSubscriber;
 import io.holdfast.move.settings.UpstreamSettings;
 import io.holdfast.move.topics.Topics;
 import io.holdfast.router.engine.EngineException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** The topic subscriptions that the new engine inherits from the retired ones. */
 final class Subscriptions {
@@ -12,26 +16,61 @@ final class Subscriptions {
     private Subscriptions() {
     }
 
-    /** Returns the topics that have subscribers on a source which the new engine lacks. */
-    static List<Topics.Difference> missing(Context context, UpstreamSettings source) throws EngineException {
-        return source.isReading()
-                ? List.of()
-                : topics(context, source).differences().stream().filter(topic -> !topic.missing().isEmpty()).toList();
+    /** Returns a message for each topic that differs between the engines; none once the migration is finished. */
+    static List<String> differences(Context context) {
+        List<UpstreamSettings> sources = sources(context);
+        List<String> messages = new ArrayList<>();
+        if (sources.isEmpty()) {
+            return messages;
+        }
+        try {
+            Map<String, List<DtmSubscriber>> unmatched = new TreeMap<>(context.freshTransactions().topics());
+            for (UpstreamSettings source : sources) {
+                topics(context, source).differences().forEach(topic -> messages.add(topic.conflict()));
+                unmatched.keySet().removeAll(context.transactions(source).topics().keySet());
+            }
+            // These may have been deleted on a source.
+            unmatched.values().removeIf(List::isEmpty);
+            unmatched.forEach((topic, subscribers) -> messages
+                    .add(new Topics.Difference(topic, List.of(), subscribers, true).conflict()));
+        } catch (EngineException e) {
+            messages.add("cannot compare the topics: " + e.getMessage());
+        }
+        return messages;
     }
 
-    /** Copies the missing subscriptions of all sources, and returns a message for each failure. */
-    static List<String> copy(Context context) {
+    /** Copies the subscriptions of all sources, reports each change, and returns a message for each failure or conflict. */
+    static List<String> copy(Context context, Consumer<String> changes) {
         List<String> problems = new ArrayList<>();
-        for (UpstreamSettings source : context.settings().sources()) {
+        for (UpstreamSettings source : sources(context)) {
             try {
-                if (!source.isReading()) {
-                    problems.addAll(topics(context, source).copy().problems());
-                }
+                Topics.Copied copied = copyFrom(context, source);
+                copied.changes().forEach(changes);
+                problems.addAll(copied.problems());
             } catch (EngineException e) {
                 problems.add("cannot copy the topics of " + source.name() + ": " + e.getMessage());
             }
         }
         return problems;
+    }
+
+    static Topics.Copied copyFrom(Context context, UpstreamSettings source) throws EngineException {
+        return context.isFinished()
+                ? new Topics.Copied(List.of(), List.of())
+                : topics(context, source).copy(scope(context));
+    }
+
+    static Topics.Scope scope(Context context) {
+        if (context.history().hasDrained()) {
+            return Topics.Scope.NOTHING;
+        }
+        return context.history().hasSentToNew() ? Topics.Scope.NEW_TOPICS : Topics.Scope.SUBSCRIBERS;
+    }
+
+    private static List<UpstreamSettings> sources(Context context) {
+        return context.isFinished()
+                ? List.of()
+                : context.settings().sources().stream().filter(source -> !source.isReading()).toList();
     }
 
     private static Topics topics(Context context, UpstreamSettings source) {

@@ -58,7 +58,7 @@ final class TakeoverCommand implements Callable<Integer> {
             Takeover takeover = new Takeover(dtm, holdfast,
                     new TakeoverJournal(context.evidence(), context.records(), source.name(), target.name()),
                     allWorkflows);
-            boolean isComplete = isDone ? transfer(takeover, new Topics(dtm, holdfast)) : list(takeover);
+            boolean isComplete = isDone ? transfer(takeover, Subscriptions.copyFrom(context, source)) : list(takeover);
             return isComplete ? ExitCode.OK : MoveCommand.FOUND;
         }
     }
@@ -88,13 +88,10 @@ final class TakeoverCommand implements Callable<Integer> {
         return open.isEmpty();
     }
 
-    private boolean transfer(Takeover takeover, Topics topics) throws EngineException, InterruptedException {
-        Topics.Copied copied = topics.copy();
+    private boolean transfer(Takeover takeover, Topics.Copied copied) throws EngineException, InterruptedException {
         List<String> lines = new ArrayList<>(copied.problems());
         Map<String, String> document = new LinkedHashMap<>();
-        if (copied.count() > 0) {
-            lines.add("Copied " + copied.count() + " topic subscriptions.");
-        }
+        lines.addAll(copied.changes());
         if (!copied.problems().isEmpty()) {
             document.put("topic://", String.join("; ", copied.problems()));
         }

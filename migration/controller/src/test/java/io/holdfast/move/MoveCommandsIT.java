@@ -187,6 +187,32 @@ class MoveCommandsIT {
     }
 
     @Test
+    void topicConflictsAtDrainAreReportedUntilFinishIsRecorded() throws Exception {
+        try (EngineMock east = new EngineMock();
+                TestJournal journal = new TestJournal(Kind.POSTGRESQL, "done", GATES)) {
+            String more = GATES + "upstreams: [{name: east, engine: '" + east.url() + "'}]";
+            Object topics = Map.of("kv", List.of(Map.of("k", "paid", "v", "[{\"url\": \"http://shop/points\"}]")));
+            String[] finish = {"finish", "--key", signingKey().toString(), "--look", "1ms", "--out",
+                    directory.resolve("report.json").toString()};
+            journal.go("drain");
+            journal.age(30 * 86_400_000L);
+            east.answers.put("queryKV?cat=topics", topics);
+            assertThat(move("done", more, "takeover", "--do", "--from", "east").out())
+                    .contains("only the old engine has").doesNotContain("Copied");
+
+            east.answers.clear();
+            journal.context.records().guard("");
+            assertThat(move("done", more, finish).out()).contains("is complete");
+            east.answers.put("queryKV?cat=topics", topics);
+            assertThat(move("done", more, "status").out()).contains("is finished").doesNotContain("next:",
+                    "topic paid");
+
+            journal.go("100%");
+            assertThat(move("done", more, "status").out()).contains("next:", "topic paid");
+        }
+    }
+
+    @Test
     void planNamesMissingKeysAndRejectedSubscribers() throws Exception {
         try (EngineMock east = new EngineMock(); TestJournal journal = new TestJournal(Kind.POSTGRESQL, "plan", "")) {
             east.answers.put("queryKV?cat=topics",

@@ -84,7 +84,7 @@ class SituationIT {
             assertThat(now.sendsToNew()).isTrue();
             assertThat(now.troubles())
                     .anyMatch(trouble -> trouble.contains("revision 2") && trouble.contains("holdfst"));
-            assertThat(String.join("\n", StatusText.lines(now, java.util.List.of()))).contains("by SQL");
+            assertThat(String.join("\n", StatusText.lines(now, java.util.List.of(), false))).contains("by SQL");
         }
     }
 

@@ -133,9 +133,9 @@ public final class DtmClient {
         return queryTopics("");
     }
 
-    /** Returns the subscribers of a topic; empty if it does not exist. */
-    public List<DtmSubscriber> subscribers(String topic) throws EngineException {
-        return queryTopics("&key=" + Http.encoded(topic)).getOrDefault(topic, List.of());
+    /** Returns the subscribers of a topic, if it exists. */
+    public Optional<List<DtmSubscriber>> subscribers(String topic) throws EngineException {
+        return Optional.ofNullable(queryTopics("&key=" + Http.encoded(topic)).get(topic));
     }
 
     private Map<String, List<DtmSubscriber>> queryTopics(String filter) throws EngineException {
@@ -153,6 +153,12 @@ public final class DtmClient {
         return response.isSuccess()
                 ? Optional.empty()
                 : Optional.of(parse(ROOT + "subscribe", response.text(), Rejection.class).message());
+    }
+
+    /** Removes a subscription. */
+    public void unsubscribe(String topic, DtmSubscriber subscriber) throws EngineException {
+        successful(
+                http.get(ROOT + "unsubscribe?topic=" + Http.encoded(topic) + "&url=" + Http.encoded(subscriber.url())));
     }
 
     /** Returns the participant addresses that a Holdfast server would reject, each with the reason. Requires the token. */

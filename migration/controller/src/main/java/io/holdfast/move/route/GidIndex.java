@@ -2,6 +2,7 @@ package io.holdfast.move.route;
 
 import io.holdfast.move.check.DirectTransactions;
 import io.holdfast.move.check.RecentTransactions;
+import io.holdfast.move.data.Completion;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.router.engine.EngineException;
@@ -11,6 +12,7 @@ import io.holdfast.router.journal.JournalId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The gids of one engine, copied to the journal's database so that they are known while the engine is down. All instances of the proxy
  * share the index, and take turns to refresh it. It proves absence only if a complete scan began after {@code unsafe_until_millis}, the
- * time up to which callers may have reached the engine directly. Thread-safe.
+ * time up to which callers may have reached the engine directly, or if a drained engine was idle when it stopped. Thread-safe.
  */
 final class GidIndex implements AutoCloseable {
 
@@ -42,6 +44,18 @@ final class GidIndex implements AutoCloseable {
     private static final int STARTUP_ATTEMPTS = 2;
     private static final long QUIET_MILLIS = DirectTransactions.QUIET_PERIOD.toMillis();
     private static final Duration BULK_TIMEOUT = Duration.ofMinutes(5);
+    /** Exceeds the error of a transaction's age, which is measured in seconds. */
+    private static final long MIN_IDLE_MILLIS = 2_000;
+    private static final Duration PERMANENT = Duration.ofDays(36_500);
+
+    /** The state of a complete index, in milliseconds of the journal's clock. */
+    private record Coverage(long coveredTo, long unsafeUntil, long readAt) {
+
+        /** No direct transaction that a scan has seen began later. */
+        long lastDirect() {
+            return unsafeUntil - QUIET_MILLIS;
+        }
+    }
 
     private final Statements quick;
     private final Statements bulk;
@@ -70,21 +84,54 @@ final class GidIndex implements AutoCloseable {
         Thread.ofVirtual().name("holdfast-gid-index").start(this::run);
     }
 
-    Presence find(String gid) {
+    Presence find(String gid, Phase phase) {
         if (isPrepared) {
-            Set<String> margin = quick.column("select covered_to_millis - unsafe_until_millis from holdfast_gid_scans"
-                    + " where source = ? and covered_to_millis is not null", source);
+            Optional<Coverage> coverage = coverage();
             if (quick.exists("select 1 from holdfast_gids where source = ? and id = ?", source, JournalId.ofGid(gid))) {
                 return Presence.PRESENT;
             }
-            if (!margin.isEmpty()) {
-                return Long.parseLong(margin.iterator().next()) >= 0 ? Presence.ABSENT : Presence.UNKNOWN;
+            if (coverage.isPresent()) {
+                return provesAbsence(coverage.get(), phase) ? Presence.ABSENT : Presence.UNKNOWN;
             }
         }
         // A new engine receives its transactions through the journal, which has them all until the first entry expires.
         return upstream.isHoldfast()
                 && !quick.exists("select 1 from holdfast_sums where service = ? and upstream = ? limit 1", service,
                         upstream.name()) ? Presence.ABSENT : Presence.UNKNOWN;
+    }
+
+    private Optional<Coverage> coverage() {
+        return evidence.rows("select covered_to_millis, unsafe_until_millis, " + now + " from holdfast_gid_scans"
+                + " where source = ? and covered_to_millis is not null",
+                row -> new Coverage(row.getLong(1), row.getLong(2), row.getLong(3)), source).stream().findFirst();
+    }
+
+    private boolean provesAbsence(Coverage coverage, Phase phase) {
+        if (coverage.coveredTo() >= coverage.unsafeUntil()) {
+            return true;
+        }
+        if (upstream.isHoldfast() || !phase.isDrained()) {
+            return false;
+        }
+        Completion completion = phase.completion();
+        if (completion != null && coverage.coveredTo() >= completion.idleSinceMillis()
+                && coverage.lastDirect() <= completion.atMillis()) {
+            return true;
+        }
+        return coverage.readAt() >= coverage.unsafeUntil() && leases.isHeld(idleStop(coverage));
+    }
+
+    /** Records an outage if direct callers had been absent for longer than the period that no scan covers. */
+    private void recordIdleStop(Coverage coverage) {
+        long idle = Math.min(QUIET_MILLIS, coverage.coveredTo() - coverage.lastDirect());
+        if (idle > Math.max(MIN_IDLE_MILLIS, coverage.readAt() - coverage.coveredTo())) {
+            leases.tryAcquire(idleStop(coverage), PERMANENT);
+        }
+    }
+
+    /** Names the record of an outage, which the next complete scan invalidates. */
+    private String idleStop(Coverage coverage) {
+        return "idle stop\n" + source + "\n" + coverage.coveredTo();
     }
 
     void awaitFirstScan(Duration timeout) throws InterruptedException {
@@ -148,6 +195,9 @@ final class GidIndex implements AutoCloseable {
             if (closed.getCount() > 0 && GidLookup.responds(upstream, GidLookup.OUTAGE_TIMEOUT)) {
                 // Only its list fails, so it can still accept transactions.
                 distrustIfStale("covered_to_millis");
+                coverage().map(this::idleStop).ifPresent(leases::release);
+            } else if (closed.getCount() > 0 && !upstream.isHoldfast()) {
+                coverage().ifPresent(this::recordIdleStop);
             }
             began = System.nanoTime();
             // The engine may never return, and the journal entries since the last scan will expire.

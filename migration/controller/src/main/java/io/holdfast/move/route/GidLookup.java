@@ -44,7 +44,7 @@ final class GidLookup implements AutoCloseable {
         }
     }
 
-    Presence find(Upstream upstream, String gid) {
+    Presence find(Upstream upstream, String gid, Phase phase) {
         GidIndex index = indexes.get(upstream);
         if (index == null) {
             return Presence.ABSENT;
@@ -56,7 +56,7 @@ final class GidLookup implements AutoCloseable {
             }
             suspend(upstream);
         }
-        Presence indexed = index.find(gid);
+        Presence indexed = index.find(gid, phase);
         return indexed == Presence.UNKNOWN ? query(upstream, gid) : indexed;
     }
 

@@ -45,6 +45,11 @@ final class Leases {
         }
     }
 
+    boolean isHeld(String name) {
+        return sql.exists("select 1 from holdfast_leases where id = ? and until_millis >= " + now,
+                JournalId.hash(name));
+    }
+
     private boolean exists(String id) {
         return sql.exists("select 1 from holdfast_leases where id = ?", id);
     }

@@ -1,5 +1,7 @@
 package io.holdfast.move.route;
 
+import io.holdfast.move.data.Completion;
+import io.holdfast.move.data.Evidence;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.protocol.dtm.DtmIds;
 import io.holdfast.router.internal.CurrentRules;
@@ -25,6 +27,8 @@ final class Placement {
     private final Journal journal;
     private final Statements statements;
     private final CurrentRules rules;
+    private final Evidence evidence;
+    private volatile Phase lastPhase = new Phase(0, false, null);
     private final GidLookup lookup;
     private final IssuedGids issued;
     private final TopicRouting topics;
@@ -36,6 +40,7 @@ final class Placement {
         this.journal = journal;
         this.statements = new Statements(database, Database.PATIENCE);
         this.rules = new CurrentRules(new RulesTable(database, settings.service()), Set.copyOf(settings.upstreams()));
+        this.evidence = new Evidence(database, settings.service());
         this.lookup = lookup;
         this.issued = issued;
         this.topics = topics;
@@ -53,7 +58,7 @@ final class Placement {
             Upstream owner;
             try {
                 Upstream old = upstreams.getFirst();
-                target = topics.allows(call, chosen, !named(now.rules().fallback()).equals(old)) ? chosen : old;
+                target = topics.allows(call, chosen, phase()) ? chosen : old;
                 owner = search(call.gid(), target);
             } catch (Unroutable e) {
                 Row known = entry(gid);
@@ -108,6 +113,19 @@ final class Placement {
         return named(rules.now().rules().fallback());
     }
 
+    /** Returns the phase of the last known rules. */
+    Phase phase() throws Unroutable {
+        CurrentRules.Now now = rules.now();
+        Phase phase = lastPhase;
+        if (phase.revision() != now.seen()) {
+            boolean isDrained = !named(now.rules().fallback()).equals(upstreams.getFirst());
+            phase = new Phase(now.seen(), isDrained,
+                    isDrained ? Completion.read(evidence, settings.service()).orElse(null) : null);
+            lastPhase = phase;
+        }
+        return phase;
+    }
+
     /** Moves an entry to the default upstream after its engine has refused the only attempt. Returns null if it must stay. */
     @Nullable
     Upstream failOver(Row row) throws Unroutable {
@@ -115,7 +133,7 @@ final class Placement {
         Upstream to = named(rules.now().rules().fallback());
         // The entry is new, but the transaction may be older than the journal's retention period.
         boolean canMove = row.attempts() == 1 && !to.equals(from) && !from.equals(upstreams.getFirst())
-                && (issued.isRecent(row.gid()) || lookup.find(from, row.gid()) == Presence.ABSENT);
+                && (issued.isRecent(row.gid()) || lookup.find(from, row.gid(), phase()) == Presence.ABSENT);
         return canMove && journal.changeOver(row.id(), from.name(), to.name(), row.gid()) ? to : null;
     }
 
@@ -152,7 +170,7 @@ final class Placement {
     }
 
     private boolean has(Upstream upstream, String gid) throws Unroutable {
-        Presence presence = lookup.find(upstream, gid);
+        Presence presence = lookup.find(upstream, gid, phase());
         if (presence == Presence.UNKNOWN) {
             throw new Unroutable("the gid may exist on " + upstream.name()
                     + ", which does not respond, and has direct callers or no current index;"

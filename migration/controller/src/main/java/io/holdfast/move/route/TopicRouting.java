@@ -1,16 +1,17 @@
 package io.holdfast.move.route;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.move.topics.Topics;
+import io.holdfast.move.dtm.DtmSubscriber;
+import io.holdfast.move.topics.Topics.Difference;
 import io.holdfast.router.engine.EngineException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Applies subscription changes to all engines, and keeps a message away from an engine that has other subscribers. Thread-safe. */
 final class TopicRouting {
@@ -20,13 +21,19 @@ final class TopicRouting {
             .compile("this url exists|no such a topic|this topic is empty|no such an url|storage: NotFound");
     private static final String SCHEME = "topic://";
     private static final Duration COPY_TIMEOUT = Duration.ofSeconds(2);
+    private static final int RECHECKS = 3;
+    private static final Duration RECHECK_PAUSE = Duration.ofMillis(100);
+
+    private enum Comparison {
+        EQUAL, DIFFERENT, NOT_ON_OLD, OLD_DOWN, CHOSEN_DOWN
+    }
 
     private record Topic(Upstream upstream, String name) {}
 
     private final List<Upstream> upstreams;
     private final GidLookup lookup;
-    /** Whether the last comparison found equal subscribers. It is used only while the old engine is down. */
-    private final Map<Topic, Boolean> compared = new ConcurrentHashMap<>();
+    /** The last comparison, which is used only while an engine is down. */
+    private final Map<Topic, Difference> compared = new ConcurrentHashMap<>();
 
     TopicRouting(List<Upstream> upstreams, GidLookup lookup) {
         this.upstreams = upstreams;
@@ -39,17 +46,21 @@ final class TopicRouting {
                 || (reply.kind() == Reply.Kind.ERROR && REDUNDANT.matcher(reply.message()).find());
     }
 
-    /** Repeats a change on the other engines, and throws unless all have it: a rule change can send the next message to any of them. */
-    void replicate(Call change, Upstream applied) throws Unroutable {
+    /**
+     * Repeats a change on the other engines, and throws unless all have it: a rule change can send the next message to any of them. After
+     * {@code finish}, the sources are optional.
+     */
+    void replicate(Call change, Upstream applied, Phase phase) throws Unroutable {
         List<String> failures = new ArrayList<>();
         for (Upstream upstream : upstreams) {
-            if (upstream.equals(applied) || !upstream.isActive()) {
+            boolean isOptional = phase.isFinished() && !upstream.isHoldfast();
+            if (upstream.equals(applied) || !upstream.isActive() || (isOptional && !lookup.isResponsive(upstream))) {
                 continue;
             }
             Reply reply = upstream.send(change.protocol(), change.request(),
                     lookup.isResponsive(upstream) ? COPY_TIMEOUT : COPY_TIMEOUT.dividedBy(4));
-            if (!isInEffect(reply)) {
-                compared.values().removeIf(Boolean::booleanValue);
+            if (!isInEffect(reply) && !isOptional) {
+                compared.values().removeIf(Difference::hasSameSubscribers);
                 failures.add(upstream.name() + " (" + reply.message() + ")");
             }
         }
@@ -63,54 +74,78 @@ final class TopicRouting {
     /**
      * Returns whether a request would reach the same subscribers on an engine as on the old one.
      *
-     * @param isDrained whether the old engine has ceased to be the default
+     * @throws Unroutable if they differ at drain, when either engine may have the later change
      */
-    boolean allows(Call call, Upstream chosen, boolean isDrained) throws Unroutable {
+    boolean allows(Call call, Upstream chosen, Phase phase) throws Unroutable {
         Upstream old = upstreams.getFirst();
-        if (chosen.equals(old) || !old.isActive()) {
+        if (chosen.equals(old) || !old.isActive() || phase.isFinished()) {
             return true;
         }
         for (JsonNode step : call.field("steps")) {
             String action = step.path("action").asText();
-            if (action.startsWith(SCHEME)
-                    && !isEqual(old, new Topic(chosen, action.substring(SCHEME.length())), isDrained)) {
-                return false;
+            if (action.startsWith(SCHEME)) {
+                Topic topic = new Topic(chosen, action.substring(SCHEME.length()));
+                if (phase.isDrained()) {
+                    requireNoConflict(old, topic);
+                } else if (!isEqual(old, topic)) {
+                    return false;
+                }
             }
         }
         return true;
     }
 
-    private boolean isEqual(Upstream old, Topic topic, boolean isDrained) throws Unroutable {
-        Boolean last = compared.get(topic);
-        Set<String> wanted = lookup.isResponsive(old) || (last == null && !isDrained)
-                ? subscribers(old, topic.name())
-                : null;
-        if (wanted == null) {
-            if (last == null ? isDrained : last) {
-                return true;
-            }
-            throw new Unroutable("the subscribers of the topic cannot be verified, because " + old.name()
-                    + " does not respond; retry later");
+    private boolean isEqual(Upstream old, Topic topic) throws Unroutable {
+        Difference last = compared.get(topic);
+        Comparison result = lookup.isResponsive(old) || last == null ? compare(old, topic) : Comparison.OLD_DOWN;
+        if (result != Comparison.OLD_DOWN) {
+            return result == Comparison.EQUAL;
         }
-        if (wanted.isEmpty()) {
-            // Before drain the old engine is authoritative, and the topic may have been deleted only there.
-            return isDrained;
+        if (last != null && last.hasSameSubscribers()) {
+            return true;
         }
-        Set<String> present = subscribers(topic.upstream(), topic.name());
-        if (present == null) {
-            return last == null ? isDrained : isDrained && last;
-        }
-        compared.put(topic, wanted.equals(present));
-        return wanted.equals(present);
+        throw new Unroutable("the subscribers of the topic cannot be verified, because " + old.name()
+                + " does not respond; retry later");
     }
 
-    /** Returns null if the engine does not respond. */
-    private @Nullable Set<String> subscribers(Upstream upstream, String topic) {
+    private void requireNoConflict(Upstream old, Topic topic) throws Unroutable {
+        Comparison result = lookup.isResponsive(old) ? compare(old, topic) : Comparison.OLD_DOWN;
+        // A change through the proxy reaches the engines one after the other.
+        for (int i = 0; i < RECHECKS && result == Comparison.DIFFERENT; i++) {
+            LockSupport.parkNanos(RECHECK_PAUSE.toNanos());
+            result = compare(old, topic);
+        }
+        Difference last = compared.get(topic);
+        if (result != Comparison.EQUAL && last != null && !last.hasSameSubscribers()) {
+            throw new Unroutable("the engines disagree on " + last.conflict() + ", then retry"
+                    + (result == Comparison.OLD_DOWN
+                            ? ". Start " + old.name() + " first, or start the proxy with --retired " + old.name()
+                                    + " to discard its subscriptions"
+                            : ""));
+        }
+    }
+
+    private Comparison compare(Upstream old, Topic topic) {
+        Optional<List<DtmSubscriber>> wanted;
         try {
-            return Topics.addresses(upstream.client().subscribers(topic));
+            wanted = old.client().subscribers(topic.name());
         } catch (EngineException e) {
-            lookup.suspend(upstream);
-            return null;
+            lookup.suspend(old);
+            return Comparison.OLD_DOWN;
+        }
+        if (wanted.isEmpty()) {
+            compared.remove(topic);
+            return Comparison.NOT_ON_OLD;
+        }
+        try {
+            Optional<List<DtmSubscriber>> present = topic.upstream().client().subscribers(topic.name());
+            Difference difference = new Difference(topic.name(), wanted.get(), present.orElse(List.of()),
+                    present.isPresent());
+            compared.put(topic, difference);
+            return difference.hasSameSubscribers() ? Comparison.EQUAL : Comparison.DIFFERENT;
+        } catch (EngineException e) {
+            lookup.suspend(topic.upstream());
+            return Comparison.CHOSEN_DOWN;
         }
     }
 }

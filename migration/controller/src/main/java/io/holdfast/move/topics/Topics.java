@@ -4,6 +4,7 @@ import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.dtm.DtmSubscriber;
 import io.holdfast.router.engine.EngineException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,16 +14,60 @@ import java.util.stream.Collectors;
 /** The topic subscriptions of a source and a target engine. Thread-safe; every call queries both engines. */
 public final class Topics {
 
-    /**
-     * A topic whose messages would reach different subscribers on the two engines.
-     *
-     * @param missing subscribed only on the source
-     * @param extra   subscribed only on the target
-     */
-    public record Difference(String topic, List<DtmSubscriber> missing, List<DtmSubscriber> extra) {
+    /** What a copy may change. A subscriber that the target lacks may have been removed there, once the target is in use. */
+    public enum Scope {
+        /** Also completes and reorders the topics that the target has. */
+        SUBSCRIBERS,
+        /** Only creates topics. */
+        NEW_TOPICS,
+        NOTHING
+    }
+
+    /** The subscribers of a topic on both engines, in delivery order. */
+    public record Difference(String topic, List<DtmSubscriber> onSource, List<DtmSubscriber> onTarget,
+            boolean existsOnTarget) {
+
+        /** Returns the subscribers that only the source has. */
+        public List<DtmSubscriber> missing() {
+            return without(onSource, onTarget);
+        }
+
+        /** Returns the subscribers that only the target has. */
+        public List<DtmSubscriber> extra() {
+            return without(onTarget, onSource);
+        }
+
+        /** Returns whether at most the order differs. */
+        public boolean hasSameSubscribers() {
+            return missing().isEmpty() && extra().isEmpty();
+        }
+
+        /** Returns whether a copy resolves the difference. */
+        public boolean isCopyable(Scope scope) {
+            return switch (scope) {
+                case SUBSCRIBERS -> extra().isEmpty();
+                case NEW_TOPICS -> !existsOnTarget;
+                case NOTHING -> false;
+            };
+        }
+
+        /** Describes the difference and how to resolve it. */
+        public String conflict() {
+            return text()
+                    + (hasSameSubscribers()
+                            ? ". Unsubscribe and subscribe them in the intended order"
+                            : ". Subscribe or unsubscribe each address")
+                    + " through the proxy, or on both engines";
+        }
 
         /** Describes the difference for an operator. */
         public String text() {
+            if (hasSameSubscribers()) {
+                return "topic " + topic + ": the order of subscribers is " + addresses(onSource)
+                        + " on the old engine, but " + addresses(onTarget) + " on the new engine";
+            }
+            List<DtmSubscriber> missing = missing();
+            List<DtmSubscriber> extra = extra();
             return "topic " + topic + ":" + only("old", missing) + (missing.isEmpty() || extra.isEmpty() ? "" : ";")
                     + only("new", extra);
         }
@@ -35,8 +80,8 @@ public final class Topics {
         }
     }
 
-    /** The number of copied subscriptions, and a message for each one that the target rejected. */
-    public record Copied(int count, List<String> problems) {}
+    /** A message for each topic that was copied, and for each that still differs. */
+    public record Copied(List<String> changes, List<String> problems) {}
 
     private final DtmClient source;
     private final DtmClient target;
@@ -46,7 +91,7 @@ public final class Topics {
         this.target = target;
     }
 
-    /** Returns the source's topics that have other subscribers on the target, sorted by name. */
+    /** Returns the source's topics that have other subscribers or another order on the target, sorted by name. */
     public List<Difference> differences() throws EngineException {
         Map<String, List<DtmSubscriber>> wanted = source.topics();
         Map<String, List<DtmSubscriber>> present = wanted.isEmpty() ? Map.of() : target.topics();
@@ -54,31 +99,52 @@ public final class Topics {
         wanted.forEach((topic, subscribers) -> {
             List<DtmSubscriber> others = present.getOrDefault(topic, List.of());
             if (!addresses(subscribers).equals(addresses(others))) {
-                differences.add(new Difference(topic, without(subscribers, others), without(others, subscribers)));
+                differences.add(new Difference(topic, subscribers, others, present.containsKey(topic)));
             }
         });
         return differences;
     }
 
-    /** Adds the missing subscriptions to the target, in the source's order. Idempotent; never removes a subscription. */
-    public Copied copy() throws EngineException {
-        int count = 0;
+    /** Copies subscriptions in the source's order, and reports the differences outside the scope. Idempotent. */
+    public Copied copy(Scope scope) throws EngineException {
+        List<String> changes = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         for (Difference difference : differences()) {
-            // With only some of its subscribers, a topic would accept messages that the others never receive.
-            Map<String, String> rejected = target
-                    .rejectedAddresses(difference.missing().stream().map(DtmSubscriber::url).toList());
-            rejected.forEach((url, reason) -> problems.add(problem(difference, url, reason)));
-            if (!rejected.isEmpty()) {
-                continue;
-            }
-            for (DtmSubscriber subscriber : difference.missing()) {
-                Optional<String> rejection = target.subscribe(difference.topic(), subscriber);
-                rejection.ifPresent(reason -> problems.add(problem(difference, subscriber.url(), reason)));
-                count += rejection.isEmpty() ? 1 : 0;
+            List<String> failures = difference.isCopyable(scope)
+                    ? copyTopic(difference)
+                    : List.of(difference.conflict());
+            problems.addAll(failures);
+            if (failures.isEmpty()) {
+                changes.add("Copied topic " + difference.topic() + " to the new engine: "
+                        + String.join(", ", addresses(difference.onSource())));
             }
         }
-        return new Copied(count, problems);
+        return new Copied(changes, problems);
+    }
+
+    private List<String> copyTopic(Difference difference) throws EngineException {
+        // With only some of its subscribers, a topic would accept messages that the others never receive.
+        Map<String, String> rejected = target
+                .rejectedAddresses(difference.onSource().stream().map(DtmSubscriber::url).toList());
+        if (!rejected.isEmpty()) {
+            return rejected.entrySet().stream().map(one -> problem(difference, one.getKey(), one.getValue())).toList();
+        }
+        List<String> present = addresses(difference.onTarget());
+        int first = Arrays.mismatch(addresses(difference.onSource()).toArray(), present.toArray());
+        for (DtmSubscriber subscriber : difference.onSource().subList(first, difference.onSource().size())) {
+            // The protocol can only append.
+            int position = present.indexOf(subscriber.address());
+            if (position >= 0) {
+                target.unsubscribe(difference.topic(), difference.onTarget().get(position));
+            }
+            Optional<String> rejection = target.subscribe(difference.topic(), subscriber);
+            if (rejection.isPresent()) {
+                return List.of(problem(difference, subscriber.url(), rejection.get()));
+            }
+        }
+        return source.subscribers(difference.topic()).orElse(List.of()).equals(difference.onSource())
+                ? List.of()
+                : List.of("topic " + difference.topic() + " changed while it was copied; run the command again");
     }
 
     private static String problem(Difference difference, String url, String reason) {
@@ -86,12 +152,12 @@ public final class Topics {
     }
 
     private static List<DtmSubscriber> without(List<DtmSubscriber> subscribers, List<DtmSubscriber> others) {
-        Set<String> excluded = addresses(others);
+        Set<String> excluded = Set.copyOf(addresses(others));
         return subscribers.stream().filter(one -> !excluded.contains(one.address())).toList();
     }
 
     /** Returns the addresses of subscribers in a form that is comparable across engines. */
-    public static Set<String> addresses(List<DtmSubscriber> subscribers) {
-        return subscribers.stream().map(DtmSubscriber::address).collect(Collectors.toSet());
+    private static List<String> addresses(List<DtmSubscriber> subscribers) {
+        return subscribers.stream().map(DtmSubscriber::address).toList();
     }
 }

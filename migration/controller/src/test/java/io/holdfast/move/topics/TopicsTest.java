@@ -23,15 +23,27 @@ class TopicsTest {
     }
 
     @Test
-    void onlyMissingSubscribersAreCopied() throws Exception {
+    void conflictingListsAreNotMerged() throws Exception {
         try (EngineMock source = new EngineMock(); EngineMock target = new EngineMock()) {
             Topics topics = new Topics(subscribed(source, "a:1/S/M", "b"), subscribed(target, "grpc://a:1/S/M", "c"));
 
             assertThat(topics.differences()).extracting(Topics.Difference::text)
                     .containsExactly("topic paid: only the old engine has b; only the new engine has c");
-            assertThat(topics.copy()).isEqualTo(new Topics.Copied(1, List.of()));
-            assertThat(target.requests).filteredOn(request -> request.contains("subscribe"))
-                    .containsExactly("GET subscribe?topic=paid&url=b&remark=r null");
+            assertThat(topics.copy(Topics.Scope.SUBSCRIBERS).problems()).hasSize(1);
+            assertThat(target.requests).noneMatch(request -> request.contains("subscribe"));
+        }
+    }
+
+    @Test
+    void onlyAnUnusedTargetIsCompletedAndGetsTheSourcesOrder() throws Exception {
+        try (EngineMock source = new EngineMock(); EngineMock target = new EngineMock()) {
+            Topics topics = new Topics(subscribed(source, "a", "b", "c"), subscribed(target, "a", "c"));
+
+            assertThat(topics.copy(Topics.Scope.NEW_TOPICS).problems()).hasSize(1);
+            assertThat(topics.copy(Topics.Scope.SUBSCRIBERS).problems()).isEmpty();
+            assertThat(target.requests).filteredOn(request -> request.contains("subscribe")).containsExactly(
+                    "GET subscribe?topic=paid&url=b&remark=r null", "GET unsubscribe?topic=paid&url=c null",
+                    "GET subscribe?topic=paid&url=c&remark=r null");
         }
     }
 
@@ -41,7 +53,8 @@ class TopicsTest {
             target.answers.put("/api/v1/migration/addresses",
                     Map.of("rejected", List.of(Map.of("address", "b", "message", "not allowed"))));
 
-            assertThat(new Topics(subscribed(source, "a", "b"), subscribed(target)).copy().problems())
+            assertThat(new Topics(subscribed(source, "a", "b"), subscribed(target)).copy(Topics.Scope.SUBSCRIBERS)
+                    .problems())
                     .containsExactly("topic paid: cannot subscribe b: not allowed");
             assertThat(target.requests).noneMatch(request -> request.contains("subscribe"));
         }

@@ -1,0 +1,96 @@
+package io.holdfast.move.route;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.HttpMethod;
+import io.holdfast.move.data.Completion;
+import io.holdfast.router.journal.JournalId;
+import java.time.Instant;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The proxy at drain and after finish. */
+@Tag("extended")
+@Timeout(120)
+class RetirementIT {
+
+    private static final String DRAIN = "{'default': 'holdfast'}";
+
+    private final TestProxy proxy = new TestProxy();
+
+    @AfterEach
+    void close() {
+        proxy.close();
+    }
+
+    private String publish(String gid) {
+        return proxy.post(Call.REST + "submit",
+                "{'trans_type': 'msg', 'steps': [{'action': 'topic://news'}], 'gid': '" + proxy.service + gid + "'}")
+                .contentUtf8();
+    }
+
+    private void finish() {
+        proxy.rules(DRAIN);
+        proxy.sql.update(
+                "update holdfast_rules set changed_by = ?, reason = ?, changed_at_millis = " + proxy.database.now()
+                        + " where service = ? and revision = 3",
+                Completion.AUTHOR, Completion.reason(0), proxy.service);
+    }
+
+    private void stopOldEngineAfterADirectCall() throws Exception {
+        proxy.old.created = Instant.now().minusSeconds(30);
+        proxy.old.gids.add(proxy.service + "direct");
+        proxy.rules(DRAIN);
+        proxy.start();
+        proxy.old.close();
+        assertThat(publish("new")).contains("the gid may exist");
+    }
+
+    private void assertOnlyTheNewGidRuns() {
+        assertThat(publish("direct")).doesNotContain("SUCCESS");
+        assertThat(proxy.fresh.calls).extracting(Call::gid).containsExactly(proxy.service + "new");
+    }
+
+    @Test
+    void aConflictIsRefusedUnlessTheMigrationIsFinished() throws Exception {
+        proxy.rules(DRAIN);
+        proxy.start();
+        proxy.fresh.subscriber = "http://127.0.0.1/b";
+        assertThat(publish("a")).contains("unavailable", "only the new engine has http://127.0.0.1/b");
+
+        finish();
+        assertThat(publish("a")).contains("SUCCESS");
+        proxy.old.close();
+        assertThat(publish("b")).contains("SUCCESS");
+        assertThat(proxy.send(AggregatedHttpRequest.of(HttpMethod.GET, Call.REST + "subscribe?topic=news&url=c"))
+                .status().code()).isEqualTo(200);
+
+        proxy.rules("{'default': 'holdfast', 'rules': []}");
+        assertThat(publish("c")).contains("the engines disagree");
+        assertThat(proxy.old.calls).isEmpty();
+    }
+
+    @Test
+    void finishAdmitsNewGidsAtOnce() throws Exception {
+        stopOldEngineAfterADirectCall();
+        finish();
+
+        assertThat(publish("new")).contains("SUCCESS");
+        assertOnlyTheNewGidRuns();
+    }
+
+    @Test
+    void drainAdmitsNewGidsAfterTheQuietPeriod() throws Exception {
+        stopOldEngineAfterADirectCall();
+        proxy.sql.update("update holdfast_gid_scans set unsafe_until_millis = covered_to_millis + 500 where source = ?",
+                JournalId.hash(proxy.service + "\ndtm"));
+
+        while (!publish("new").contains("SUCCESS")) {
+            assertThat(Thread.currentThread().isInterrupted()).isFalse();
+        }
+        assertOnlyTheNewGidRuns();
+    }
+}
