@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.move.json.JsonCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.UUID;
 
 /**
@@ -31,6 +32,13 @@ public record DtmSnapshot(Json json, long atMillis) {
     public DtmSnapshot withStatus(String status, String rollbackReason) {
         return new DtmSnapshot(
                 new Json(transaction().put("status", status).put("rollback_reason", rollbackReason), json.branches),
+                atMillis);
+    }
+
+    /** Returns a copy of a message whose custom data has this delay. */
+    public DtmSnapshot withDelay(long seconds) {
+        return new DtmSnapshot(
+                new Json(transaction().put("custom_data", JsonCodec.write(Map.of("delay", seconds))), json.branches),
                 atMillis);
     }
 

@@ -39,6 +39,9 @@ final class Unfinished {
     /** The caller of a more recent transaction may still be waiting for it. */
     private static final long MIN_AGE_MILLIS = 120_000;
 
+    /** A longer interval than this, and than the transaction's own, is a backoff after failed calls. */
+    private static final long MAX_INITIAL_RETRY_SECONDS = 60;
+
     /** The options that determine dtm's timing, in seconds. */
     @JsonNaming(SnakeCaseStrategy.class)
     record Options(long requestTimeout, long retryInterval, long timeoutToFail, long retryLimit, boolean concurrent) {}
@@ -154,7 +157,7 @@ final class Unfinished {
     /** Describes the calls that dtm makes next. */
     String trouble() {
         if (isDelayed()) {
-            return "delayed for another " + (layout.delay() - ageMillis() / 1_000) + " s";
+            return "delayed for another " + (delaySeconds() - ageMillis() / 1_000) + " s";
         }
         String calls = status().equals(PREPARED)
                 ? "callback at " + transaction.queryPrepared()
@@ -197,11 +200,36 @@ final class Unfinished {
      * it rewrites the whole record and can erase a concurrent decision.
      */
     boolean mayBeWoken() {
-        return isOpen() && !isDelayed() && snapshot.json().transaction().path("id").asLong() > 0;
+        return isOpen() && !isDelayed() && !mayHaveUnstoredDelay()
+                && snapshot.json().transaction().path("id").asLong() > 0;
     }
 
     private boolean isDelayed() {
-        return is("msg") && status().equals(SUBMITTED) && (ageMillis() + MARGIN_MILLIS) / 1_000 < layout.delay();
+        return is("msg") && status().equals(SUBMITTED)
+                && (ageMillis() + MARGIN_MILLIS) / 1_000 < (isNextPassPostponed() ? delaySeconds() : layout.delay());
+    }
+
+    /**
+     * On SQL, dtm stores the delay of a message that was prepared first only as the time of its next pass. Shortly before that time, the
+     * delay is indistinguishable from a retry interval.
+     */
+    private boolean mayHaveUnstoredDelay() {
+        return is("msg") && !status().equals(PREPARED) && rows.stream().noneMatch(Unfinished::isDone)
+                && millisSince(transaction.nextCronTime()) < 0
+                && (isNextPassPostponed() || !transaction.queryPrepared().isEmpty() && transaction
+                        .nextCronInterval() <= Math.max(options.retryInterval(), MAX_INITIAL_RETRY_SECONDS));
+    }
+
+    private boolean isNextPassPostponed() {
+        return -millisSince(transaction.nextCronTime()) > Math.max(transaction.nextCronInterval(), RETRY_SECONDS)
+                * 1_000 + MARGIN_MILLIS;
+    }
+
+    /** The delay of a message, counted from its begin. */
+    private long delaySeconds() {
+        return layout.delay() == 0 && mayHaveUnstoredDelay()
+                ? Math.ceilDiv(ageMillis() - millisSince(transaction.nextCronTime()), 1_000)
+                : layout.delay();
     }
 
     /**
@@ -257,6 +285,7 @@ final class Unfinished {
 
     /** Returns the transaction as it would be without the stop. */
     DtmSnapshot toImport(String noted) {
-        return snapshot.withStatus(statusBeforeStop(noted), reason());
+        DtmSnapshot resumed = snapshot.withStatus(statusBeforeStop(noted), reason());
+        return delaySeconds() == layout.delay() || noted.equals(PREPARED) ? resumed : resumed.withDelay(delaySeconds());
     }
 }

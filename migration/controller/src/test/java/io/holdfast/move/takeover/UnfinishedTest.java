@@ -98,4 +98,16 @@ class UnfinishedTest {
         assertThat(read(200, "tcc", "submitted", Map.of("id", 7)).mayBeWoken()).isTrue();
         assertThat(read(200, "tcc", "submitted", Map.of("id", 0)).mayBeWoken()).isFalse();
     }
+
+    @ParameterizedTest
+    @CsvSource({"01:00:00, 10, 3600", "00:03:25, 10, 205", "00:05:10, 160, 0"})
+    void delayThatDtmKeepsOnlyAsItsNextPassIsPreserved(String nextPass, int interval, int delay) throws IOException {
+        Map<String, ?> fields = Map.of("id", 1, "query_prepared", "/callback", "next_cron_interval", interval,
+                "next_cron_time", "1970-01-01T" + nextPass + "Z");
+
+        assertThat(read(200, "msg", "submitted", fields, "01 action prepared").mayBeWoken()).isEqualTo(delay == 0);
+        assertThat(read(200, "msg", "failed", fields, "01 action prepared").toImport("submitted").details()
+                .transaction().customData())
+                .isEqualTo(delay == 0 ? "" : "{\"delay\":" + delay + "}");
+    }
 }
