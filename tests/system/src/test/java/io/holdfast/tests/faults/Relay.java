@@ -169,7 +169,7 @@ public final class Relay implements AutoCloseable {
             long dueNanos = System.nanoTime();
             int length = 0;
             while (length >= 0) {
-                length = in.read(buffer);
+                length = read(in, buffer);
                 long due = System.nanoTime() + delayNanos();
                 dueNanos = Math.max(dueNanos, due);
                 // An empty one stands for the end.
@@ -179,6 +179,15 @@ public final class Relay implements AutoCloseable {
             // Gone.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** A reset ends the stream too, so that the other side does not wait forever. */
+    private static int read(InputStream in, byte[] buffer) {
+        try {
+            return in.read(buffer);
+        } catch (IOException reset) {
+            return -1;
         }
     }
 

@@ -178,7 +178,8 @@ final class Scenario {
 
     void takeOver() throws Exception {
         phase("takeover");
-        migration.runUntilAccepted("takeover", "--do");
+        // Some workflows began before their shops used the proxies.
+        migration.runUntilAccepted("takeover", "--do", "--all-workflows");
         assertThat(ledger.rows(UNFINISHED_ON_DTM)).as("unfinished on dtm").isEmpty();
         assertThat(migration.gids("")).as("on the cluster").containsAll(ledger.gids(STUCK));
         platform.endOutage();
