@@ -86,7 +86,8 @@ public sealed interface Command {
 
         @Override
         public int neededVersion() {
-            return imported == null ? 1 : Imported.SINCE_VERSION;
+            return Math.max(imported == null ? 1 : Imported.SINCE_VERSION,
+                    order.reversed() ? SagaOrder.REVERSE_SINCE_VERSION : 1);
         }
     }
 

@@ -12,8 +12,15 @@ import java.util.List;
  *
  * @param concurrent   whether the graph applies
  * @param predecessors per branch index, the indexes it waits for; validated acyclic by {@link #problem}
+ * @param reversed     whether each branch of a TCC waits for the one that was registered after it
  */
-public record SagaOrder(boolean concurrent, List<List<Integer>> predecessors) {
+public record SagaOrder(boolean concurrent, List<List<Integer>> predecessors, boolean reversed) {
+
+    /** The rules version that supports {@link #REVERSE}. */
+    public static final int REVERSE_SINCE_VERSION = 5;
+
+    /** For a TCC, whose branches are unknown when it begins: one call at a time, from the last branch to the first. */
+    public static final SagaOrder REVERSE = new SagaOrder(true, List.of(), true);
 
     public static final SagaOrder SEQUENTIAL = new SagaOrder(false, List.of());
 
@@ -29,8 +36,20 @@ public record SagaOrder(boolean concurrent, List<List<Integer>> predecessors) {
         return new SagaOrder(true, predecessors);
     }
 
+    public SagaOrder(boolean concurrent, List<List<Integer>> predecessors) {
+        this(concurrent, predecessors, false);
+    }
+
     public SagaOrder {
         predecessors = predecessors.stream().map(List::copyOf).toList();
+    }
+
+    /** Returns the indexes of the branches that one branch waits for in a graph. */
+    public List<Integer> predecessorsOf(int index, int branchCount) {
+        if (reversed) {
+            return index + 1 < branchCount ? List.of(index + 1) : List.of();
+        }
+        return concurrent && index < predecessors.size() ? predecessors.get(index) : List.of();
     }
 
     /**

@@ -110,7 +110,7 @@ final class StateHash {
         put(policy.retryCapMillis());
         put(policy.ongoingMillis());
         put(policy.retryLimit());
-        put(terms.order().concurrent() ? 1 : 0);
+        put(terms.order().reversed() ? 2 : terms.order().concurrent() ? 1 : 0);
         put(terms.order().predecessors().size());
         for (List<Integer> predecessors : terms.order().predecessors()) {
             put(predecessors.size());

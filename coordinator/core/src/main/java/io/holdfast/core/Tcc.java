@@ -2,11 +2,10 @@ package io.holdfast.core;
 
 import io.holdfast.api.Operation;
 import io.holdfast.core.Branch.Progress;
-import java.util.List;
 
 /**
  * TCC: after the decision, every registered branch is owed its Confirm or Cancel at the same time. A participant that
- * is down does not delay the other branches. Messages and imported transactions have an order, in which the calls wait for each other.
+ * is down does not delay the other branches. If the transaction has an order, the calls wait for each other.
  */
 final class Tcc implements Protocol {
 
@@ -51,12 +50,9 @@ final class Tcc implements Protocol {
     }
 
     private static boolean mayCall(Draft draft, int index, Operation operation) {
-        List<List<Integer>> predecessors = draft.terms.order().predecessors();
-        if (index < predecessors.size()) {
-            for (int earlier : predecessors.get(index)) {
-                if (draft.branch(earlier).progress(operation) != Progress.DONE) {
-                    return false;
-                }
+        for (int earlier : draft.terms.order().predecessorsOf(index, draft.branchCount())) {
+            if (draft.branch(earlier).progress(operation) != Progress.DONE) {
+                return false;
             }
         }
         return true;

@@ -62,6 +62,20 @@ class TccTest {
     }
 
     @Test
+    void reverseOrderCoversBranchesThatAreRegisteredLater() {
+        s.apply(new Command.Activate(SagaOrder.REVERSE_SINCE_VERSION));
+        s.begin(GID, TCC, 30_000, CallPolicy.NATIVE, SagaOrder.REVERSE, branch("a"));
+        s.register(branch("b"));
+        s.pass(30_000);
+
+        assertThat(s.calls()).containsExactly("1 cancel");
+        s.done(1, CANCEL);
+        assertThat(s.calls()).containsExactly("0 cancel");
+        s.done(0, CANCEL);
+        assertThat(s.state()).isEqualTo(State.CANCELLED);
+    }
+
+    @Test
     void cancelCallsEveryRegisteredBranchAndKeepsTheReason() {
         s.begin(TCC, branch("a"));
         s.register(branch("b"));

@@ -138,7 +138,7 @@ public final class HttpServer implements AutoCloseable {
         Entrance entrance = new Entrance(lifecycle, traffic, bodies, metrics, errors,
                 new DirectEndpoints());
         BindableService dtm = new DtmEndpoints(entrance, guard, config.limits().maxBranches(),
-                config.dtmXaRepeatMillis())
+                config.dtmCalls().xaRepeatMillis(), config.dtmCalls().order())
                 .bind(builder);
         new MigrationEndpoints(entrance, guard, config.limits().maxBranches()).bind(builder);
         backups = new BackupEndpoints(config);

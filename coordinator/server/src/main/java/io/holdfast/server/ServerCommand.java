@@ -207,7 +207,7 @@ public final class ServerCommand implements Callable<Integer> {
             }
             FutureTask<RunningEngine> starting = new FutureTask<>(
                     () -> engine.start(settings,
-                            new DtmCallbacks(RepeatedXaCalls.around(workers, settings.dtmXaRepeatMillis()))));
+                            new DtmCallbacks(RepeatedXaCalls.around(workers, settings.dtmCalls().xaRepeatMillis()))));
             Thread.ofPlatform().name("holdfast-start").start(starting);
             try (HttpServer server = open(settings, metrics, guard, workers, starting);
                     RunningEngine running = await(starting);

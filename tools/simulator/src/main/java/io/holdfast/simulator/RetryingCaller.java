@@ -39,7 +39,7 @@ final class RetryingCaller {
                 return;
             }
             if (reply instanceof Reply.Refused refused && refused.code() == ErrorCode.NO_LEADER
-                    && (plan.hasOwner() || plan.isImported)) {
+                    && (plan.hasOwner() || plan.isImported || plan.begin().order().reversed())) {
                 // The command needs newer rules. In a real cluster, the server activates them.
                 requests.submit(random, new Command.Activate(world.supportedRules()), activated -> {
                 });

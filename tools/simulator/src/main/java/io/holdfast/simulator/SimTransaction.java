@@ -25,6 +25,7 @@ final class SimTransaction {
     private static final int MAX_BRANCHES = 4;
     private static final int JOINED_ONE_IN = 3;
     private static final int IMPORTED_ONE_IN = 4;
+    private static final int REVERSED_ONE_IN = 7;
     private static final int MESSAGE_ONE_IN = 5;
     private static final int BRANCH_ADDRESSES_ONE_IN = 4;
 
@@ -82,7 +83,8 @@ final class SimTransaction {
         this.policy = new CallPolicy(1_000, 200, 5_000, 500, saga && random.nextInt(4) == 0 ? 3 : 0);
         boolean concurrent = random.nextBoolean();
         this.order = switch (kind) {
-            case TCC, XA, PREPARED_TCC -> SagaOrder.SEQUENTIAL;
+            case TCC -> withMessages && number % REVERSED_ONE_IN == 1 ? SagaOrder.REVERSE : SagaOrder.SEQUENTIAL;
+            case XA, PREPARED_TCC -> SagaOrder.SEQUENTIAL;
             case SAGA -> concurrent && branchCount > 2
                     ? new SagaOrder(true, List.of(List.of(), List.of(), List.of(0, 1)))
                     : new SagaOrder(concurrent, List.of());

@@ -79,7 +79,7 @@ final class CommandDecoder {
 
     static SagaOrder order(io.holdfast.wire.log.v1.SagaOrder from) {
         return new SagaOrder(from.getConcurrent(),
-                from.getPredecessorsList().stream().map(p -> p.getBranchIndexList()).toList());
+                from.getPredecessorsList().stream().map(p -> p.getBranchIndexList()).toList(), from.getReversed());
     }
 
     private static Command decide(io.holdfast.wire.log.v1.Decide from) throws InvalidProtocolBufferException {

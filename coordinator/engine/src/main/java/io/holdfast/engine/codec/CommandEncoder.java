@@ -120,7 +120,8 @@ public final class CommandEncoder {
     }
 
     private static io.holdfast.wire.log.v1.SagaOrder order(SagaOrder order) {
-        var to = io.holdfast.wire.log.v1.SagaOrder.newBuilder().setConcurrent(order.concurrent());
+        var to = io.holdfast.wire.log.v1.SagaOrder.newBuilder().setConcurrent(order.concurrent())
+                .setReversed(order.reversed());
         order.predecessors().forEach(p -> to.addPredecessors(Predecessors.newBuilder().addAllBranchIndex(p)));
         return to.build();
     }

@@ -220,6 +220,7 @@ public final class StoredEncoder {
             }
             to.end(one);
         }
+        to.flag(io.holdfast.wire.log.v1.SagaOrder.REVERSED_FIELD_NUMBER, order.reversed());
         to.end(begin);
     }
 

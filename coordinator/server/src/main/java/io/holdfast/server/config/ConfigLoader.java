@@ -8,6 +8,7 @@ import io.holdfast.discovery.DiscoveryConfig;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.engine.Retention;
 import io.holdfast.files.TextFile;
+import io.holdfast.protocol.dtm.CallOrder;
 import io.holdfast.server.participant.AllowList;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -79,7 +80,9 @@ public final class ConfigLoader {
                 (int) number(Setting.DRAIN_MILLIS),
                 settings.containsKey(Setting.BACKUP_DIRECTORY) ? path(Setting.BACKUP_DIRECTORY) : null, cluster(),
                 workers(), flag(Setting.MUST_EXIST), discovery(), (int) number(Setting.DTM_GRPC_PORT),
-                (int) number(Setting.DTM_XA_REPEAT_MILLIS), trusted());
+                new DtmCalls((int) number(Setting.DTM_XA_REPEAT_MILLIS),
+                        flag(Setting.DTM_SEQUENTIAL_CALLS) ? CallOrder.SEQUENTIAL : CallOrder.PARALLEL),
+                trusted());
     }
 
     private List<String> allow() {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param mustExist       whether the store has to exist already
  * @param discovery       the service registry; null for none
  * @param dtmGrpcPort     a second port; 0 for none
- * @param dtmXaRepeatMillis the delay before a successful XA call is repeated; 0 for no repetition
+ * @param dtmCalls        how the participants of dtm's clients are called
  * @param trusted         the networks that may run transactions without the token
  */
 public record ServerConfig(Path data, String listen, int port, List<String> allow, @Nullable AccessToken token,
@@ -43,8 +43,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         int drainMillis,
         @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers, boolean mustExist,
         @Nullable DiscoveryConfig discovery,
-        int dtmGrpcPort, int dtmXaRepeatMillis, TrustedNetworks trusted) {
-    static final int DEFAULT_XA_REPEAT_MILLIS = 1_000;
+        int dtmGrpcPort, DtmCalls dtmCalls, TrustedNetworks trusted) {
 
     public static final int DEFAULT_PORT = 36_789;
     public static final int DEFAULT_MAX_REQUEST_BYTES = Bounds.DEFAULT_MAX_REQUEST_BYTES;
@@ -83,7 +82,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
             @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers) {
         this(data, listen, port, allow, token, tls, insecure, limits, snapshots, maxRequestBytes, drainMillis, backups,
                 cluster,
-                workers, false, null, 0, DEFAULT_XA_REPEAT_MILLIS, TrustedNetworks.NONE);
+                workers, false, null, 0, DtmCalls.DEFAULT, TrustedNetworks.NONE);
     }
 
     private static void requireFit(ClusterConfig cluster, String listen, int port, @Nullable Tls tls,
@@ -124,7 +123,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
                 && new ServerConfig(other.data, other.listen, other.port, other.allow, token, tls, other.insecure,
                         other.limits, other.snapshots, other.maxRequestBytes, other.drainMillis, other.backups,
                         other.cluster, other.workers, other.mustExist, other.discovery, other.dtmGrpcPort,
-                        other.dtmXaRepeatMillis,
+                        other.dtmCalls,
                         other.trusted)
                         .equals(this);
     }

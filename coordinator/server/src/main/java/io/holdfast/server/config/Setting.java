@@ -22,9 +22,12 @@ public enum Setting implements ConfigKey {
     DTM_GRPC_PORT("dtm.grpcPort", Form.count(0, 0, 65_535),
             "Additional port that serves the same API. dtm clients expect gRPC on 36790. 0 disables it.",
             "--dtm-grpc-port"),
-    DTM_XA_REPEAT_MILLIS("dtm.xaRepeatMillis", Form.millis(ServerConfig.DEFAULT_XA_REPEAT_MILLIS, 0, 60_000),
+    DTM_XA_REPEAT_MILLIS("dtm.xaRepeatMillis", Form.millis(DtmCalls.DEFAULT.xaRepeatMillis(), 0, 60_000),
             "Delay after which each acknowledged XA commit or rollback of a dtm client is sent once more. XA steps of workflows wait that long instead. The Go client needs it on"
                     + " MariaDB and on MySQL before 8.0.29. 0 disables it."),
+    DTM_SEQUENTIAL_CALLS("dtm.sequentialCalls", new Form.Flag(),
+            "Calls TCC branches and topic subscribers of dtm's clients in dtm's order instead of in parallel. Transactions that come through"
+                    + " the migration proxy always use that order."),
     ALLOW("allow", new Form.Texts("127.0.0.0/8, ::1/128"),
             "Host names, IP addresses and CIDR blocks of the participants that the server may call. All"
                     + " other addresses are rejected.",

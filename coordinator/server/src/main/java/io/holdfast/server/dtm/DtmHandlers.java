@@ -1,5 +1,6 @@
 package io.holdfast.server.dtm;
 
+import io.holdfast.protocol.dtm.CallOrder;
 import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.participant.AddressGuard;
 import java.util.concurrent.Callable;
@@ -14,11 +15,11 @@ final class DtmHandlers {
     private final DtmWorkflow workflow;
     private final DtmTopics topics;
 
-    DtmHandlers(AddressGuard guard, int maxBranches, long xaDelayMillis) {
-        this.tcc = new DtmTcc(guard);
+    DtmHandlers(AddressGuard guard, int maxBranches, long xaDelayMillis, CallOrder order) {
+        this.tcc = new DtmTcc(guard, order);
         this.saga = new DtmSaga(guard, maxBranches);
         this.topics = new DtmTopics(guard, maxBranches);
-        this.message = new DtmMessage(guard, maxBranches, topics);
+        this.message = new DtmMessage(guard, maxBranches, topics, order);
         this.workflow = new DtmWorkflow(guard, new XaStepDelay(xaDelayMillis));
     }
 

@@ -19,7 +19,6 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Translates an unfinished transaction, as dtm's {@code query} returns it, to the command that continues it. */
@@ -83,9 +82,9 @@ final class DtmImportCommand {
     /** dtm confirms and cancels from the last branch to the first. */
     private Command.Begin tcc() throws DtmProblem {
         DtmImportBranches branches = DtmImportBranches.ofCalls(fields, rows, "confirm", "cancel");
-        SagaOrder reverse = new SagaOrder(true,
-                IntStream.range(1, branches.specs().size()).mapToObj(List::of).toList());
-        return begin(DtmOptions.of(Mode.TCC, request), KindTerms.TCC, reverse, branches, decision(), reason());
+
+        return begin(DtmOptions.of(Mode.TCC, request), KindTerms.TCC, SagaOrder.REVERSE, branches, decision(),
+                reason());
     }
 
     private Command.Begin xa() throws DtmProblem {

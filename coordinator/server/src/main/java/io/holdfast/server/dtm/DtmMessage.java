@@ -15,6 +15,7 @@ import io.holdfast.core.Reply;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
 import io.holdfast.protocol.Answers;
+import io.holdfast.protocol.dtm.CallOrder;
 import io.holdfast.protocol.dtm.DtmIds;
 import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.participant.AddressGuard;
@@ -35,8 +36,10 @@ final class DtmMessage {
     private final int maxBranches;
 
     private final DtmTopics topics;
+    private final CallOrder callOrder;
 
-    DtmMessage(AddressGuard guard, int maxBranches, DtmTopics topics) {
+    DtmMessage(AddressGuard guard, int maxBranches, DtmTopics topics, CallOrder callOrder) {
+        this.callOrder = callOrder;
         this.guard = guard;
 
         this.topics = topics;
@@ -105,12 +108,12 @@ final class DtmMessage {
     }
 
     /**
-     * The subscribers of a topic are called at the same time, so that one that is down does not delay the others. The next step waits for
+     * By default, the subscribers of a topic are called at the same time, so that one that is down does not delay the others. The next step waits for
      * all of them.
      *
      * @param branches by step
      */
-    private static Command.Begin withBranches(DtmRequest request, Command.Begin begin,
+    private Command.Begin withBranches(DtmRequest request, Command.Begin begin,
             List<List<BranchSpec>> branches) {
         List<BranchSpec> all = new ArrayList<>();
         List<List<Integer>> order = new ArrayList<>();
@@ -124,8 +127,11 @@ final class DtmMessage {
             }
             before = indexes;
         }
+        SagaOrder graph = callOrder.forRequest(request.headers()) == CallOrder.SEQUENTIAL
+                ? SagaOrder.chain(all.size())
+                : new SagaOrder(true, order);
         return new Command.Begin(begin.gid(), begin.mode(), begin.deadlineMillis(), begin.policy(),
-                begin.order().equals(SagaOrder.PARALLEL) ? begin.order() : new SagaOrder(true, order),
+                begin.order().equals(SagaOrder.PARALLEL) ? begin.order() : graph,
                 begin.attributes(), all).as(begin.kindTerms());
     }
 

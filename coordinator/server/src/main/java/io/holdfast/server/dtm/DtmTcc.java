@@ -13,6 +13,7 @@ import io.holdfast.core.Reply;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Text;
 import io.holdfast.core.Transaction;
+import io.holdfast.protocol.dtm.CallOrder;
 import io.holdfast.protocol.dtm.DtmIds;
 import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.participant.AddressGuard;
@@ -34,16 +35,20 @@ final class DtmTcc {
     private static final Pattern NESTED_BRANCH = Pattern.compile("(0[1-9]|[1-9][0-9]){2,}");
 
     private final AddressGuard guard;
+    private final CallOrder order;
 
-    DtmTcc(AddressGuard guard) {
+    DtmTcc(AddressGuard guard, CallOrder order) {
+        this.order = order;
         this.guard = guard;
     }
 
     CompletableFuture<DtmResult> prepare(DtmRequest request) throws DtmProblem {
         String transType = request.transType();
         DtmOptions options = DtmOptions.of(Mode.TCC, request);
+        // The second phase of XA runs no business logic, so its order does not matter.
+        boolean isOrdered = transType.equals("tcc") && order.forRequest(request.headers()) == CallOrder.SEQUENTIAL;
         Command.Begin begin = new Command.Begin(DtmIds.newGid(request.body()), Mode.TCC, options.deadlineMillis(),
-                options.policy(), SagaOrder.SEQUENTIAL,
+                options.policy(), isOrdered ? SagaOrder.REVERSE : SagaOrder.SEQUENTIAL,
                 transType.equals("xa") ? options.attributes().over(Attributes.XA) : options.attributes(),
                 List.of()).as(terms(transType));
         return request.coordinator().submit(begin).thenApply(reply -> switch (reply.ofTransaction()) {

@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.RequestHeadersBuilder;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.holdfast.move.settings.EngineAccess;
+import io.holdfast.protocol.dtm.CallOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -43,6 +44,8 @@ record ForwardedHeaders(String token, boolean isOld, List<String> allTokens) {
             }
         });
         HOP_BY_HOP.forEach(headers::remove);
+        // Participants must see the same order of calls from every engine.
+        headers.set(CallOrder.HEADER, "true");
         if (isGrpc) {
             headers.set("te", "trailers");
         }

@@ -7,7 +7,6 @@ import io.holdfast.core.Branch;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Callback;
 import io.holdfast.core.KindTerms;
-import io.holdfast.core.SagaOrder;
 import io.holdfast.core.TransactionSpec;
 import io.holdfast.core.WorkflowStep;
 import io.holdfast.engine.Coordinator.PendingCall;
@@ -130,11 +129,8 @@ final class ProtoViews {
         if (from.tryResultBytes() >= 0) {
             to.setTryResultBytes(from.tryResultBytes());
         }
-        SagaOrder order = transaction.terms().order();
-        if (order.concurrent() && index < order.predecessors().size()) {
-            order.predecessors().get(index)
-                    .forEach(earlier -> to.addAfter(transaction.branches().get(earlier).branchId()));
-        }
+        transaction.terms().order().predecessorsOf(index, transaction.branches().size())
+                .forEach(earlier -> to.addAfter(transaction.branches().get(earlier).branchId()));
         WorkflowStep step = from.step();
         if (step != null) {
             to.setStep(StepView.newBuilder().setId(step.id()).setPhase(step.phase().wireName())

@@ -11,7 +11,6 @@ import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Callback;
 import io.holdfast.core.KindTerms;
-import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
 import io.holdfast.core.WorkflowStep;
@@ -164,11 +163,10 @@ final class TransactionJson {
     }
 
     private static void putAfter(ObjectNode json, Transaction transaction, int index) {
-        SagaOrder order = transaction.terms().order();
-        if (order.concurrent() && index < order.predecessors().size() && !order.predecessors().get(index).isEmpty()) {
+        List<Integer> predecessors = transaction.terms().order().predecessorsOf(index, transaction.branches().size());
+        if (!predecessors.isEmpty()) {
             ArrayNode after = json.putArray("after");
-            order.predecessors().get(index)
-                    .forEach(earlier -> after.add(transaction.branches().get(earlier).branchId()));
+            predecessors.forEach(earlier -> after.add(transaction.branches().get(earlier).branchId()));
         }
     }
 
