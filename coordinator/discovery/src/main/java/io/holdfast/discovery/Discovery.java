@@ -3,6 +3,7 @@ package io.holdfast.discovery;
 import io.holdfast.api.internal.ServiceAddress;
 import io.holdfast.api.internal.ServiceAddress.Kind;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,16 +19,23 @@ public final class Discovery implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     /** Twice the longest lease of the supported frameworks. */
     private static final Duration RECOVERY = Duration.ofSeconds(30);
+    /** Spring Cloud's load balancer caches instances for 35 seconds, whereas clients of etcd watch it. */
+    private static final Duration NACOS_CLIENT_CACHE = Duration.ofSeconds(40);
+    private static final Duration ETCD_CLIENT_CACHE = Duration.ofSeconds(3);
     /** As in gRPC's own DNS resolver. */
     private static final int DEFAULT_DNS_PORT = 443;
 
     private final @Nullable Connected connected;
+    private final NameWatch name;
     private @Nullable Registration registration;
 
     private record Connected(DiscoveryConfig config, Registry registry, InstanceCache cache) {}
 
     /** Does not wait for the registry. {@code config} is null for none. */
     public Discovery(@Nullable DiscoveryConfig config) {
+        name = new NameWatch(
+                config != null && config.driver == Driver.SPRING_CLOUD ? NACOS_CLIENT_CACHE : ETCD_CLIENT_CACHE,
+                InstantSource.system());
         if (config == null) {
             connected = null;
         } else {
@@ -90,7 +98,7 @@ public final class Discovery implements AutoCloseable {
     /** Keeps the configured endpoint, if any, registered while {@code ready} is true. Returns at once. */
     public synchronized void register(BooleanSupplier ready) {
         if (connected != null && registration == null && !connected.config.endpoints.isEmpty()) {
-            registration = new Registration(connected.registry, ready, INTERVAL);
+            registration = new Registration(connected.registry, name, ready, INTERVAL);
             registration.start();
         }
     }
@@ -98,6 +106,11 @@ public final class Discovery implements AutoCloseable {
     /** Completes when {@link #register} has first written its entry, or at once if there is nothing to register. */
     public synchronized CompletableFuture<Void> whenRegistered() {
         return registration == null ? CompletableFuture.completedFuture(null) : registration.whenRegistered();
+    }
+
+    /** Returns who else uses the registered name, without blocking. It is known once {@link #whenRegistered} completes. */
+    public NameUse nameUse() {
+        return connected == null || connected.config.endpoints.isEmpty() ? NameUse.EXCLUSIVE : name.use();
     }
 
     /** Leaves the registry and waits briefly for clients to notice. Call it before a drain; addresses are still resolved afterwards. */

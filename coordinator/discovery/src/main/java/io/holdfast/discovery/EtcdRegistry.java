@@ -7,11 +7,16 @@ import io.holdfast.etcd.EtcdException;
 import io.holdfast.etcd.Keys;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** Instances in etcd. Each is one key, which expires with its lease. */
 final class EtcdRegistry implements Registry {
 
     private static final long NO_LEASE = 0;
+    /** Zero padding marks Holdfast's entries, because go-zero's have no metadata and their IDs are numbers. */
+    private static final Pattern OWN_ID = Pattern.compile("0\\d{19}");
 
     private final DiscoveryConfig config;
     private final EtcdLayout layout;
@@ -35,11 +40,21 @@ final class EtcdRegistry implements Registry {
 
     @Override
     public List<ServiceEndpoint> instances(ServiceName service) throws IOException {
-        String prefix = layout.prefix(service.name());
+        return read(service.name(), id -> true);
+    }
+
+    @Override
+    public List<ServiceEndpoint> foreignInstances() throws IOException {
+        return read(config.target.name(), OWN_ID.asMatchPredicate().negate());
+    }
+
+    private List<ServiceEndpoint> read(String service, Predicate<String> ids) throws IOException {
+        String prefix = layout.prefix(service);
         try {
             return client.read(Keys.withPrefix(prefix)).entries().stream()
+                    .filter(entry -> ids.test(entry.key().substring(prefix.length())))
                     .flatMap(entry -> layout
-                            .decode(service.name(), entry.key().substring(prefix.length()), entry.value()).stream())
+                            .decode(service, entry.key().substring(prefix.length()), entry.value()).stream())
                     .distinct().toList();
         } catch (EtcdException e) {
             throw new IOException(e.getMessage(), e);
@@ -54,7 +69,7 @@ final class EtcdRegistry implements Registry {
                 return;
             }
             lease = client.call(etcd -> etcd.getLeaseClient().grant(layout.leaseSeconds())).getID();
-            String value = layout.encode(config.target.name(), Long.toString(lease), config.endpoints);
+            String value = layout.encode(config.target.name(), id(), config.endpoints);
             client.call(etcd -> etcd.getKVClient().put(EtcdClient.bytes(key()), EtcdClient.bytes(value),
                     PutOption.builder().withLeaseId(lease).build()));
         } catch (EtcdException e) {
@@ -68,7 +83,11 @@ final class EtcdRegistry implements Registry {
     }
 
     private String key() {
-        return layout.prefix(config.target.name()) + lease;
+        return layout.prefix(config.target.name()) + id();
+    }
+
+    private String id() {
+        return String.format(Locale.ROOT, "%020d", lease);
     }
 
     @Override

@@ -19,8 +19,10 @@ import org.slf4j.LoggerFactory;
 final class NacosRegistry implements Registry {
 
     private static final Logger LOG = LoggerFactory.getLogger(NacosRegistry.class);
-    /** dtm's default, so that both get the same traffic while they are registered under one name. */
+    /** dtm's default. */
     private static final double WEIGHT = 10;
+    /** The metadata key that marks Holdfast's entries. */
+    private static final String MARKER = "holdfast";
 
     private final DiscoveryConfig config;
     private final ServiceName own;
@@ -72,11 +74,20 @@ final class NacosRegistry implements Registry {
                 .flatMap(one -> endpoint(one).stream()).toList();
     }
 
+    /** Includes all clusters, which clients may use, and unhealthy instances, which can recover at any time. */
+    @Override
+    public List<ServiceEndpoint> foreignInstances() throws IOException {
+        return query(new ServiceName(own.name(), own.group(), List.of())).stream()
+                .filter(one -> one.isEnabled() && !one.containsMetadata(MARKER)).flatMap(one -> endpoint(one).stream())
+                .toList();
+    }
+
     /** Does not subscribe: the client's own cache would hide an outage and write to the home directory. */
     private List<Instance> query(ServiceName service) throws IOException {
         try {
             return client().getAllInstances(service.name(), service.group(), service.clusters(), false).stream()
-                    .filter(one -> service.clusters().contains(one.getClusterName())).toList();
+                    .filter(one -> service.clusters().isEmpty() || service.clusters().contains(one.getClusterName()))
+                    .toList();
         } catch (NacosException e) {
             throw failure(e);
         }
@@ -120,6 +131,7 @@ final class NacosRegistry implements Registry {
         instance.setPort(endpoint.port());
         instance.setClusterName(own.clusters().getFirst());
         instance.setWeight(WEIGHT);
+        instance.addMetadata(MARKER, "true");
         return instance;
     }
 

@@ -19,6 +19,7 @@ final class Registration {
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Registry registry;
+    private final NameWatch name;
     private final BooleanSupplier ready;
     private final Duration interval;
     private final CountDownLatch leaving = new CountDownLatch(1);
@@ -31,8 +32,9 @@ final class Registration {
         ABSENT, REGISTERED, FAILING
     }
 
-    Registration(Registry registry, BooleanSupplier ready, Duration interval) {
+    Registration(Registry registry, NameWatch name, BooleanSupplier ready, Duration interval) {
         this.registry = registry;
+        this.name = name;
         this.ready = ready;
         this.interval = interval;
     }
@@ -74,6 +76,7 @@ final class Registration {
         try {
             if (wanted == State.REGISTERED) {
                 registry.register();
+                name.update(registry.foreignInstances());
                 registered.complete(null);
             } else if (state != State.ABSENT) {
                 registry.deregister();

@@ -9,6 +9,9 @@ interface Registry extends AutoCloseable {
     /** Returns the usable instances of a service. Thread-safe. */
     List<ServiceEndpoint> instances(ServiceName service) throws IOException;
 
+    /** Returns the instances that programs other than Holdfast have registered under the configured name. */
+    List<ServiceEndpoint> foreignInstances() throws IOException;
+
     /** Publishes the configured endpoint, or renews or restores its entry. One thread calls it periodically. */
     void register() throws IOException;
 

@@ -48,6 +48,9 @@ class RealRegistriesTest {
                 discovery.register(() -> true);
                 awaitInstances(discovery, scheme + "stock/a.B/C", "127.0.0.1:1");
                 awaitInstances(discovery, scheme + "dtm/a.B/C", SELF);
+                await("an exclusive name", () -> discovery.nameUse() == NameUse.EXCLUSIVE);
+                etcd.put(key.replace("stock", "dtm") + "/7587", value.replace("stock", "dtm").formatted(3));
+                await("a shared name", () -> discovery.nameUse() == NameUse.SHARED);
                 etcd.stop();
                 etcd.forget();
                 etcd.start();
@@ -70,6 +73,7 @@ class RealRegistriesTest {
         try (Discovery discovery = new Discovery(config); Discovery client = new Discovery(config)) {
             discovery.register(() -> true);
             awaitInstances(discovery, url, SELF);
+            await("an exclusive name", () -> discovery.nameUse() == NameUse.EXCLUSIVE);
             awaitInstances(discovery, "discovery://dtm/api?group=G");
             awaitInstances(discovery, "discovery://dtm/api?clusters=east");
             nacos.destroyForcibly().waitFor();

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -53,7 +55,8 @@ class RegistryOutageTest {
     void registrationFollowsReadinessAndIsRetried() {
         AtomicBoolean ready = new AtomicBoolean();
         AtomicInteger rounds = new AtomicInteger();
-        Registration registration = new Registration(registry, () -> rounds.incrementAndGet() > 0 && ready.get(),
+        Registration registration = new Registration(registry, new NameWatch(Duration.ZERO, InstantSource.system()),
+                () -> rounds.incrementAndGet() > 0 && ready.get(),
                 INTERVAL);
         registry.down = true;
         registration.start();
@@ -71,6 +74,20 @@ class RegistryOutageTest {
         await("second registration", () -> registry.entries.equals(ONE));
         registration.leave();
         assertThat(registry.entries).isEmpty();
+    }
+
+    @Test
+    void nameStaysSharedWhileClientsMayCacheTheRemovedEntry() {
+        Instant[] now = {Instant.EPOCH};
+        NameWatch name = new NameWatch(Duration.ofSeconds(40), () -> now[0]);
+        assertThat(name.use()).isEqualTo(NameUse.UNKNOWN);
+        name.update(ONE);
+        name.update(List.of());
+        assertThat(name.use()).isEqualTo(NameUse.SHARED);
+
+        now[0] = now[0].plusSeconds(40);
+        name.update(List.of());
+        assertThat(name.use()).isEqualTo(NameUse.EXCLUSIVE);
     }
 
     private void awaitRequests() {
@@ -94,6 +111,11 @@ class RegistryOutageTest {
         public List<ServiceEndpoint> instances(ServiceName service) throws IOException {
             request();
             return entries;
+        }
+
+        @Override
+        public List<ServiceEndpoint> foreignInstances() {
+            return List.of();
         }
 
         @Override

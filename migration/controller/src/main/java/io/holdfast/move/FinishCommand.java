@@ -65,6 +65,8 @@ final class FinishCommand implements Callable<Integer> {
         try (Context context = options.open()) {
             step(context);
             journal(context);
+            Set<String> waiting = backlogs(context).stream().flatMap(backlog -> backlog.entries().stream())
+                    .map(Backlog.Entry::gid).collect(Collectors.toSet());
             for (UpstreamSettings source : context.settings().sources()) {
                 try {
                     requireIdle(context, source, pause, silence);
@@ -81,6 +83,11 @@ final class FinishCommand implements Callable<Integer> {
                 // The looks take minutes, in which anything can have begun.
                 step(context);
                 journal(context);
+            }
+            if (missing.isEmpty()) {
+                // Unlike the gate, this tolerates no transaction that has been stuck throughout the checks.
+                backlogs(context).stream().map(backlog -> backlog.filter(one -> waiting.contains(one.gid())))
+                        .forEach(stuck -> require(stuck.entries().isEmpty(), stuck.text()));
             }
             if (!missing.isEmpty()) {
                 List<String> lines = new ArrayList<>(missing);
@@ -110,6 +117,18 @@ final class FinishCommand implements Callable<Integer> {
                     new Finished(out.toString(), signature.toString()));
             return ExitCode.OK;
         }
+    }
+
+    private List<Backlog> backlogs(Context context) {
+        List<Backlog> backlogs = new ArrayList<>();
+        for (UpstreamSettings target : context.settings().targets()) {
+            try {
+                backlogs.add(Backlog.read(context, target));
+            } catch (EngineException e) {
+                missing.add("cannot query " + context.settings().describe(target) + ": " + e.getMessage());
+            }
+        }
+        return backlogs;
     }
 
     private void require(boolean isMet, String otherwise) {
@@ -142,6 +161,9 @@ final class FinishCommand implements Callable<Integer> {
         missing.addAll(now.outages().values());
         now.verdicts().stream().filter(verdict -> verdict.level().compareTo(Verdict.Level.BAD) >= 0)
                 .forEach(verdict -> missing.add("a gate calls for a rollback: " + verdict.text()));
+        now.verdicts().stream()
+                .filter(verdict -> verdict.level() == Verdict.Level.WAIT && verdict.reportsIncompleteWork())
+                .forEach(verdict -> missing.add(verdict.text()));
         long hold = settings.holdAt(step).toMillis();
         require(now.sinceMillis() >= hold, "drain has lasted for " + Text.time(now.sinceMillis()) + " of the required "
                 + Text.time(hold));

@@ -62,7 +62,7 @@ final class Guard implements AutoCloseable {
         Duration window = Duration.ofNanos(Math.max(GAP_NANOS, settings.gates().window().toNanos()));
         bypassScans = settings.sources().stream().filter(source -> !source.flows().isEmpty())
                 .map(source -> new BypassScan(context.transactions(source), watch(context, source), context.evidence(),
-                        context.records(), window))
+                        context.records(), checker.duplicates(), window))
                 .toList();
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.move;
 
 import io.holdfast.move.dtm.DtmSubscriber;
+import io.holdfast.move.plan.Services;
 import io.holdfast.move.plan.Survey;
 import io.holdfast.move.route.Upstream;
 import io.holdfast.move.settings.EngineAccess;
@@ -168,6 +169,7 @@ final class PlanCommand implements Callable<Integer> {
                 survey.run(ageMillis);
                 if (isChecked) {
                     topics(context, source);
+                    services(context, source, survey.services());
                 }
             } catch (EngineException e) {
                 miss("a complete check of " + settings.describe(source) + ": " + e.getMessage());
@@ -230,12 +232,21 @@ final class PlanCommand implements Callable<Integer> {
         }
     }
 
+    private void services(Context context, UpstreamSettings source, Services services) throws EngineException {
+        context.transactions(source).topics().values().stream().flatMap(List::stream).map(DtmSubscriber::url)
+                .forEach(services::add);
+        services.unresolved(context.access(context.settings().fresh()).http())
+                .forEach((service, reason) -> miss("an instance of " + service + " for Holdfast: " + reason
+                        + ". Start the service, or correct discovery.target on the servers (for Nacos, also its namespaceId)"));
+    }
+
     private void report(Settings settings, UpstreamSettings source, Survey survey) {
-        lines.add("Checked " + survey.flows().stream().mapToLong(Survey.Group::count).sum() + " transactions of "
+        lines.add("Checked " + Text.transactions(survey.flows().stream().mapToLong(Survey.Group::count).sum()) + " of "
                 + settings.describe(source) + ".");
         survey.flows().forEach(flow -> lines.add("    " + flow.count() + " x " + flow.text()));
         survey.rejections().forEach(group -> miss(
-                "support for " + group.count() + " transactions, such as " + group.gid() + ": " + group.text()));
+                "support for " + Text.transactions(group.count()) + (group.count() == 1 ? ", " : ", such as ")
+                        + group.gid() + ": " + group.text()));
         String key = source.equals(settings.old()) ? "old.flows" : "flows of " + source.name();
         if (source.flows().isEmpty()) {
             lines.add("note: " + key

@@ -74,7 +74,7 @@ public final class RouteCommand implements Callable<Integer> {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         try (Discovery discovery = new Discovery(registry.config(discoveryEndpoint));
                 Context context = options.open();
-                RouteServer server = open(context)) {
+                RouteServer server = open(context, discovery)) {
             // The JVM ends as soon as the hook returns.
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 stopping.complete(null);
@@ -98,7 +98,7 @@ public final class RouteCommand implements Callable<Integer> {
         }
     }
 
-    private RouteServer open(Context context) throws IOException, InterruptedException {
+    private RouteServer open(Context context, Discovery discovery) throws IOException, InterruptedException {
         Settings settings = context.settings();
         for (String name : retired) {
             if (!settings.upstreams().contains(name)) {
@@ -106,6 +106,7 @@ public final class RouteCommand implements Callable<Integer> {
             }
         }
         context.resizePool(connections);
-        return new RouteServer(settings, context.engines(), Set.copyOf(retired), context.pool(), listen, port);
+        return new RouteServer(settings, context.engines(), Set.copyOf(retired), discovery::nameUse, context.pool(),
+                listen, port);
     }
 }

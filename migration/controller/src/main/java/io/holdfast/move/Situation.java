@@ -52,6 +52,8 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
     private static final int SILENCE = 10;
     private static final long SILENT_MILLIS = 60_000;
     private static final int MIN_FAILURES = 10;
+    /** The proxy records outcomes asynchronously. */
+    private static final long RECORDING_MILLIS = 3_000;
     private static final HttpClient HTTP = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
 
     static Situation of(Context context) {
@@ -83,6 +85,10 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
                     + " is invalid, so the previous rules remain active: " + present.problem()));
         }
         verdicts.add(engines(settings, outages));
+        verdicts.add(GateRules.split(evidence.submittedDirectly(window - RECORDING_MILLIS, now - RECORDING_MILLIS)));
+        BacklogGate backlog = new BacklogGate(context, settings.gates());
+        settings.targets().stream().filter(target -> !outages.containsKey(target.name()))
+                .forEach(target -> verdicts.add(backlog.evaluate(target, step == null ? 0 : now - since)));
         List<Side> others = settings.others().stream().map(other -> side(sides, other.name())).toList();
         // Failures under earlier rules must not undo the change that followed them.
         long changed = row.changedAt() == 0 ? now : row.changedAt();
@@ -231,7 +237,9 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
             }
             return to.weight() == 0
                     ? List.of()
-                    : verdicts.stream().filter(verdict -> verdict.level() == Level.BAD_AT_ONCE).map(Verdict::text)
+                    : verdicts.stream()
+                            .filter(verdict -> verdict.level() == Level.BAD_AT_ONCE || verdict.reportsIncompleteWork())
+                            .map(Verdict::text)
                             .toList();
         }
         if (to.equals(now)) {

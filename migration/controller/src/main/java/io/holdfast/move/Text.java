@@ -41,4 +41,8 @@ final class Text {
     static String count(long number) {
         return String.format(Locale.ROOT, "%,d", number);
     }
+
+    static String transactions(long count) {
+        return count + (count == 1 ? " transaction" : " transactions");
+    }
 }

@@ -240,4 +240,36 @@ class MoveCommandsIT {
             assertThat(move("forced", GATES, "rules", file, "--force").out()).contains("revision 2 is active");
         }
     }
+
+    @Test
+    void finishDoesNotSignWhileAMessageIsUndeliverable() throws Exception {
+        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "undelivered", GATES)) {
+            journal.go("drain");
+            String[] finish = {"finish", "--key", signingKey().toString(), "--look", "1ms", "--out",
+                    directory.resolve("report.json").toString()};
+            TestJournal.unfinished(journal.messages("holdfast", 1, 0), 0, Map.of("lastError", "no instance"));
+            journal.context.records().guard("");
+            assertThat(move("undelivered", GATES, finish).out()).contains("cannot complete 1 transaction,",
+                    "No report was written");
+
+            TestJournal.ENGINE.answers.clear();
+            journal.context.records().guard("");
+            assertThat(move("undelivered", GATES, finish).code()).isZero();
+        }
+    }
+
+    @Test
+    void planNamesServicesWithoutInstances() throws Exception {
+        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "unresolved", "")) {
+            TestJournal.ENGINE.answers.putAll(Map.of(
+                    "all?limit=1000&position=", Map.of("transactions", List.of(Map.of("gid", "m"))),
+                    "query?gid=m", Map.of("transaction", Map.of("gid", "m", "trans_type", "msg"), "branches",
+                            List.of(Map.of("op", "action", "url", "lb://stock/ship"))),
+                    "/api/v1/migration/addresses",
+                    Map.of("unresolved", List.of(Map.of("address", "lb://stock/ship", "message", "none")))));
+
+            assertThat(move(journal.context.settings().service(), "", "plan").out())
+                    .contains("missing: an instance of service:stock", "Checked 1 transaction of");
+        }
+    }
 }

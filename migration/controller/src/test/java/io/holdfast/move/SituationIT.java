@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.move.TestJournal.Kind;
 import io.holdfast.move.data.Side;
 import io.holdfast.move.settings.Step;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -212,6 +215,61 @@ class SituationIT {
             Side tcc = Situation.of(journal.context).fresh().ofClass("@tcc");
             assertThat(tcc.undecided()).isEqualTo(20);
             assertThat(tcc.failed()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Kind.class)
+    void backlogBlocksAndRollsBackOnlyIfTheOldEngineDoesBetter(Kind kind) {
+        try (TestJournal journal = new TestJournal(kind, "backlog", "gates: {window: 10m, least: 5}")) {
+            journal.go("50%");
+            journal.age(HOUR);
+            List<String> gids = journal.messages("holdfast", 20, 30_000);
+            TestJournal.unfinished(gids, 30_000, Map.of("lastError", "no instance"));
+            assertThat(journal.levels()).containsEntry("backlog", "WAIT");
+            assertThat(Situation.of(journal.context).obstacles(Step.parse("100%")))
+                    .containsExactly(
+                            "holdfast cannot complete 20 transactions, such as backlog0 (service:stock: no instance)");
+
+            List<String> baseline = journal.messages("dtm", 20, 30_000);
+            assertThat(journal.levels()).containsEntry("backlog", "BAD");
+
+            baseline.forEach(gid -> TestJournal.ENGINE.answers.put("query?gid=" + gid,
+                    Map.of("transaction", Map.of("gid", gid, "status", "submitted"))));
+            assertThat(journal.levels()).containsEntry("backlog", "WAIT");
+        }
+    }
+
+    @Test
+    void delayedRunningImportedAndUnrelatedTransactionsCauseNoRollback() {
+        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "patient", "gates: {window: 10m}")) {
+            journal.go("50%");
+            journal.age(HOUR);
+            journal.messages("dtm", 20, 30_000);
+            List<String> gids = journal.messages("holdfast", 20, 30_000);
+            Map.<Map<String, ?>, String>of(Map.of(), "BAD",
+                    Map.of("dueAt", Instant.now().plusMillis(HOUR).toString()), "GOOD",
+                    Map.of("lastError", "ongoing"), "GOOD", Map.of("state", "TRYING"), "GOOD",
+                    Map.of("labels", Map.of("dtm-create-time", Instant.EPOCH.toString())), "WAIT")
+                    .forEach((fields, level) -> {
+                        TestJournal.unfinished(gids, 30_000, fields);
+                        assertThat(journal.levels()).as("%s", fields).containsEntry("backlog", level);
+                    });
+            TestJournal.unfinished(List.of("of-another-service"), 30_000, Map.of());
+            assertThat(journal.levels()).containsEntry("backlog", "GOOD");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Kind.class)
+    void tccThatCommittedWithoutAProxiedSubmitBlocksAdvancing(Kind kind) {
+        try (TestJournal journal = new TestJournal(kind, "split", "gates: {window: 10m}")) {
+            journal.go("0%");
+            journal.requests("dtm", 1, "later", 10, 15_000);
+            journal.context.records().update("update holdfast_journal set facts = '@msg' where service = 'split'");
+            assertThat(journal.levels()).as("a callback can submit a message").containsEntry("split", "GOOD");
+            journal.context.records().update("update holdfast_journal set facts = '@tcc' where service = 'split'");
+            assertThat(journal.levels()).containsEntry("split", "WAIT");
         }
     }
 }

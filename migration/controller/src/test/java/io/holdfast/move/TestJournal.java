@@ -2,9 +2,14 @@ package io.holdfast.move;
 
 import io.holdfast.move.settings.MoveFile;
 import io.holdfast.move.settings.Step;
+import io.holdfast.router.journal.JournalId;
 import io.holdfast.testkit.component.MariaDbServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -123,5 +128,31 @@ public final class TestJournal implements AutoCloseable {
         ENGINE.status = 200;
         ENGINE.answers.clear();
         context.close();
+    }
+
+    /** Records accepted messages and returns their gids. */
+    List<String> messages(String upstream, int count, long agoMillis) {
+        List<String> gids = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            String gid = context.settings().service() + rows++;
+            context.records().update("insert into holdfast_journal (id, service, gid, upstream, rules, instance, state,"
+                    + " began_at_millis, told, facts) values (?, ?, ?, ?, 1, 'a', 'COMMITTED', ?, 'yes', '@msg')",
+                    JournalId.ofGid(gid), context.settings().service(), gid, upstream,
+                    context.evidence().now() - agoMillis);
+            gids.add(gid);
+        }
+        return gids;
+    }
+
+    /** Makes the new engine list these transactions as decided but unfinished. */
+    static void unfinished(List<String> gids, long agoMillis, Map<String, ?> fields) {
+        String time = Instant.now().minusMillis(agoMillis).toString();
+        ENGINE.answers.put(Backlog.LIST, Map.of("transactions", gids.stream().map(gid -> {
+            Map<String, Object> listed = new HashMap<>(
+                    Map.of("gid", gid, "state", "CONFIRMING", "createdAt", time, "updatedAt", time, "target",
+                            "service:stock"));
+            listed.putAll(fields);
+            return listed;
+        }).toList()));
     }
 }

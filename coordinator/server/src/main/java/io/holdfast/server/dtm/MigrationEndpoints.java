@@ -19,7 +19,9 @@ import io.holdfast.server.participant.AddressRejected;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The operator endpoints that a migration from dtm uses. */
@@ -51,21 +53,29 @@ public final class MigrationEndpoints {
 
     private CompletableFuture<AggregatedHttpResponse> checkAddresses(Endpoints.Request request) throws DtmProblem {
         Map<String, CompletableFuture<@Nullable AddressRejected>> checks = new LinkedHashMap<>();
+        Map<String, CompletableFuture<Optional<String>>> lookups = new LinkedHashMap<>();
         for (JsonNode node : DtmBody.parse(request.body()).list("addresses", MAX_ADDRESSES)) {
             String address = DtmBody.text("addresses", node);
+            lookups.put(address, guard.whyUnresolved(address));
             checks.put(address, guard.check("check",
                     List.of(new BranchSpec("01", DtmGrpcRequests.address(address), "", Payload.EMPTY))));
         }
-        return CompletableFuture.allOf(checks.values().toArray(CompletableFuture[]::new)).thenApply(done -> {
-            ObjectNode body = Answers.object();
-            ArrayNode rejected = body.putArray("rejected");
-            checks.forEach((address, check) -> {
-                AddressRejected rejection = check.join();
-                if (rejection != null) {
-                    rejected.addObject().put("address", address).put("message", rejection.getMessage());
-                }
-            });
-            return Answers.json(HttpStatus.OK, body);
-        });
+        return CompletableFuture.allOf(
+                Stream.concat(checks.values().stream(), lookups.values().stream()).toArray(CompletableFuture[]::new))
+                .thenApply(done -> {
+                    ObjectNode body = Answers.object();
+                    ArrayNode rejected = body.putArray("rejected");
+                    checks.forEach((address, check) -> {
+                        AddressRejected rejection = check.join();
+                        if (rejection != null) {
+                            rejected.addObject().put("address", address).put("message", rejection.getMessage());
+                        }
+                    });
+                    ArrayNode unresolved = body.putArray("unresolved");
+                    lookups.forEach((address, lookup) -> lookup.join()
+                            .ifPresent(
+                                    reason -> unresolved.addObject().put("address", address).put("message", reason)));
+                    return Answers.json(HttpStatus.OK, body);
+                });
     }
 }

@@ -15,6 +15,7 @@ import java.net.UnknownHostException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -92,6 +93,27 @@ public final class AddressGuard implements AutoCloseable {
             return CompletableFuture.completedFuture(e);
         }
         return all;
+    }
+
+    /** Returns why a service address has no instance now. Empty if it has one, and for ordinary or rejected addresses. */
+    public CompletableFuture<Optional<String>> whyUnresolved(String url) {
+        ServiceLookup service;
+        try {
+            service = lookUp(url);
+        } catch (AddressRejected e) {
+            service = null;
+        }
+        if (service == null) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return service.instances()
+                .thenApply(found -> found.isEmpty()
+                        ? Optional.of("the registry lists no instance")
+                        : Optional.<String>empty())
+                .exceptionally(failure -> Optional
+                        .of("the registry is unavailable: " + CallFailure.unwrapped(failure).getMessage()))
+                .completeOnTimeout(Optional.of("the registry does not respond"), PATIENCE_MILLIS,
+                        TimeUnit.MILLISECONDS);
     }
 
     /** Starts to resolve a service address; returns null for an ordinary URL. */

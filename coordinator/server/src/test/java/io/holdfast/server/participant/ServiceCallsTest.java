@@ -160,4 +160,15 @@ class ServiceCallsTest {
                 "dtm-http", "1.1"), result::complete);
         return result.join();
     }
+
+    @Test
+    void serviceThatTheRegistryCannotResolveIsReported() throws IOException {
+        try (Discovery discovery = new Discovery(
+                DiscoveryConfig.parse("go-zero", "etcd://127.0.0.1:" + FreePort.choose(), null));
+                AddressGuard withRegistry = new AddressGuard(ALLOWED, NAMES, discovery)) {
+            assertThat(withRegistry.whyUnresolved("etcd:///stock/a.B/C").join()).isPresent();
+            assertThat(withRegistry.whyUnresolved(direct("127.0.0.1:1")).join()).isEmpty();
+            assertThat(withRegistry.whyUnresolved("http://127.0.0.1:1/a").join()).isEmpty();
+        }
+    }
 }

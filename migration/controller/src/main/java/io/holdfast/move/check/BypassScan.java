@@ -1,6 +1,7 @@
 package io.holdfast.move.check;
 
 import io.holdfast.move.data.Evidence;
+import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.data.Records;
 import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.router.engine.EngineException;
@@ -25,6 +26,7 @@ public final class BypassScan {
     private final Checker.Watched watched;
     private final Evidence evidence;
     private final Records records;
+    private final Duplicates duplicates;
     private final Duration window;
     private Set<String> unrelated = Set.of();
     private Set<String> deferred = Set.of();
@@ -33,11 +35,13 @@ public final class BypassScan {
     private volatile String failure = "";
 
     /** @param window how far the first scan looks back, and how long a scan remains valid */
-    public BypassScan(DtmClient engine, Checker.Watched watched, Evidence evidence, Records records, Duration window) {
+    public BypassScan(DtmClient engine, Checker.Watched watched, Evidence evidence, Records records,
+            Duplicates duplicates, Duration window) {
         this.engine = engine;
         this.watched = watched;
         this.evidence = evidence;
         this.records = records;
+        this.duplicates = duplicates;
         this.window = window;
         this.coveredNanos = System.nanoTime() - window.toNanos();
     }
@@ -62,7 +66,10 @@ public final class BypassScan {
         for (int i = 0; i < gids.size(); i += BATCH_SIZE) {
             List<String> batch = gids.subList(i, Math.min(gids.size(), i + BATCH_SIZE));
             Set<String> recorded = new HashSet<>();
-            evidence.findAll(batch.stream().map(JournalId::ofGid).toList()).forEach(row -> recorded.add(row.id()));
+            for (OpenRow row : evidence.findAll(batch.stream().map(JournalId::ofGid).toList())) {
+                recorded.add(row.id());
+                duplicates.query(row, watched);
+            }
             for (String gid : batch) {
                 String id = JournalId.ofGid(gid);
                 if (recorded.contains(id)) {

@@ -89,6 +89,7 @@ public final class Checker implements AutoCloseable {
 
     private final Evidence evidence;
     private final Records records;
+    private final Duplicates duplicates;
     private final Map<String, Watched> engines = new HashMap<>();
     private final Map<String, Doubt> doubts = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
@@ -109,7 +110,13 @@ public final class Checker implements AutoCloseable {
     public Checker(Evidence evidence, Records records, List<Watched> engines) {
         this.evidence = evidence;
         this.records = records;
+        this.duplicates = new Duplicates(evidence, records, engines);
         engines.forEach(engine -> this.engines.put(engine.upstream(), engine));
+    }
+
+    /** Returns the check for gids on several of these engines. */
+    public Duplicates duplicates() {
+        return duplicates;
     }
 
     /** Looks at everything once. */
@@ -170,7 +177,9 @@ public final class Checker implements AutoCloseable {
             Set<String> present = new HashSet<>();
             for (OpenRow row : evidence.findAll(some)) {
                 present.add(row.id());
-                compareClosed(engine, row, Objects.requireNonNull(findings.get(row.id())));
+                Finding listed = Objects.requireNonNull(findings.get(row.id()));
+                duplicates.compare(row, engine, listed);
+                compareClosed(engine, row, listed);
             }
             for (String id : some) {
                 String gid = Objects.requireNonNull(findings.get(id)).gid();
@@ -266,6 +275,9 @@ public final class Checker implements AutoCloseable {
     }
 
     private void decide(OpenRow row, @Nullable Finding finding, boolean maySkipCalls) {
+        if (Duplicates.isRecorded(row)) {
+            return;
+        }
         Watched engine = engines.get(row.upstream());
         if (finding != null && finding.status() == Status.UNKNOWN && engine != null
                 && !engine.engine().provesAbsence()) {
@@ -330,6 +342,9 @@ public final class Checker implements AutoCloseable {
             records.retry(row);
             return;
         }
+        if (finding.status().isRollback() && isSplit(row)) {
+            return;
+        }
         if (finding.status().isCommit() && row.leftUpstream() != null) {
             Watched left = engines.get(row.leftUpstream());
             // Only a gid that the router generated contains the upstream's name.
@@ -346,6 +361,16 @@ public final class Checker implements AutoCloseable {
             }
         }
         records.close(row, finding.status().isCommit() ? RowState.COMMITTED : RowState.ROLLED_BACK);
+    }
+
+    /** A transaction times out if its submit went to another engine, whose first pages need not list it. */
+    private boolean isSplit(OpenRow row) {
+        try {
+            return isProxied(row) && !"no".equals(row.told()) && unlisted.isEmpty() && duplicates.search(row);
+        } catch (EngineException e) {
+            // An outage of another engine must not keep the entry open.
+            return false;
+        }
     }
 
     /** The engine may have ended it: then its client has heard how. Only a request without an answer needs a person. */

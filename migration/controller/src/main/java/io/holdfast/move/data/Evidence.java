@@ -220,6 +220,23 @@ public final class Evidence {
                 && patient().number(exists + " and " + PROXIED + " limit 1", service) == 0;
     }
 
+    /** Returns a sample of the gids that began on an upstream in a period. IDs are hashes, so their order is unbiased. */
+    public List<String> gids(String upstream, long from, long to, int limit) {
+        // Ordering by the bare key would let the database scan the whole table through its primary index.
+        return rows("select gid from holdfast_journal where service = ? and " + ALL_STATES
+                + " and upstream = ? and began_at_millis > ? and began_at_millis <= ? order by reverse(id) limit "
+                + limit,
+                row -> row.getString(1), service, upstream, from, to);
+    }
+
+    /** Counts the TCC and XA transactions that the proxy prepared in a period, and that committed although it saw no submit. */
+    public long submittedDirectly(long from, long to) {
+        return number(
+                "select count(*) from holdfast_journal where service = ? and state = 'COMMITTED' and told = 'later'"
+                        + " and facts in (?, ?) and settled is null and began_at_millis > ? and began_at_millis <= ?",
+                service, Side.CLASS_PREFIX + "tcc", Side.CLASS_PREFIX + "xa", from, to);
+    }
+
     /** How many requests came without the library since then. */
     public long adopted(long from) {
         return number("select count(*) from holdfast_journal where service = ? and " + ALL_STATES

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Writes what the check and the guard find. Each change holds only if the row is still as it was. Thread-safe. */
 public final class Records {
@@ -46,8 +47,9 @@ public final class Records {
     /** Closes a row with the decision of its engine, unless its client was told something meanwhile. */
     public void close(OpenRow row, RowState state) {
         update("update holdfast_journal set state = ?, problem = null where id = ? and upstream = ? and taken is null"
-                + " and state = ? and coalesce(told, '') = ?", state.name(), row.id(), row.upstream(),
-                row.state().name(), told(row));
+                + " and state = ? and coalesce(told, '') = ? and coalesce(problem, '') = ?", state.name(), row.id(),
+                row.upstream(),
+                row.state().name(), told(row), Objects.requireNonNullElse(row.problem(), ""));
     }
 
     private static String told(OpenRow row) {
@@ -60,10 +62,10 @@ public final class Records {
         update("update holdfast_journal set state = 'RETRY_VERIFY' where id = ? and state = 'VERIFYING'", row.id());
     }
 
-    /** Calls a person to a row. */
-    public void problem(OpenRow row, String problem) {
-        update("update holdfast_journal set problem = ? where id = ? and settled is null and taken is null",
-                problem.length() > MAX_PROBLEM ? problem.substring(0, MAX_PROBLEM) : problem, row.id());
+    /** Marks a row for manual review. Returns false if it is settled or being taken over. */
+    public boolean problem(OpenRow row, String problem) {
+        return update("update holdfast_journal set problem = ? where id = ? and settled is null and taken is null",
+                problem.length() > MAX_PROBLEM ? problem.substring(0, MAX_PROBLEM) : problem, row.id()) == 1;
     }
 
     /** Takes the call of {@link #problem} back. Returns whether the row still had it. */

@@ -15,6 +15,10 @@ public final class GateRules {
 
     /** The name of the gate for additional upstreams. */
     public static final String UPSTREAMS = "upstreams";
+    /** The name of the gate for transactions that an engine has accepted but does not complete. */
+    public static final String BACKLOG = "backlog";
+    /** The name of the gate for transactions of which only some requests used the proxy. */
+    public static final String SPLIT = "split";
 
     /** So many failures more than expected are no accident: five standard deviations, and three for small numbers. */
     private static final double DEVIATIONS = 5;
@@ -110,9 +114,28 @@ public final class GateRules {
         if (before.requests() < MIN_BASELINE) {
             return at(sagas.undecided() > SMALL + sagas.requests() / 2.0, Level.WAIT, "stalled", text);
         }
-        double expected = sagas.requests() * ((double) before.undecided() / before.requests() + gates.slow());
-        return at(isSignificant(sagas.undecided(), expected, variance(expected, before, sagas)), Level.BAD, "stalled",
-                text);
+        return at(completesLess(gates, new Sample(before.undecided(), before.requests()),
+                new Sample(sagas.undecided(), sagas.requests())), Level.BAD, "stalled", text);
+    }
+
+    /** How many of an engine's requests in one period are unfinished. */
+    public record Sample(long unfinished, long requests) {}
+
+    /** Returns whether the new engine leaves clearly more requests unfinished. False if the old engine has too few to compare. */
+    public static boolean completesLess(Gates gates, Sample old, Sample fresh) {
+        if (old.requests() < MIN_BASELINE) {
+            return false;
+        }
+        double expected = fresh.requests() * ((double) old.unfinished() / old.requests() + gates.slow());
+        return isSignificant(fresh.unfinished(), expected, expected * (1 + (double) fresh.requests() / old.requests()));
+    }
+
+    /** Only blocks advancing, because a proxy that crashes before it records a submit leaves the same evidence. */
+    public static Verdict split(long submittedDirectly) {
+        return submittedDirectly == 0
+                ? new Verdict(SPLIT, Level.GOOD, "no submit bypassed the proxy")
+                : new Verdict(SPLIT, Level.WAIT, "the proxy saw the prepare but not the submit of " + submittedDirectly
+                        + " of the recent commits. Remove the engines from the service name or load balancer that clients use");
     }
 
     private static Verdict failed(Gates gates, Side old, Side fresh) {

@@ -7,6 +7,11 @@ package io.holdfast.move.gate;
  */
 public record Verdict(String gate, Level level, String text) {
 
+    /** Returns whether transactions are stuck or split, which also rules out starting or finishing a migration. */
+    public boolean reportsIncompleteWork() {
+        return level != Level.GOOD && (gate.equals(GateRules.BACKLOG) || gate.equals(GateRules.SPLIT));
+    }
+
     /** From harmless to bad. */
     public enum Level {
         /** It is met. */

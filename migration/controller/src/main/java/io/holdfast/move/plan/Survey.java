@@ -41,6 +41,7 @@ public final class Survey {
     private final Set<String> unmatched;
     private final Map<String, Group> flows = new TreeMap<>();
     private final Map<String, Group> rejections = new TreeMap<>();
+    private final Services services = new Services();
     private boolean usesGrpc;
 
     /** @param target null to collect only the flows */
@@ -120,6 +121,7 @@ public final class Survey {
         String flow = details.transaction().transType() + " " + String.join(" ", details.paths());
         count(flows, flow, gid, flow);
         usesGrpc |= result.isGrpc();
+        details.addresses().forEach(services::add);
         unmatched.removeIf(configured -> Flows.match(details, List.of(configured)));
         Map<String, String> byServer = new TreeMap<>();
         for (String address : details.addresses()) {
@@ -153,6 +155,11 @@ public final class Survey {
     /** Returns the transactions that Holdfast would reject, by cause. */
     public List<Group> rejections() {
         return List.copyOf(rejections.values());
+    }
+
+    /** Returns the services that the transactions call. */
+    public Services services() {
+        return services;
     }
 
     /** Returns whether a client began one of the transactions over gRPC. */

@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import io.holdfast.api.Ids;
+import io.holdfast.discovery.NameUse;
 import io.holdfast.move.settings.EngineAccess;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.protocol.dtm.DtmProblem;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +39,8 @@ final class DtmProxy implements AutoCloseable {
     private final Outcomes outcomes;
     private final SubmitGuard submits;
 
-    DtmProxy(Settings settings, List<EngineAccess> engines, Set<String> retired, Database database, Journal journal) {
+    DtmProxy(Settings settings, List<EngineAccess> engines, Set<String> retired, Supplier<NameUse> nameUse,
+            Database database, Journal journal) {
         upstreams = engines.stream()
                 .map(engine -> new Upstream(engine, engines, retired.contains(engine.settings().name()))).toList();
         gids = new IssuedGids(settings.service(), settings.keep(), InstantSource.system());
@@ -45,7 +48,7 @@ final class DtmProxy implements AutoCloseable {
         submits = new SubmitGuard(leases, RETRY_TIMEOUT);
         lookup = new GidLookup(database, leases, settings, upstreams);
         topics = new TopicRouting(upstreams, lookup);
-        placement = new Placement(settings, database, journal, upstreams, lookup, gids, topics);
+        placement = new Placement(settings, database, journal, upstreams, lookup, gids, topics, nameUse);
         outcomes = new Outcomes(journal);
     }
 

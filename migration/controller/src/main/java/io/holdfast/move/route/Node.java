@@ -92,7 +92,7 @@ final class Node {
         // A port that also serves the REST API belongs to another coordinator. These probes carry no token.
         WebClient next = client("h2", neighbor);
         Node anonymous = new Node(url, false, factory, ForwardedHeaders.ANONYMOUS);
-        return anonymous.servesGrpc(next) && !anonymous.servesRest(client("h1", neighbor)) ? next : null;
+        return anonymous.servesGrpc(next) && !anonymous.servesRest(next) ? next : null;
     }
 
     private boolean servesGrpc(WebClient client) {

@@ -1,5 +1,6 @@
 package io.holdfast.move.route;
 
+import io.holdfast.discovery.NameUse;
 import io.holdfast.move.data.Completion;
 import io.holdfast.move.data.Evidence;
 import io.holdfast.move.settings.Settings;
@@ -14,6 +15,7 @@ import io.holdfast.router.journal.RulesTable;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which engine owns a gid. The journal is read for every request, so no instance acts on a stale route. Thread-safe. */
@@ -32,9 +34,10 @@ final class Placement {
     private final GidLookup lookup;
     private final IssuedGids issued;
     private final TopicRouting topics;
+    private final Supplier<NameUse> nameUse;
 
     Placement(Settings settings, Database database, Journal journal, List<Upstream> upstreams, GidLookup lookup,
-            IssuedGids issued, TopicRouting topics) {
+            IssuedGids issued, TopicRouting topics, Supplier<NameUse> nameUse) {
         this.settings = settings;
         this.upstreams = upstreams;
         this.journal = journal;
@@ -44,6 +47,7 @@ final class Placement {
         this.lookup = lookup;
         this.issued = issued;
         this.topics = topics;
+        this.nameUse = nameUse;
     }
 
     /** Pins a new transaction, or counts another attempt of a known one, which rules out a failover. */
@@ -58,7 +62,7 @@ final class Placement {
             Upstream owner;
             try {
                 Upstream old = upstreams.getFirst();
-                target = topics.allows(call, chosen, phase()) ? chosen : old;
+                target = !maySplit(phase().isDrained()) && topics.allows(call, chosen, phase()) ? chosen : old;
                 owner = search(call.gid(), target);
             } catch (Unroutable e) {
                 Row known = entry(gid);
@@ -82,6 +86,15 @@ final class Placement {
             }
             rules.readAfter(now.seen());
         }
+    }
+
+    /** Returns whether a client may send a later request of its transaction directly to the old engine. */
+    private boolean maySplit(boolean isDraining) {
+        return upstreams.getFirst().isActive() && switch (nameUse.get()) {
+            case SHARED -> true;
+            case UNKNOWN -> !isDraining;
+            case EXCLUSIVE -> false;
+        };
     }
 
     /** Returns the route of an existing transaction; null if no engine has it. */

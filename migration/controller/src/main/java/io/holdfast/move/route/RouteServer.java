@@ -3,6 +3,7 @@ package io.holdfast.move.route;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
+import io.holdfast.discovery.NameUse;
 import io.holdfast.move.settings.EngineAccess;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.web.ListenOptions;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /** Serves the proxy for dtm's clients, the routing API and the health checks on one port. */
@@ -43,9 +45,11 @@ public final class RouteServer implements AutoCloseable {
      *
      * @param engines the old one first
      * @param retired the names of engines that are gone permanently
+     * @param nameUse whether the old engine is registered under the same service name
      * @param port    0 for any free one
      */
-    public RouteServer(Settings settings, List<EngineAccess> engines, Set<String> retired, DataSource pool,
+    public RouteServer(Settings settings, List<EngineAccess> engines, Set<String> retired, Supplier<NameUse> nameUse,
+            DataSource pool,
             ListenOptions listen, int port) throws IOException, InterruptedException {
         String instance = CleanText.of(INSTANCE_PREFIX + ProcessHandle.current().pid() + "@"
                 + Objects.requireNonNullElse(System.getenv("HOSTNAME"), "host"), MAX_INSTANCE_CHARS);
@@ -53,7 +57,7 @@ public final class RouteServer implements AutoCloseable {
         database = new Database(pool);
         Journal journal = new Journal(database, settings.service(), instance);
         api = new RoutingApi(settings.service(), router, database, journal);
-        proxy = new DtmProxy(settings, engines, retired, database, journal);
+        proxy = new DtmProxy(settings, engines, retired, nameUse, database, journal);
         try {
             proxy.warmUp();
             server = new WebServer(listen, port, MAX_BODY_BYTES,

@@ -8,6 +8,10 @@ import io.holdfast.config.YamlText;
 import io.holdfast.move.settings.Settings.Gates;
 import io.holdfast.move.settings.UpstreamSettings.Kind;
 import java.net.URI;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Reads {@code move.yaml}. */
 public final class MoveFile {
@@ -28,6 +33,8 @@ public final class MoveFile {
             "tokenEnv");
     private static final Set<String> GATES = ordered("window", "least", "mismatches", "failed", "slow", "changedOver",
             "differs", "contested", "sql", "ask");
+    /** Everything before the last {@code @} belongs to the credentials. */
+    private static final Pattern TLS_FILE = Pattern.compile("(?<=[?&](?:ca|cert|key)=)(?!.*@)[^&]+");
     /** As wide as the columns of the journal. */
     private static final int MAX_SERVICE = 64;
     private static final List<String> STEPS = List.of("0%", "1%", "5%", "20%", "50%", "100%", "drain");
@@ -59,11 +66,28 @@ public final class MoveFile {
             throw all.wrong("rules",
                     "is not an etcd address; allowed: for example etcd://10.0.0.5:2379. To apply a rules file: holdfast migrate rules FILE");
         }
-        return new Settings(service, journal, upstreams, rules.isEmpty() ? null : rules, Keys.read(all), steps(all),
+        return new Settings(service, journal, upstreams, rules.isEmpty() ? null : withFilesIn(directory, rules),
+                Keys.read(all), steps(all),
                 hold(all),
                 all.choice("forward", false,
                         List.of(Map.entry("by hand", false), Map.entry("auto", true), Map.entry("manual", false))),
                 all.time("keep", "2d", Duration.ofHours(1)), gates(all));
+    }
+
+    /** Resolves the TLS files of an etcd address. A file that is not in the directory stays relative to the working directory. */
+    private static String withFilesIn(Path directory, String address) {
+        return TLS_FILE.matcher(address).replaceAll(name -> {
+            try {
+                Path file = directory
+                        .resolve(URLDecoder.decode(name.group().replace("+", "%2B"), StandardCharsets.UTF_8));
+                return Files.exists(file)
+                        ? URLEncoder.encode(file.toString(), StandardCharsets.UTF_8).replace("+", "%20")
+                        : "$0";
+            } catch (IllegalArgumentException e) {
+                // The etcd client reports a malformed address.
+                return "$0";
+            }
+        });
     }
 
     private static List<UpstreamSettings> upstreams(Section all, Path directory) {

@@ -119,4 +119,9 @@ public record Settings(String service, String journal, List<UpstreamSettings> al
     public String toString() {
         return toJson();
     }
+
+    /** Returns the Holdfast engines, which remain after the migration. */
+    public List<UpstreamSettings> targets() {
+        return all().stream().filter(upstream -> !isSource(upstream.name())).toList();
+    }
 }

@@ -97,7 +97,7 @@ class CheckerIT {
 
         @Override
         public String url() {
-            return "book";
+            return "book-" + System.identityHashCode(this);
         }
     }
 
@@ -318,7 +318,8 @@ class CheckerIT {
             dtm.answers.put("all?limit=1000&position=", Map.of("transactions",
                     List.of(Map.of("gid", "z-bypass"), Map.of("gid", "z-unrelated"))));
             BypassScan scan = new BypassScan(new DtmClient(new Http(dtm.url(), ""), List.of()),
-                    new Watched("old", Mode.SAGA, old, "z-bypass"::equals), evidence, records, Duration.ZERO);
+                    new Watched("old", Mode.SAGA, old, "z-bypass"::equals), evidence, records, checker.duplicates(),
+                    Duration.ZERO);
             dtm.status = 500;
             scan.scan();
             assertThat(scan.obstacle().orElseThrow()).contains("callers", "status 500");
@@ -382,5 +383,25 @@ class CheckerIT {
     private static Map<String, Object> unconfirmedTcc(String status) {
         return Map.of("transaction", Map.of("gid", "g", "trans_type", "tcc", "status", status),
                 "branches", List.of(Map.of("branch_id", "01", "op", "confirm", "status", "prepared")));
+    }
+
+    @Test
+    void gidOnTwoEnginesRemainsAMismatchUntilItIsSettled() {
+        for (String gid : List.of("listed", "unlisted", "taken-over", "blocked")) {
+            row(gid, "new", "later", "@tcc", 1_000);
+            fresh.enter(gid, Status.ROLLED_BACK, "");
+        }
+        old.enter("listed", Status.COMMITTED, "");
+        old.records.put("unlisted", new Finding("unlisted", Status.COMMITTED, "", ""));
+        old.records.put("taken-over", new Finding("taken-over", Status.ROLLED_BACK, "timeout", ""));
+        old.records.put("blocked", new Finding("blocked", Status.ROLLED_BACK, "nobody began it in time", ""));
+        records.update("update holdfast_journal set left_upstream = 'old' where gid = 'taken-over'");
+
+        checker.round();
+        assertThat(evidence.problems(10)).extracting(OpenRow::gid).containsExactlyInAnyOrder("listed", "unlisted");
+
+        records.settle(JournalId.ofGid("listed"), "refunded", false);
+        checker.round();
+        assertThat(evidence.problems(10)).extracting(OpenRow::gid).containsExactly("unlisted");
     }
 }

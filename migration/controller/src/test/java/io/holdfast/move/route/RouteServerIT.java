@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpMethod;
+import io.holdfast.discovery.NameUse;
 import io.holdfast.router.journal.JournalId;
 import io.holdfast.rpc.dtm.DtmProto;
 import java.time.Duration;
@@ -414,5 +415,18 @@ class RouteServerIT {
             assertThat(response.status().code() + " " + response.contentUtf8()).as(line).startsWith(cells[2])
                     .contains(cells[3]);
         });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SHARED", "UNKNOWN"})
+    void newTransactionsStayOnTheOldEngineWhileItMayShareTheServiceName(NameUse use) throws Exception {
+        proxy.start();
+        assertThat(succeeds("prepare", gid, "tcc")).isTrue();
+        proxy.nameUse = use;
+        assertThat(succeeds("submit", gid, "tcc")).isTrue();
+        assertThat(succeeds("prepare", gid + "2", "tcc")).isTrue();
+
+        assertThat(fresh.calls).extracting(Call::gid).containsExactly(gid, gid);
+        assertThat(old.calls).extracting(Call::gid).containsExactly(gid + "2");
     }
 }

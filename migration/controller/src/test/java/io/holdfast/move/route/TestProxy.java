@@ -7,6 +7,7 @@ import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.discovery.NameUse;
 import io.holdfast.move.TestJournal;
 import io.holdfast.move.settings.EngineAccess;
 import io.holdfast.move.settings.MoveFile;
@@ -32,6 +33,7 @@ final class TestProxy implements AutoCloseable {
     final Database database;
     final Statements sql;
     ListenOptions listen = new ListenOptions();
+    volatile NameUse nameUse = NameUse.EXCLUSIVE;
 
     private final HikariDataSource pool = new HikariDataSource();
     private @Nullable RouteServer server;
@@ -63,7 +65,8 @@ final class TestProxy implements AutoCloseable {
         Settings settings = MoveFile.parse("test", "service: %s\njournal: '%s'\nold: {engine: '%s'}\n%s"
                 .formatted(service, pool.getJdbcUrl(), old.url, yaml));
         server = new RouteServer(settings,
-                settings.all().stream().map(one -> new EngineAccess(one, name -> "secret")).toList(), retired, pool,
+                settings.all().stream().map(one -> new EngineAccess(one, name -> "secret")).toList(), retired,
+                () -> nameUse, pool,
                 listen, 0);
     }
 

@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.config.ConfigException;
+import io.holdfast.etcd.EtcdAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -126,5 +131,17 @@ class MoveFileTest {
                 new KeySource.Payload(List.of("items", "0", "shop")));
         assertThat(settings.toJson()).as("older controllers can read it")
                 .isEqualTo(MoveFile.parse("move.yaml", LEAST).toJson());
+    }
+
+    @Test
+    void etcdFilesAreRelativeToTheSettingsFile(@TempDir Path directory) throws IOException {
+        Path ca = Files.createFile(Files.createDirectory(directory.resolve("a @&b")).resolve("c.pem"));
+        Path file = Files.writeString(ca.resolveSibling("move.yaml"),
+                LEAST + "rules: etcds://u:p?ca=c.pem&@etcd?ca=c.pem");
+
+        EtcdAddress address = EtcdAddress.parse(String.valueOf(MoveFile.read(file).rules()), name -> null);
+
+        assertThat(address.tls()).isEqualTo(new EtcdAddress.Tls(ca, null, null));
+        assertThat(address.credentials()).isEqualTo(new EtcdAddress.Credentials("u", "p?ca=c.pem&"));
     }
 }

@@ -97,7 +97,8 @@ final class RulesReader {
             }
         } catch (JsonProcessingException e) {
             throw new RulesException(e.getLocation() == null ? 1 : e.getLocation().getLineNr(), "",
-                    "invalid JSON: " + e.getOriginalMessage());
+                    "invalid JSON: " + e.getOriginalMessage()
+                            .replaceFirst("[:,]? enable `JsonReadFeature\\.\\w+` to allow", ""));
         } catch (IOException e) {
             throw new IllegalStateException("a text can be read", e);
         }

@@ -131,4 +131,11 @@ class RulesTest {
 
         assertThat(nanos[nanos.length * 99 / 100]).as("p99 in ns").isLessThan(50_000);
     }
+
+    @ParameterizedTest
+    @CsvSource({"NaN", "-Infinity", "+5"})
+    void syntaxErrorsDoNotRecommendParserOptions(String weight) {
+        assertThatThrownBy(() -> Rules.validate("{\"rules\": [{\"weight\": " + weight + "}]}"))
+                .hasMessageContaining("invalid JSON").hasMessageNotContaining("Feature");
+    }
 }

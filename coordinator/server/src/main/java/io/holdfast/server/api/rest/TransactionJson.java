@@ -71,6 +71,7 @@ final class TransactionJson {
         putTime(json, "createdAt", transaction.terms().createdWallMillis());
         putTime(json, "updatedAt", transaction.updatedWallMillis());
         putTime(json, "decidedAt", transaction.decidedWallMillis());
+        putTime(json, "dueAt", transaction.terms().dueWallMillis());
         putTime(json, "finishedAt", transaction.finishedWallMillis());
         json.put("needsAttention", transaction.needsAttention());
         putText(json, "attentionReason", transaction.attention());
@@ -134,7 +135,6 @@ final class TransactionJson {
             putText(shown, "url", callback.url());
             putAttempts(shown, "", diagnosis.callback());
         }
-        putTime(json, "dueAt", transaction.terms().dueWallMillis());
         if (transaction.terms().kindTerms() instanceof KindTerms.Workflow workflow) {
             putText(json, "result", workflow.result());
         }
