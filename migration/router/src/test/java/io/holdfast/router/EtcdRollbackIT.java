@@ -170,4 +170,11 @@ class EtcdRollbackIT {
         down.clear();
         assertThat(activeAfter("7", 12, EMPTY)).isEqualTo(EMPTY);
     }
+
+    @Test
+    void trafficThatCanFailOverDoesNotWaitForItsEngine() throws Exception {
+        down.add("new");
+
+        assertThat(activeAfter("7", 11, percent(60))).isEqualTo(percent(60));
+    }
 }

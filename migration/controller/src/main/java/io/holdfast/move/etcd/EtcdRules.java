@@ -124,7 +124,7 @@ public final class EtcdRules {
             return new EtcdStatus(State.IGNORED, RulesFromEtcd.IGNORED);
         }
         return new EtcdStatus(State.INACTIVE, "the rules in etcd are not active. "
-                + availability.obstacle(active, value.document())
+                + availability.obstacleWithoutFailover(active, value.document())
                         .map(outage -> "They cannot be applied while " + outage)
                         .orElse("To apply them, change their version while a router or controller is running"));
     }

@@ -7,6 +7,7 @@ import io.holdfast.router.rules.RulesException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Keeps a change of rules from moving traffic onto an unavailable engine.
@@ -30,8 +31,19 @@ public record AvailabilityCheck(List<String> upstreams, Function<String, Optiona
 
     /** Returns why a valid document must not replace the stored one. Engines that only keep or lose traffic are not probed. */
     public Optional<String> obstacle(String stored, String document) {
+        return receivers(stored, document).map(outage).flatMap(Optional::stream).findFirst();
+    }
+
+    /** Like {@link #obstacle}, but probes only the engines whose requests cannot fail over: the old one and the default one. */
+    public Optional<String> obstacleWithoutFailover(String stored, String document) {
+        String fallback = Rules.parse(document).fallback();
+        return receivers(stored, document).filter(name -> name.equals(upstreams.get(0)) || name.equals(fallback))
+                .map(outage).flatMap(Optional::stream).findFirst();
+    }
+
+    private Stream<String> receivers(String stored, String document) {
         return TrafficShift.receivers(baseline(stored), Rules.parse(document), upstreams.get(0)).stream()
-                .filter(upstreams::contains).map(outage).flatMap(Optional::stream).findFirst();
+                .filter(upstreams::contains);
     }
 
     /** Routers skip an invalid document, so it does not say where the traffic is. Every upstream then counts as a receiver. */

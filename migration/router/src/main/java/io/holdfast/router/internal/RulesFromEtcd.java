@@ -164,7 +164,7 @@ public final class RulesFromEtcd {
         }
 
         private Optional<String> obstacle() {
-            return availability.obstacle(document(latestRevision), value.document());
+            return availability.obstacleWithoutFailover(document(latestRevision), value.document());
         }
 
         private boolean apply(String reason) throws IOException {
