@@ -19,7 +19,6 @@ import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.participant.AddressGuard;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 
 /**
  * TCC and XA: prepare begins, registerBranch registers, submit and abort decide. A branch of XA has one address, which is told to commit or
@@ -31,8 +30,7 @@ import java.util.regex.Pattern;
  */
 final class DtmTcc {
 
-    /** dtm's clients append two digits for each level. */
-    private static final Pattern NESTED_BRANCH = Pattern.compile("(0[1-9]|[1-9][0-9]){2,}");
+    private final TccReruns reruns = new TccReruns();
 
     private final AddressGuard guard;
     private final CallOrder order;
@@ -59,6 +57,10 @@ final class DtmTcc {
                     yield DtmAnswers.cannotPrepare(stored, transType);
                 }
 
+                if (!stored.branches().isEmpty() && !DtmHeaders.areSentBy(stored, begin.attributes().headers())) {
+                    yield DtmAnswers.taken(stored);
+                }
+                reruns.prepared(stored);
                 yield DtmAnswers.success();
             }
             case Reply.Refused refused -> {
@@ -96,15 +98,16 @@ final class DtmTcc {
                                         terms(transType).kind()))
                                 .thenApply(reply -> reply instanceof Reply.Refused refused
                                         ? DtmAnswers.notRegistered(gid, transType, branch.branchId(), refused)
-                                        : registered(branch, reply)));
+                                        : registered(gid, branch, reply)));
     }
 
     /**
      * Each {@code TccFromQuery} numbers its branches from 01 again. A repeated nested branch can therefore be a second item, whose Try the
      * barrier would skip.
      */
-    private static DtmResult registered(BranchSpec branch, Reply reply) {
-        return reply instanceof Reply.Done done && !done.changed() && NESTED_BRANCH.matcher(branch.branchId()).matches()
+    private DtmResult registered(String gid, BranchSpec branch, Reply reply) {
+        reruns.registered(gid, branch.branchId());
+        return reply instanceof Reply.Done done && !done.changed() && TccReruns.isNested(branch.branchId())
                 ? DtmAnswers.error("nested branch " + branch.branchId()
                         + " is registered already. Call TccFromQuery once per request, and use its result for all branches")
                 : DtmAnswers.success();
@@ -119,6 +122,12 @@ final class DtmTcc {
         boolean waits = request.body().flag("wait_result");
         long patience = DtmOptions.patienceMillis(request.body());
         String transType = request.transType();
+        List<String> omitted = reruns.omitted(gid);
+        if (!omitted.isEmpty()) {
+            return CompletableFuture
+                    .completedFuture(DtmAnswers.error("an earlier run registered the branches " + omitted
+                            + ", which this run has not repeated. Repeat all branches, or abort and use a new gid"));
+        }
         Command.Decide confirm = new Command.Decide(gid, Decision.CONFIRM, "", List.of(),
                 DtmOptions.atSubmit(request.body()), List.of(), terms(transType).kind());
         return request.coordinator().submit(confirm).thenCompose(reply -> switch (reply.ofTransaction()) {

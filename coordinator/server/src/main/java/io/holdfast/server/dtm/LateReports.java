@@ -38,6 +38,9 @@ final class LateReports {
                 && message != null) {
             LOG.atWarn().addKeyValue("gid", message.gid())
                     .log("needs reconciliation: a sender submitted a message that was already discarded or settled");
+        } else if (refused.code() == ErrorCode.BRANCH_CONFLICT && message != null && message.isPrepared()) {
+            LOG.atWarn().addKeyValue("gid", message.gid())
+                    .log("needs reconciliation: a sender submitted other steps than it prepared, and only the prepared ones can be delivered");
         }
     }
 }
