@@ -141,7 +141,8 @@ final class CaseText {
         for (JsonNode branch : transaction.path("branches")) {
             String last = Words.ago(branch, "lastAttemptAt", now);
             table.row(Words.text(branch, "branchId"), Words.text(branch, "stateText"),
-                    branch.path("attempts").asText(), last.isEmpty() ? Words.NOTHING : last + " ago", nextCall(branch),
+                    branch.path("attempts").asInt() == 0 ? Words.NOTHING : branch.path("attempts").asText(),
+                    last.isEmpty() ? Words.NOTHING : last + " ago", nextCall(branch),
                     Words.clipped(lastAnswer(branch), MAX_ERROR_CHARS));
         }
         lines.addAll(table.lines());
