@@ -38,6 +38,9 @@ final class StatusText {
                     Text.percent(side.failureRate()), side.percentile(0.5) + " ms", side.percentile(0.95) + " ms",
                     side.undecided(), side.left()));
         }
+        if (step == null && now.row().revision() > 0 && !List.of("", "null").contains(now.row().reason())) {
+            lines.add("  reason: " + now.row().reason());
+        }
         for (String trouble : now.troubles()) {
             lines.add("  ! " + trouble);
         }

@@ -19,18 +19,25 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Lists or transfers the transactions that dtm does not finish. */
-@Command(name = "takeover", description = "Triggers a retry of dtm's unfinished transactions and lists those that remain. With --do, transfers them to Holdfast.", mixinStandardHelpOptions = true)
+@Command(name = "takeover", description = "Lists dtm's unfinished transactions, on SQL stores after a retry. With --do, transfers them to Holdfast.", mixinStandardHelpOptions = true)
 final class TakeoverCommand implements Callable<Integer> {
 
     private static final long WOKEN_MILLIS = 5_000;
+    private static final int PROGRESS_EVERY = 16;
     private static final String NONE = "dtm has no unfinished transactions.";
 
     record Listing(List<Entry> unfinished) {}
 
     record Entry(String gid, boolean movable, String text) {}
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
 
     @Mixin
     private final MoveOptions options = new MoveOptions();
@@ -95,7 +102,11 @@ final class TakeoverCommand implements Callable<Integer> {
         if (!copied.problems().isEmpty()) {
             document.put("topic://", String.join("; ", copied.problems()));
         }
-        Map<String, Result> results = takeover.takeAll();
+        Map<String, Result> results = takeover.takeAll(count -> {
+            if (count % PROGRESS_EVERY == 0) {
+                spec.commandLine().getErr().println("holdfast: examined " + count + " transactions so far");
+            }
+        });
         results.forEach((gid, result) -> {
             document.put(gid, result.text());
             lines.add(gid + "   " + (result.kind() == Result.Kind.SKIPPED ? "skipped: " : "") + result.text());

@@ -174,7 +174,7 @@ class MoveCommandsIT {
         try (EngineMock east = new EngineMock();
                 TestJournal journal = new TestJournal(Kind.POSTGRESQL, "east", GATES)) {
             String more = GATES + "upstreams: [{name: east, engine: '" + east.url() + "'}]";
-            east.answers.put("queryKV?cat=topics",
+            east.answers.put("scanKV?cat=topics&limit=1000&position=",
                     Map.of("kv", List.of(Map.of("k", "paid", "v", "[{\"url\": \"http://shop/points\"}]"))));
             Changes.enter(journal.context, 0, """
                     {"default": "holdfast", "rules": [{"merchant_id": "m", "upstream": "east", "weight": 100}]}""",
@@ -196,14 +196,14 @@ class MoveCommandsIT {
                     directory.resolve("report.json").toString()};
             journal.go("drain");
             journal.age(30 * 86_400_000L);
-            east.answers.put("queryKV?cat=topics", topics);
+            east.answers.put("scanKV?cat=topics&limit=1000&position=", topics);
             assertThat(move("done", more, "takeover", "--do", "--from", "east").out())
                     .contains("only the old engine has").doesNotContain("Copied");
 
             east.answers.clear();
             journal.context.records().guard("");
             assertThat(move("done", more, finish).out()).contains("is complete");
-            east.answers.put("queryKV?cat=topics", topics);
+            east.answers.put("scanKV?cat=topics&limit=1000&position=", topics);
             assertThat(move("done", more, "status").out()).contains("is finished").doesNotContain("next:",
                     "topic paid");
 
@@ -215,7 +215,7 @@ class MoveCommandsIT {
     @Test
     void planNamesMissingKeysAndRejectedSubscribers() throws Exception {
         try (EngineMock east = new EngineMock(); TestJournal journal = new TestJournal(Kind.POSTGRESQL, "plan", "")) {
-            east.answers.put("queryKV?cat=topics",
+            east.answers.put("scanKV?cat=topics&limit=1000&position=",
                     Map.of("kv", List.of(Map.of("k", "paid", "v", "[{\"url\": \"consul://a/b\"}]"))));
             TestJournal.ENGINE.answers.put("/api/v1/migration/addresses",
                     Map.of("rejected", List.of(Map.of("address", "consul://a/b", "message", "no consul"))));

@@ -246,14 +246,14 @@ public final class Evidence {
     /**
      * Rows that wait for a person.
      *
-     * @param ofUpstream those whose requests are or were at one upstream
+     * @param ofUpstream those whose requests began on one upstream, so not those that it took over
      */
     public record Mismatches(long all, long ofUpstream) {}
 
     /** How many rows wait for a person. */
     public Mismatches mismatches(String upstream) {
-        return rows("select count(*), coalesce(sum(case when upstream = ? or left_upstream = ? then 1 else 0 end), 0)"
-                + " from holdfast_journal where service = ? and " + WAITING,
+        return rows("select count(*), coalesce(sum(case when upstream = ? and left_upstream is null"
+                + " or left_upstream = ? then 1 else 0 end), 0) from holdfast_journal where service = ? and " + WAITING,
                 row -> new Mismatches(row.getLong(1), row.getLong(2)), upstream, upstream, service).getFirst();
     }
 

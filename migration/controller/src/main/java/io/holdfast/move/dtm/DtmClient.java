@@ -38,7 +38,8 @@ public final class DtmClient {
     @JsonNaming(SnakeCaseStrategy.class)
     record Import(JsonNode transaction, JsonNode branches, String sourceTime, boolean dryRun) {}
 
-    record Values(List<Value> kv) {}
+    @JsonNaming(SnakeCaseStrategy.class)
+    record Values(List<Value> kv, String nextPosition) {}
 
     record Value(String k, String v) {}
 
@@ -130,17 +131,27 @@ public final class DtmClient {
 
     /** Returns the subscribers of all topics, sorted by topic. */
     public Map<String, List<DtmSubscriber>> topics() throws EngineException {
-        return queryTopics("");
+        Map<String, List<DtmSubscriber>> topics = new TreeMap<>();
+        String position = "";
+        // On Redis, queryKV without a key returns only the topics among the first few keys.
+        do {
+            Values page = get("scanKV?cat=topics&limit=" + PAGE_SIZE + "&position=" + Http.encoded(position),
+                    Values.class).value();
+            topics.putAll(topicsIn(page));
+            position = page.nextPosition();
+        } while (!position.isEmpty());
+        return topics;
     }
 
     /** Returns the subscribers of a topic, if it exists. */
     public Optional<List<DtmSubscriber>> subscribers(String topic) throws EngineException {
-        return Optional.ofNullable(queryTopics("&key=" + Http.encoded(topic)).get(topic));
+        return Optional.ofNullable(
+                topicsIn(get("queryKV?cat=topics&key=" + Http.encoded(topic), Values.class).value()).get(topic));
     }
 
-    private Map<String, List<DtmSubscriber>> queryTopics(String filter) throws EngineException {
+    private Map<String, List<DtmSubscriber>> topicsIn(Values values) throws EngineException {
         Map<String, List<DtmSubscriber>> topics = new TreeMap<>();
-        for (Value topic : get("queryKV?cat=topics" + filter, Values.class).value().kv()) {
+        for (Value topic : values.kv()) {
             topics.put(topic.k(), parse(ROOT + "queryKV", "{\"list\":" + topic.v() + "}", Subscribers.class).list());
         }
         return topics;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.move.json.JsonCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
 
@@ -48,6 +49,8 @@ public record DtmSnapshot(Json json, long atMillis) {
         ObjectNode transaction = transaction().put("status", isWorkflow ? "prepared" : "submitted").put("gid",
                 UUID.randomUUID().toString());
         transaction.remove("result");
+        // On Redis and BoltDB, a finished workflow has none.
+        transaction.put("create_time", Instant.ofEpochMilli(atMillis).toString());
         JsonNode branches = json.branches.deepCopy();
         for (JsonNode branch : branches) {
             if (!isWorkflow && branch instanceof ObjectNode row) {

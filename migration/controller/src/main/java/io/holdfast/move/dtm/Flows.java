@@ -88,7 +88,8 @@ public final class Flows {
 
     private static String workflowName(DtmTransaction transaction) {
         try {
-            return WORKFLOW + JsonCodec.read(transaction.customData(), WorkflowData.class).name();
+            String name = JsonCodec.read(transaction.customData(), WorkflowData.class).name();
+            return name.isEmpty() ? UNNAMED_WORKFLOW : WORKFLOW + name;
         } catch (IOException e) {
             return UNNAMED_WORKFLOW;
         }

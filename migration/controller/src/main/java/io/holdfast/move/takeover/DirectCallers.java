@@ -4,6 +4,7 @@ import io.holdfast.move.check.DirectTransactions;
 import io.holdfast.move.check.RecentTransactions;
 import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.dtm.DtmTransaction;
+import io.holdfast.move.dtm.Flows;
 import io.holdfast.router.engine.EngineException;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,14 +28,15 @@ final class DirectCallers {
         this.journal = journal;
     }
 
-    /** Returns a recent direct transaction of the service, or of the same flow as the given one. */
-    synchronized Optional<String> find(String gid) throws EngineException {
+    /** Returns a recent direct transaction of the service, or one that may have the same flow as the given one. */
+    synchronized Optional<String> find(Unfinished transaction) throws EngineException {
         if (System.nanoTime() - scannedNanos >= VALID_NANOS) {
             scan();
             scannedNanos = System.nanoTime();
         }
-        return Optional.ofNullable(
-                gidOfService != null || gidByFlow.isEmpty() ? gidOfService : gidByFlow.get(dtm.query(gid).flow()));
+        return Optional.ofNullable(gidOfService)
+                .or(() -> Optional.ofNullable(gidByFlow.get(transaction.details().flow())))
+                .or(() -> Optional.ofNullable(transaction.isWorkflow() ? gidByFlow.get(Flows.UNNAMED_WORKFLOW) : null));
     }
 
     private void scan() throws EngineException {

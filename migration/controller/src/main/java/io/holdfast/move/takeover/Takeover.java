@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,7 +77,7 @@ public final class Takeover {
     /** Lists dtm's unfinished transactions and the incomplete takeovers. Changes nothing. */
     public List<Open> list() throws EngineException {
         List<Open> open = new ArrayList<>();
-        for (String gid : gids()) {
+        for (String gid : gids(Long.MAX_VALUE)) {
             Unfinished transaction = read(gid);
             if (transaction.isOpen()) {
                 open.add(describe(transaction));
@@ -106,20 +107,22 @@ public final class Takeover {
         }
     }
 
-    /** Transfers all transactions that can be moved, and resumes incomplete takeovers. Returns the result for each gid. */
-    public Map<String, Result> takeAll() throws EngineException, InterruptedException {
+    /** Transfers all transactions that can be moved, and resumes incomplete takeovers. Reports the count so far, and returns the result for each gid. */
+    public Map<String, Result> takeAll(IntConsumer progress) throws EngineException, InterruptedException {
         Map<String, Result> results = new LinkedHashMap<>();
         try (ExecutorService threads = Executors.newFixedThreadPool(CONCURRENCY)) {
             // On Redis, a long list omits transactions.
             boolean hasMoved = true;
+            long startMillis = dtm.nowMillis();
             while (hasMoved) {
                 Map<String, Future<Result>> running = new LinkedHashMap<>();
-                gids().stream().filter(gid -> !results.containsKey(gid))
+                gids(results.isEmpty() ? Long.MAX_VALUE : startMillis).stream().filter(gid -> !results.containsKey(gid))
                         .forEach(gid -> running.put(gid, threads.submit(() -> take(gid))));
                 hasMoved = false;
                 for (Map.Entry<String, Future<Result>> one : running.entrySet()) {
                     Result result = await(one.getKey(), one.getValue());
                     results.put(one.getKey(), result);
+                    progress.accept(results.size());
                     hasMoved |= result.equals(Result.MOVED);
                 }
             }
@@ -138,9 +141,10 @@ public final class Takeover {
         }
     }
 
-    private Set<String> gids() throws EngineException {
+    private Set<String> gids(long begunUntilMillis) throws EngineException {
         Set<String> gids = new LinkedHashSet<>(journal.incomplete());
-        dtm.unfinished().forEach(transaction -> gids.add(transaction.gid()));
+        dtm.unfinished().stream().filter(one -> one.begunMillis().orElse(0) <= begunUntilMillis)
+                .forEach(transaction -> gids.add(transaction.gid()));
         return gids;
     }
 
@@ -171,7 +175,7 @@ public final class Takeover {
         if (hidden.isPresent()) {
             return hidden;
         }
-        Optional<String> direct = directCallers.find(gid);
+        Optional<String> direct = directCallers.find(transaction);
         if (direct.isPresent()) {
             return Optional
                     .of("a caller began " + direct.get() + " directly on dtm less than two minutes ago, and would see"

@@ -73,7 +73,7 @@ final class ScriptedEngine implements AutoCloseable {
                         gids.contains(call.gid())
                                 ? Map.of("transaction", Map.of("gid", call.gid(), "status", status))
                                 : Map.of());
-            case "queryKV" -> json(200, Map.of("kv",
+            case "queryKV", "scanKV" -> json(200, Map.of("kv",
                     List.of(Map.of("cat", "topics", "k", "news", "v", "[{\"url\": \"" + subscriber + "\"}]"))));
             default -> {
                 calls.add(call);

@@ -70,7 +70,7 @@ class TakeoverStepsIT {
     }
 
     private Result take() throws Exception {
-        Map<String, Result> results = takeover.takeAll();
+        Map<String, Result> results = takeover.takeAll(count -> assertThat(count).isOne());
         assertThat(results).containsOnlyKeys(gid);
         return Objects.requireNonNull(results.get(gid));
     }
@@ -168,5 +168,18 @@ class TakeoverStepsIT {
 
         assertThat(take().text().contains("hides its branches")).isEqualTo(isSkipped);
         assertThat(dtm.requests.stream().noneMatch(request -> request.contains("forceStop"))).isEqualTo(isSkipped);
+    }
+
+    @Test
+    void finishedDirectWorkflowWithoutANameProtectsEveryWorkflow() throws Exception {
+        Map<String, Object> direct = Map.of("gid", "direct", "trans_type", "workflow", "status", "succeed",
+                "update_time", Instant.now().toString());
+        dtm.answers.put("all?limit=1000&position=", Map.of("transactions", List.of(direct)));
+        dtm.answers.put("query?gid=direct", Map.of("transaction", direct));
+        dtm.answers.put("query?gid=" + gid, Map.of("transaction",
+                Map.of("gid", gid, "trans_type", "workflow", "custom_data", "{\"name\":\"order\"}")));
+        DtmClient client = new DtmClient(new Http(dtm.url(), ""), List.of());
+
+        assertThat(new DirectCallers(client, journal).find(new Unfinished(client.snapshot(gid)))).contains("direct");
     }
 }

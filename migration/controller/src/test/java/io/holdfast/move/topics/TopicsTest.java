@@ -17,7 +17,7 @@ class TopicsTest {
     private static DtmClient subscribed(EngineMock engine, String... urls) {
         Object topics = Map.of("kv", List.of(Map.of("k", "paid", "v",
                 JsonCodec.write(Stream.of(urls).map(url -> new DtmSubscriber(url, "r")).toList()))));
-        engine.answers.put("queryKV?cat=topics", topics);
+        engine.answers.put("scanKV?cat=topics&limit=1000&position=", topics);
         engine.answers.put("queryKV?cat=topics&key=paid", topics);
         return new DtmClient(new Http(engine.url(), ""), List.of());
     }
@@ -57,6 +57,17 @@ class TopicsTest {
                     .problems())
                     .containsExactly("topic paid: cannot subscribe b: not allowed");
             assertThat(target.requests).noneMatch(request -> request.contains("subscribe"));
+        }
+    }
+
+    @Test
+    void topicsOfAllPagesAreListed() throws Exception {
+        try (EngineMock engine = new EngineMock()) {
+            engine.answers.put("scanKV?cat=topics&limit=1000&position=", Map.of("next_position", "17"));
+            engine.answers.put("scanKV?cat=topics&limit=1000&position=17",
+                    Map.of("kv", List.of(Map.of("k", "paid", "v", "[]"))));
+
+            assertThat(new DtmClient(new Http(engine.url(), ""), List.of()).topics()).containsOnlyKeys("paid");
         }
     }
 }
