@@ -17,6 +17,9 @@ import java.util.List;
 public record Attributes(String wire, String traceparent, String businessKey, String customData, List<Header> headers,
         boolean waitResult, List<Label> labels) {
 
+    /** The names of all of dtm's protocols start with this. */
+    public static final String DTM_PREFIX = "dtm-";
+
     /** The protocol of dtm's messages. Like the next two, it selects the conventions for calls; {@link KindTerms} has the kind. */
     public static final String MESSAGE = "dtm-msg";
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param backwardUrl        Cancel or compensation; empty means nothing to call
  * @param payloadBytes       size of the payload
  * @param payloadCrc32c      checksum of the payload; it distinguishes registrations with payloads of the same size
- * @param tryResultBytes     size of the Try result; {@link #NO_RESULT} or {@link #TRY_AWAITED} if there is none
+ * @param tryResultBytes     size of the Try result; one of the negative constants if there is none
  * @param forward            how far Confirm or action is
  * @param backward           how far Cancel or compensation is
  * @param alreadyDone        whether the participant's last success said that the work had been done before
@@ -30,6 +30,8 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
     public static final int NO_RESULT = -1;
     /** Another process than the one that decides calls Try, and has not recorded its success. */
     public static final int TRY_AWAITED = -2;
+    /** The transaction was begun again after this branch was registered; see {@link Reruns}. */
+    public static final int OF_EARLIER_RUN = -3;
 
     /** How far one operation of a branch is. */
     public enum Progress {

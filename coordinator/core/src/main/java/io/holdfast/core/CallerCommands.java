@@ -44,6 +44,8 @@ final class CallerCommands {
             if (known.now.isPrepared() && known.now.kind() == TransactionKind.WORKFLOW
                     && begin.kindTerms() instanceof KindTerms.Workflow) {
                 WorkflowSteps.resume(ledger, known);
+            } else if (Reruns.areTracked(known.now, activeVersion)) {
+                Reruns.begin(ledger, known);
             }
             return begunBefore(known.now, begin);
         }
@@ -157,7 +159,10 @@ final class CallerCommands {
                         + " is registered already, with other contents", transaction);
             }
         }
-        boolean isNews = false;
+        List<Command.Tried> repeated = Reruns.areTracked(transaction, activeVersion)
+                ? Reruns.repeatedBy(register, transaction)
+                : List.of();
+        boolean isNews = !repeated.isEmpty();
         for (Command.Tried tried : register.tried()) {
             Branch known = transaction.branch(tried.branchId());
             if (known == null) {
@@ -179,6 +184,10 @@ final class CallerCommands {
                     transaction);
         }
         Draft draft = ledger.draft(live);
+        if (!repeated.isEmpty()) {
+            Reruns.awaitEarlierBranches(draft);
+            record(draft, repeated);
+        }
         record(draft, register.tried());
         addBranches(draft, fresh.values(), register.joined());
         draft.progress();
@@ -198,7 +207,7 @@ final class CallerCommands {
     /** The first record of a Try counts. */
     private static boolean isNews(Branch branch, Command.Tried tried) {
         return branch.tryResultBytes() == Branch.TRY_AWAITED
-                || branch.tryResultBytes() == Branch.NO_RESULT && tried.result() != null;
+                || branch.tryResultBytes() < 0 && tried.result() != null;
     }
 
     private void record(Draft draft, List<Command.Tried> trys) {

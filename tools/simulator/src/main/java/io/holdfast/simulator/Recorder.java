@@ -2,6 +2,7 @@ package io.holdfast.simulator;
 
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
@@ -55,7 +56,8 @@ final class Recorder {
             case Command.Operate order -> reply -> {
             };
             case Command.Register register -> {
-                if (register.joined()) {
+                // XA uses dtm's protocol, where late duplicates can look like a partial rerun and cancel it too.
+                if (register.joined() || register.kind() == TransactionKind.XA) {
                     joined.add(register.gid());
                 }
                 yield reply -> {

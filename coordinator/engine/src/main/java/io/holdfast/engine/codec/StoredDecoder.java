@@ -227,6 +227,8 @@ public final class StoredDecoder {
                 case StoredBranch.TRY_RESULT_BYTES_FIELD_NUMBER -> tryResultBytes = in.int32();
                 case StoredBranch.AWAITS_TRY_FIELD_NUMBER ->
                     tryResultBytes = in.bool() ? Branch.TRY_AWAITED : tryResultBytes;
+                case StoredBranch.OF_EARLIER_RUN_FIELD_NUMBER ->
+                    tryResultBytes = in.bool() ? Branch.OF_EARLIER_RUN : tryResultBytes;
                 case StoredBranch.FORWARD_FIELD_NUMBER -> forward = in.enumNumber();
                 case StoredBranch.BACKWARD_FIELD_NUMBER -> backward = in.enumNumber();
                 case StoredBranch.ALREADY_DONE_FIELD_NUMBER -> alreadyDone = in.bool();

@@ -163,6 +163,7 @@ public final class StoredEncoder {
         if (step != null) {
             to.bytes(StoredBranch.STEP_FIELD_NUMBER, KindCodec.encode(step).toByteArray());
         }
+        to.flag(StoredBranch.OF_EARLIER_RUN_FIELD_NUMBER, branch.tryResultBytes() == Branch.OF_EARLIER_RUN);
         to.end(begin);
     }
 

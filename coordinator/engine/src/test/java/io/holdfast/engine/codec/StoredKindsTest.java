@@ -45,6 +45,19 @@ class StoredKindsTest {
     }
 
     @Test
+    void reverseOrderAndBranchOfAnEarlierRunKeepTheirBytes() throws InvalidProtocolBufferException {
+        Branch branch = new Branch("b", "", "", 0, 0, Branch.OF_EARLIER_RUN, Branch.Progress.IDLE, Branch.Progress.IDLE,
+                false, "", 0, 0);
+        TransactionSpec terms = new TransactionSpec("g", Mode.TCC, 1, 1, 0, 0, CallPolicy.NATIVE, SagaOrder.REVERSE,
+                Attributes.NONE);
+        Transaction written = new Transaction(terms, State.TRYING, List.of(branch), "", 1, 1, 0, 1, 0, "", "",
+                List.of(), 0);
+
+        assertThat(encode(written)).contains("0408011801", "0a01627801");
+        assertThat(decode(encode(written))).isEqualTo(written);
+    }
+
+    @Test
     void earlierBeginGetsTheKindOfItsProtocol() throws InvalidProtocolBufferException {
         assertThat(logged("dtm-http")).isEqualTo(KindTerms.TCC);
         assertThat(logged("dtm-xa")).isEqualTo(KindTerms.XA);

@@ -21,7 +21,6 @@ import java.util.List;
 record DtmOptions(long deadlineMillis, CallPolicy policy, Attributes attributes) {
 
     /** Begins the name of the wire, which queries show. Its transactions follow dtm's conventions. */
-    private static final String WIRE = "dtm-";
 
     /** A label, for branches that are registered later. It is stored, so its name stays. */
     private static final String PROTOCOL = "protocol";
@@ -53,7 +52,7 @@ record DtmOptions(long deadlineMillis, CallPolicy policy, Attributes attributes)
         Traceparent trace = Traceparent.of(Traceparent.parse(traceparent) == null ? headers.traceparent() : traceparent,
                 request.get(Traceparent.TRACE_ID_HEADER));
         return new DtmOptions(deadlineSeconds * 1_000L, policy,
-                new Attributes(WIRE + received.protocol(), trace.header(), "",
+                new Attributes(Attributes.DTM_PREFIX + received.protocol(), trace.header(), "",
                         body.text("custom_data", MAX_CUSTOM_DATA_CHARS),
                         Tracestate.addedTo(headers.headers(), request), body.flag("wait_result"),
                         received.namesJsonRpc() ? List.of(new Label(PROTOCOL, DtmRequest.JSON_RPC)) : List.of()));

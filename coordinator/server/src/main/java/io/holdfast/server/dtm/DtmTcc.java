@@ -19,6 +19,7 @@ import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.participant.AddressGuard;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 /**
  * TCC and XA: prepare begins, registerBranch registers, submit and abort decide. A branch of XA has one address, which is told to commit or
@@ -30,7 +31,8 @@ import java.util.concurrent.CompletableFuture;
  */
 final class DtmTcc {
 
-    private final TccReruns reruns = new TccReruns();
+    /** dtm's clients append two digits for each level. */
+    private static final Pattern NESTED_BRANCH = Pattern.compile("(0[1-9]|[1-9][0-9]){2,}");
 
     private final AddressGuard guard;
     private final CallOrder order;
@@ -60,7 +62,6 @@ final class DtmTcc {
                 if (!stored.branches().isEmpty() && !DtmHeaders.areSentBy(stored, begin.attributes().headers())) {
                     yield DtmAnswers.taken(stored);
                 }
-                reruns.prepared(stored);
                 yield DtmAnswers.success();
             }
             case Reply.Refused refused -> {
@@ -98,16 +99,15 @@ final class DtmTcc {
                                         terms(transType).kind()))
                                 .thenApply(reply -> reply instanceof Reply.Refused refused
                                         ? DtmAnswers.notRegistered(gid, transType, branch.branchId(), refused)
-                                        : registered(gid, branch, reply)));
+                                        : registered(branch, reply)));
     }
 
     /**
      * Each {@code TccFromQuery} numbers its branches from 01 again. A repeated nested branch can therefore be a second item, whose Try the
      * barrier would skip.
      */
-    private DtmResult registered(String gid, BranchSpec branch, Reply reply) {
-        reruns.registered(gid, branch.branchId());
-        return reply instanceof Reply.Done done && !done.changed() && TccReruns.isNested(branch.branchId())
+    private static DtmResult registered(BranchSpec branch, Reply reply) {
+        return reply instanceof Reply.Done done && !done.changed() && NESTED_BRANCH.matcher(branch.branchId()).matches()
                 ? DtmAnswers.error("nested branch " + branch.branchId()
                         + " is registered already. Call TccFromQuery once per request, and use its result for all branches")
                 : DtmAnswers.success();
@@ -122,12 +122,6 @@ final class DtmTcc {
         boolean waits = request.body().flag("wait_result");
         long patience = DtmOptions.patienceMillis(request.body());
         String transType = request.transType();
-        List<String> omitted = reruns.omitted(gid);
-        if (!omitted.isEmpty()) {
-            return CompletableFuture
-                    .completedFuture(DtmAnswers.error("an earlier run registered the branches " + omitted
-                            + ", which this run has not repeated. Repeat all branches, or abort and use a new gid"));
-        }
         Command.Decide confirm = new Command.Decide(gid, Decision.CONFIRM, "", List.of(),
                 DtmOptions.atSubmit(request.body()), List.of(), terms(transType).kind());
         return request.coordinator().submit(confirm).thenCompose(reply -> switch (reply.ofTransaction()) {

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.server.testing.TestServer;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TccRerunsTest {
     private final TestServer server = TestServer.ready();
@@ -35,10 +38,13 @@ class TccRerunsTest {
                 + "\",\"confirm\":\"http://127.0.0.1:1/a\",\"cancel\":\"http://127.0.0.1:1/b\"");
     }
 
-    @Test
-    void rerunCommitsOnlyAfterItHasRepeatedEveryBranch() {
-        assertThat(List.of(prepare("a"), register("01"), send("submit", ""))).containsExactly(200, 200, 500);
-        assertThat(List.of(register("02"), send("submit", ""))).containsOnly(200);
+    @ParameterizedTest
+    @CsvSource({"01 0101 02,200", "01 02,409", "01 0101,409"})
+    void rerunCommitsOnlyIfItRepeatsEveryBranch(String repeated, int status) {
+        assertThat(prepare("a")).isEqualTo(200);
+        assertThat(Stream.of(repeated.split(" ", -1)).map(this::register)).containsOnly(200);
+
+        assertThat(send("submit", "")).isEqualTo(status);
     }
 
     @Test
