@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@code wait_result}: the answer to a submit or an abort waits for the end of the transaction, but not longer than the client waits.
  * <p>
- * HTTP and JSON-RPC keep a weakness of dtm: a Saga that is not finished in time is answered 409 FAILURE, like one that was rolled back,
- * though it is still running. Only the message and a later query distinguish them. Clients expect this, so the wait is long enough to make
- * it rare. A TCC in the same case is answered 425 ONGOING.
+ * An expired wait is ONGOING. dtm responds with FAILURE for a Saga or message, so its caller may place an order again that still commits.
  */
 final class DtmWait {
 
@@ -29,9 +27,8 @@ final class DtmWait {
     /** Time for the answer to reach the client before it gives up. */
     private static final long MARGIN_MILLIS = 1_000;
 
-    private static final DtmResult UNFINISHED = new DtmResult.NominalFailure(
-            DtmAnswers.failure("wait result not return success: FAILURE"),
-            DtmAnswers.ongoing("wait result not return success: the transaction continues. ONGOING"));
+    private static final DtmResult UNFINISHED = DtmAnswers
+            .ongoing("wait result not return success: the transaction continues. ONGOING");
 
     private DtmWait() {
     }

@@ -126,8 +126,8 @@ class DtmMessageTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"status 500,500", "status 409 FAILURE,500", "ongoing,409"})
-    void waitForAnUndeliveredMessageEndsAsInDtm(String lastError, int status) {
+    @CsvSource({"status 500,500", "status 409 FAILURE,500", "ongoing,425"})
+    void waitForAnUndeliveredMessageIsNeverAFailure(String lastError, int status) {
         server.coordinator.answers(changed(message(State.CONFIRMING)));
         server.coordinator.knows(new TransactionView(message(State.CONFIRMING),
                 List.of(new PendingCall(0, "confirm", 1, lastError, 0, 1_000, false)), List.of(), 0));

@@ -218,9 +218,9 @@ class DtmSagaTest {
         // The client would have given up after a second.
         assertThat(System.nanoTime() - beganNanos).isBetween(400_000_000L, 1_000_000_000L);
 
-        assertThat(got.status()).isEqualTo(409);
+        assertThat(got.status()).isEqualTo(425);
         assertThat(got.text()).isEqualTo(
-                "{\"dtm_result\":\"FAILURE\",\"message\":\"wait result not return success: FAILURE\"}");
+                "{\"dtm_result\":\"ONGOING\",\"message\":\"wait result not return success: the transaction continues. ONGOING\"}");
         assertThat(server.coordinator.end()).isCancelled();
     }
 

@@ -60,21 +60,13 @@ saga:
     participants: {02 action: FAILURE}
     send: submit = FAILURE FAILURE
     status: failed
-  - name: the client waits in vain
-    over: http json-rpc
-    options: {wait_result: true, request_timeout: 2}
-    participants: {01 action: ONGOING ONGOING ONGOING SUCCESS}
-    send: "submit = FAILURE wait result not return success: FAILURE"
-    status: succeed
-    calls: 01 action, 01 action, 01 action, 01 action, 02 action
   - name: a timeout of the wait is not a rejection
-    over: grpc
     options: {wait_result: true, request_timeout: 2}
     participants: {01 action: ONGOING ONGOING ONGOING SUCCESS}
     send: submit = ONGOING wait result not return success
     status: succeed
     calls: 01 action, 01 action, 01 action, 01 action, 02 action
-    differs: submit of a transaction that takes effect, over gRPC
+    differs: an expired wait
     dtm: {send: "submit = FAILURE wait result not return success: FAILURE"}
   - name: a step fails too often
     options: {retry_limit: 1}
@@ -362,21 +354,13 @@ msg:
     options: {wait_result: true, request_timeout: 25}
     status: succeed
     calls: 01 action, 02 action
-  - name: the client waits in vain
-    over: http json-rpc
-    options: {wait_result: true, request_timeout: 5}
-    participants: {01 action: ONGOING ONGOING ONGOING ONGOING ONGOING ONGOING SUCCESS}
-    send: "submit = FAILURE wait result not return success: FAILURE"
-    status: succeed
-    calls: 01 action, 01 action, 01 action, 01 action, 01 action, 01 action, 01 action, 02 action
   - name: a timeout of the wait is not a rejection
-    over: grpc
     options: {wait_result: true, request_timeout: 5}
     participants: {01 action: ONGOING ONGOING ONGOING ONGOING ONGOING ONGOING SUCCESS}
     send: submit = ONGOING wait result not return success
     status: succeed
     calls: 01 action, 01 action, 01 action, 01 action, 01 action, 01 action, 01 action, 02 action
-    differs: submit of a transaction that takes effect, over gRPC
+    differs: an expired wait
     dtm: {send: "submit = FAILURE wait result not return success: FAILURE"}
   - name: submit after a check has sent it
     send: submit; await succeed; submit

@@ -23,8 +23,9 @@ final class Scenario {
     private static final String COMMITTED = "outcome = 'committed' and actual = 'committed'";
     private static final String UNFINISHED_ON_DTM = "select gid from dtm.trans_global where status not in ('succeed', 'failed')";
 
-    /** dtm's HTTP protocol responds with FAILURE for an unfinished Saga on both engines, even if the Saga commits later. */
-    private static final String FALSE_FAILURE = "mode = 'saga' and error like '%wait result not return success%'";
+    /** dtm responds with FAILURE for a Saga that it has yet to finish, even if the Saga commits later. */
+    private static final String FALSE_FAILURE = "mode = 'saga' and error like '%wait result not return success%' and "
+            + Ledger.ON_DTM;
 
     private interface Check {
         void run() throws Exception;
@@ -132,8 +133,6 @@ final class Scenario {
 
     /** Reconciliation must report these Sagas and nothing else. */
     private void settleFalseFailures() throws Exception {
-        await(() -> assertThat(ledger.gids(FALSE_FAILURE)).as("running on the cluster")
-                .noneMatch(migration.gids("status=submitted")::contains));
         await(() -> ledger.assertNoTransfer("unfinished on dtm",
                 FALSE_FAILURE + " and gid in (" + UNFINISHED_ON_DTM + ")"));
         List<String> expected = ledger.gids(FALSE_FAILURE + " and actual = 'committed'"
@@ -141,7 +140,7 @@ final class Scenario {
         await(() -> assertThat(ledger.rows("select gid from journal.holdfast_journal where problem is not null"))
                 .as("need manual review").containsExactlyInAnyOrderElementsOf(expected));
         for (String gid : expected) {
-            migration.run(0, "settle", gid, "--reason", "the engine responded with FAILURE too early");
+            migration.run(0, "settle", gid, "--reason", "dtm responded with FAILURE too early");
         }
     }
 
