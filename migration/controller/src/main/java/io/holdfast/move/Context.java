@@ -12,7 +12,6 @@ import io.holdfast.move.settings.EngineAccess;
 import io.holdfast.move.settings.MoveFile;
 import io.holdfast.move.settings.Settings;
 import io.holdfast.move.settings.UpstreamSettings;
-import io.holdfast.router.engine.Engine;
 import io.holdfast.router.internal.AvailabilityCheck;
 import io.holdfast.router.journal.Database;
 import io.holdfast.router.journal.RulesTable;
@@ -142,14 +141,6 @@ final class Context implements AutoCloseable {
 
     DtmClient transactions(UpstreamSettings upstream) {
         return new DtmClient(access(upstream).http(), upstream.flows());
-    }
-
-    Engine old() {
-        return access(settings.old()).engine();
-    }
-
-    Engine fresh() {
-        return access(settings.fresh()).engine();
     }
 
     /** Single transactions of the old engine. */

@@ -50,7 +50,11 @@ final class SettleCommand implements Callable<Integer> {
         if ("yes".equals(row.told()) || "no".equals(row.told())) {
             return "yes".equals(row.told());
         }
-        Engine engine = row.upstream().equals(context.settings().old().name()) ? context.old() : context.fresh();
+        Engine engine = context.engines().stream().filter(one -> one.settings().name().equals(row.upstream()))
+                .findFirst()
+                .orElseThrow(() -> new MoveException(
+                        "cannot settle " + row.gid() + ": the settings do not define its upstream " + row.upstream()))
+                .engine();
         try {
             return engine.find(row.gid()).status().isCommit();
         } catch (EngineException e) {

@@ -235,12 +235,13 @@ record Situation(Settings settings, RulesRow row, Rules rules, @Nullable Step st
             if (outage != null && to.weight() > 0) {
                 return List.of(outage);
             }
-            return to.weight() == 0
-                    ? List.of()
-                    : verdicts.stream()
-                            .filter(verdict -> verdict.level() == Level.BAD_AT_ONCE || verdict.reportsIncompleteWork())
-                            .map(Verdict::text)
-                            .toList();
+            // A step without traffic still restores the canary rules.
+            return verdicts.stream()
+                    .filter(verdict -> verdict.level() == Level.BAD_AT_ONCE
+                            && (to.weight() > 0 || verdict.gate().equals(GateRules.MISMATCHES))
+                            || to.weight() > 0 && verdict.reportsIncompleteWork())
+                    .map(Verdict::text)
+                    .toList();
         }
         if (to.equals(now)) {
             return List.of();

@@ -15,6 +15,8 @@ public final class GateRules {
 
     /** The name of the gate for additional upstreams. */
     public static final String UPSTREAMS = "upstreams";
+    /** The name of the gate for requests that need manual review. */
+    public static final String MISMATCHES = "mismatches";
     /** The name of the gate for transactions that an engine has accepted but does not complete. */
     public static final String BACKLOG = "backlog";
     /** The name of the gate for transactions of which only some requests used the proxy. */
@@ -62,9 +64,9 @@ public final class GateRules {
     /** What the old side has done wrong is no reason to send it more. */
     private static Verdict mismatches(Gates gates, GateInputs now) {
         return now.freshMismatches() > gates.mismatches()
-                ? new Verdict("mismatches", Level.BAD_AT_ONCE, now.freshMismatches()
+                ? new Verdict(MISMATCHES, Level.BAD_AT_ONCE, now.freshMismatches()
                         + " requests on the new engine need manual review")
-                : at(now.mismatches() > gates.mismatches(), Level.WAIT, "mismatches", now.mismatches()
+                : at(now.mismatches() > gates.mismatches(), Level.WAIT, MISMATCHES, now.mismatches()
                         + " requests need manual review");
     }
 
