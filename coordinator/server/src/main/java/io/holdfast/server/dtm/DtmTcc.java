@@ -59,6 +59,11 @@ final class DtmTcc {
                     yield DtmAnswers.cannotPrepare(stored, transType);
                 }
 
+                if (!stored.branches().isEmpty() && stored.kind() == TransactionKind.XA) {
+                    // On MySQL, the second run would roll back a branch that the first one still commits.
+                    yield DtmAnswers.error("XA transaction " + stored.gid()
+                            + " has branches that are registered already, so it cannot run again. Query it for its outcome");
+                }
                 if (!stored.branches().isEmpty() && !DtmHeaders.areSentBy(stored, begin.attributes().headers())) {
                     yield DtmAnswers.taken(stored);
                 }

@@ -72,7 +72,9 @@ final class DtmWorkflow {
                                 DtmAnswers.refused(rejected))
                         : request.coordinator().submit(begin).thenCompose(reply -> switch (reply.ofTransaction()) {
                             case Reply.Done done -> done.changed() || input.continues(done.transaction())
-                                    ? progress(request, done.transaction()).thenCompose(xaDelay::afterResume)
+                                    ? progress(request, done.transaction()).thenCompose(
+                                            first -> xaDelay.afterResume(first,
+                                                    () -> progress(request, done.transaction())))
                                     : CompletableFuture.completedFuture(DtmAnswers.taken(done.transaction()));
                             case Reply.Refused refused -> CompletableFuture.completedFuture(
                                     refused.transaction() == null

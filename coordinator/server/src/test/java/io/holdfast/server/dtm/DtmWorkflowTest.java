@@ -35,6 +35,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -342,9 +343,20 @@ class DtmWorkflowTest {
         assertThat(
                 delay.afterRecord(new WorkflowStep("01", WorkflowStep.Phase.ACTION, true), changed(workflow)).isDone())
                 .isEqualTo(immediate);
-        assertThat(delay.afterResume(new DtmResult.Progress(new TransactionView(workflow, List.of(), List.of(), 0)))
-                .isDone())
-                .isEqualTo(immediate);
+        assertThat(delay.afterResume(new DtmResult.Progress(new TransactionView(workflow, List.of(), List.of(), 0)),
+                CompletableFuture::new).isDone()).isEqualTo(immediate);
+    }
+
+    @Test
+    void resumedRunLearnsOfAnXaStepThatWasRecordedDuringItsDelay() {
+        DtmResult before = new DtmResult.Progress(
+                new TransactionView(workflow(State.TRYING, step("01-business-succeed")), List.of(), List.of(), 0));
+        DtmResult after = new DtmResult.Progress(
+                new TransactionView(workflow(State.TRYING, step("01-business-succeed"), step("02-business-succeed")),
+                        List.of(), List.of(), 0));
+
+        assertThat(new XaStepDelay(1).afterResume(before, () -> CompletableFuture.completedFuture(after)).join())
+                .isSameAs(after);
     }
 
     @Test

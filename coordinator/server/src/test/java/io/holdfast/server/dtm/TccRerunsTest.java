@@ -56,4 +56,13 @@ class TccRerunsTest {
     void rerunWithOtherHeadersIsRefused() {
         assertThat(prepare("b")).isEqualTo(409);
     }
+
+    @Test
+    void xaTransactionWithABranchCannotRunAgain() {
+        String body = "{\"gid\":\"x\",\"trans_type\":\"xa\",\"branch_id\":\"01\",\"url\":\"http://127.0.0.1:1/a\"}";
+
+        assertThat(Stream.of("prepare", "prepare", "registerBranch", "prepare", "submit")
+                .map(endpoint -> server.dtm(endpoint, body).status()))
+                .containsExactly(200, 200, 200, 500, 200);
+    }
 }
