@@ -102,7 +102,7 @@ final class DtmProxy implements AutoCloseable {
         Row row = route.row();
         if (row != null && call.canBegin()) {
             if (row.attempts() == 1) {
-                return begin(call, route.upstream(), row, began).response();
+                return WorkflowResults.restore(call, route.upstream(), begin(call, route.upstream(), row, began));
             }
             if (row.state().isClosed() && GidLookup.query(route.upstream(), gid) == Presence.ABSENT) {
                 return call.protocol()
@@ -125,7 +125,7 @@ final class DtmProxy implements AutoCloseable {
         if (row != null) {
             outcomes.record(call, row, route.upstream(), reply, began);
         }
-        return reply.response();
+        return WorkflowResults.restore(call, route.upstream(), reply);
     }
 
     /** Forwards the first attempt of a transaction, which is the only one that can fail over. */

@@ -429,4 +429,19 @@ class RouteServerIT {
         assertThat(fresh.calls).extracting(Call::gid).containsExactly(gid, gid);
         assertThat(old.calls).extracting(Call::gid).containsExactly(gid + "2");
     }
+
+    @Test
+    void repeatedGrpcWorkflowReceivesTheResultThatDtmOmits() throws Exception {
+        proxy.old.gids.add(gid);
+        proxy.old.script = call -> GrpcFrames.response(DtmProto.DtmProgressesReply.newBuilder()
+                .setTransaction(DtmProto.DtmTransaction.newBuilder().setStatus("succeed")).build().toByteArray());
+        proxy.start();
+
+        byte[] body = proxy.send(GrpcFrames.request("PrepareWorkflow",
+                DtmProto.DtmRequest.newBuilder().setGid(gid).setTransType("workflow").build().toByteArray())).content()
+                .array();
+
+        assertThat(DtmProto.DtmProgressesReply.parseFrom(GrpcFrames.message(body)).getTransaction().getResult())
+                .isEqualTo("NDI=");
+    }
 }

@@ -71,7 +71,7 @@ final class ScriptedEngine implements AutoCloseable {
             case "query" ->
                 json(200,
                         gids.contains(call.gid())
-                                ? Map.of("transaction", Map.of("gid", call.gid(), "status", status))
+                                ? Map.of("transaction", Map.of("gid", call.gid(), "status", status, "result", "NDI="))
                                 : Map.of());
             case "queryKV", "scanKV" -> json(200, Map.of("kv",
                     List.of(Map.of("cat", "topics", "k", "news", "v", "[{\"url\": \"" + subscriber + "\"}]"))));
