@@ -212,6 +212,12 @@ final class PlanCommand implements Callable<Integer> {
     }
 
     private void topics(Context context, UpstreamSettings source) throws EngineException {
+        List<String> unloadable = context.transactions(source).unloadableTopics();
+        if (!unloadable.isEmpty()) {
+            lines.add("note: do not restart " + source.name() + " before drain. It no longer loads the topics "
+                    + unloadable
+                    + " from Redis, so it would lose them. Subscriptions cannot change until finish");
+        }
         Topics.Scope scope;
         try {
             scope = Subscriptions.scope(context);

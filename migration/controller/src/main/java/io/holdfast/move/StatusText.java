@@ -79,6 +79,7 @@ final class StatusText {
         if (next == null) {
             return now.step() != null && now.step().kind() == Step.Kind.DRAIN
                     ? "next: holdfast migrate finish --key FILE"
+                            + now.troubles().stream().findFirst().map(trouble -> "; first check: " + trouble).orElse("")
                     : "next: holdfast migrate advance drain";
         }
         List<String> obstacles = now.obstacles(next);

@@ -149,6 +149,13 @@ public final class DtmClient {
                 topicsIn(get("queryKV?cat=topics&key=" + Http.encoded(topic), Values.class).value()).get(topic));
     }
 
+    /** Returns the topics that dtm on Redis no longer loads into its cache. It ignores changes to them, and loses them in a restart. */
+    public List<String> unloadableTopics() throws EngineException {
+        Map<String, List<DtmSubscriber>> stored = topics();
+        stored.keySet().removeAll(topicsIn(get("queryKV?cat=topics", Values.class).value()).keySet());
+        return List.copyOf(stored.keySet());
+    }
+
     private Map<String, List<DtmSubscriber>> topicsIn(Values values) throws EngineException {
         Map<String, List<DtmSubscriber>> topics = new TreeMap<>();
         for (Value topic : values.kv()) {

@@ -46,6 +46,26 @@ final class TopicRouting {
                 || (reply.kind() == Reply.Kind.ERROR && REDUNDANT.matcher(reply.message()).find());
     }
 
+    /** Throws if an engine that can still receive messages would store a change but keep using its earlier subscribers. */
+    void requireChangeable(Phase phase) throws Unroutable {
+        for (Upstream upstream : upstreams) {
+            if (phase.isFinished() || upstream.isHoldfast() || !upstream.isActive() || !lookup.isResponsive(upstream)) {
+                continue;
+            }
+            try {
+                List<String> stale = upstream.client().unloadableTopics();
+                if (!stale.isEmpty()) {
+                    throw new Unroutable(upstream.name() + " no longer loads the topics " + stale
+                            + " from Redis, so it would ignore changes. Change subscriptions after the migration has finished");
+                }
+            } catch (EngineException e) {
+                throw new Unroutable("cannot read the topics of " + upstream.name()
+                        + "; retry later, or start the proxy with --retired " + upstream.name()
+                        + " if it is gone permanently");
+            }
+        }
+    }
+
     /**
      * Repeats a change on the other engines, and throws unless all have it: a rule change can send the next message to any of them. After
      * {@code finish}, the sources are optional.

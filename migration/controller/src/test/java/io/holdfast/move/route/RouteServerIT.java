@@ -444,4 +444,16 @@ class RouteServerIT {
         assertThat(DtmProto.DtmProgressesReply.parseFrom(GrpcFrames.message(body)).getTransaction().getResult())
                 .isEqualTo("NDI=");
     }
+
+    @Test
+    void topicChangeThatDtmWouldNeverLoadIsRefused() throws Exception {
+        proxy.old.loadsTopics = false;
+        proxy.start();
+
+        assertThat(proxy.send(
+                AggregatedHttpRequest.of(HttpMethod.GET, Call.REST + "subscribe?topic=news&url=http://127.0.0.1/b"))
+                .contentUtf8()).contains("no longer loads");
+        assertThat(proxy.old.calls).isEmpty();
+        assertThat(proxy.fresh.calls).isEmpty();
+    }
 }

@@ -30,6 +30,7 @@ final class ScriptedEngine implements AutoCloseable {
     volatile String subscriber = "http://127.0.0.1/a";
     volatile Function<Call, AggregatedHttpResponse> script = call -> call.protocol().success();
     volatile boolean hangs;
+    volatile boolean loadsTopics = true;
     volatile String status = "prepared";
     volatile Instant created = Instant.EPOCH;
     volatile Duration latency = Duration.ZERO;
@@ -63,6 +64,9 @@ final class ScriptedEngine implements AutoCloseable {
             call = Call.parse(path, request);
         } catch (DtmProblem e) {
             return Call.malformed(path, e);
+        }
+        if (!loadsTopics && request.path().endsWith("queryKV?cat=topics")) {
+            return json(200, Map.of());
         }
         return switch (path.substring(path.lastIndexOf('/') + 1)) {
             case "NewGid" -> call.protocol().gid("g");
