@@ -163,7 +163,7 @@ final class DtmProxy implements AutoCloseable {
     private Reply changeTopic(Call call) throws Unroutable {
         Upstream primary = placement.defaultUpstream();
         Phase phase = placement.phase();
-        topics.requireChangeable(placement.phase());
+        topics.requireChangeable(phase);
         Reply reply = forward(call, primary);
         // An error such as "this url exists" is replicated too, so that repeating a change repairs a difference.
         if (TopicRouting.isInEffect(reply)) {
