@@ -108,6 +108,7 @@ final class FinishCommand implements Callable<Integer> {
                             + ". To verify it:",
                     "  openssl pkeyutl -verify -pubin -inkey PUBLIC_KEY -rawin -in " + out
                             + " -sigfile " + signature,
+                    "Keep the proxy until clients no longer retry gids that ran on dtm. Holdfast would run them again.",
                     "Before dtm's clients use Holdfast directly, set dtm.sequentialCalls: true on the server to keep dtm's call order.",
                     "Remove the following, in this order:",
                     "  1. the controllers, the router library and holdfast route (point its clients at Holdfast first)",

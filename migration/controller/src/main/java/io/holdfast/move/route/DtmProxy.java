@@ -104,11 +104,11 @@ final class DtmProxy implements AutoCloseable {
             if (row.attempts() == 1) {
                 return WorkflowResults.restore(call, route.upstream(), begin(call, route.upstream(), row, began));
             }
-            if (row.state().isClosed() && GidLookup.query(route.upstream(), gid) == Presence.ABSENT) {
+            if (row.state().isClosed() && isOnlyInJournal(call, route.upstream(), row)) {
                 return call.protocol()
                         .error(HttpStatus.CONFLICT, "already_finished", "current status '"
                                 + (row.state() == RowState.COMMITTED ? "succeed" : "failed")
-                                + "', and the engine has deleted the transaction; it cannot run again. FAILURE");
+                                + "', and the engine no longer has the transaction; it cannot run again. FAILURE");
             }
         }
         Upstream.Delivery delivery = SubmitGuard.applies(call, route.upstream())
@@ -126,6 +126,14 @@ final class DtmProxy implements AutoCloseable {
             outcomes.record(call, row, route.upstream(), reply, began);
         }
         return WorkflowResults.restore(call, route.upstream(), reply);
+    }
+
+    /** After {@code finish} the old engine may be gone. A committed workflow is excepted, because its client expects the stored result. */
+    private boolean isOnlyInJournal(Call call, Upstream upstream, Row row) throws Unroutable {
+        Presence presence = GidLookup.query(upstream, call.gid());
+        return presence == Presence.ABSENT || presence == Presence.UNKNOWN && !upstream.isHoldfast()
+                && (call.operation() != Operation.PREPARE_WORKFLOW || row.state() != RowState.COMMITTED)
+                && placement.phase().isFinished();
     }
 
     /** Forwards the first attempt of a transaction, which is the only one that can fail over. */

@@ -93,4 +93,18 @@ class RetirementIT {
         }
         assertOnlyTheNewGidRuns();
     }
+
+    @Test
+    void retryOfAFinishedTransactionGetsItsOutcomeAfterTheOldEngineIsGone() throws Exception {
+        proxy.rules("{'default': 'dtm'}");
+        proxy.start();
+        assertThat(publish("old")).contains("SUCCESS");
+        assertThat(proxy.journal("upstream")).containsExactly("dtm");
+        proxy.sql.update("update holdfast_journal set state = 'COMMITTED' where service = ?", proxy.service);
+        finish();
+        proxy.old.close();
+
+        assertThat(publish("old")).contains("already_finished", "current status 'succeed'");
+        assertThat(proxy.fresh.calls).isEmpty();
+    }
 }
