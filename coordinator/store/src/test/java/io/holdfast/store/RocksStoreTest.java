@@ -130,12 +130,13 @@ class RocksStoreTest {
                 store.snapshot(new Snapshot(Samples.header(3 + i, created, Samples.FINISHED, 10), List.of(), List.of()),
                         List.of());
             }
-            long bytes = 0;
-            for (Path file : Directories.filesOf(directory)) {
-                bytes += file.getFileName().toString().startsWith("MANIFEST") ? Files.size(file) : 0;
-            }
-            assertThat(bytes).isBetween(1L, 20_000L);
         }
+        // Only a closed store has no compaction that deletes files.
+        long bytes = 0;
+        for (Path file : Directories.filesOf(directory)) {
+            bytes += file.getFileName().toString().startsWith("MANIFEST") ? Files.size(file) : 0;
+        }
+        assertThat(bytes).isBetween(1L, 20_000L);
     }
 
     /** Bodies that cannot be read to the end, as if the process were killed there. */
