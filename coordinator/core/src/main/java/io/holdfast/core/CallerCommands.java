@@ -44,7 +44,7 @@ final class CallerCommands {
             if (known.now.isPrepared() && known.now.kind() == TransactionKind.WORKFLOW
                     && begin.kindTerms() instanceof KindTerms.Workflow) {
                 WorkflowSteps.resume(ledger, known);
-            } else if (Reruns.areTracked(known.now, activeVersion)) {
+            } else if (begin.kindTerms().equals(KindTerms.TCC) && Reruns.areTracked(known.now, activeVersion)) {
                 Reruns.begin(ledger, known);
             }
             return begunBefore(known.now, begin);

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A dtm client can run an undecided TCC or XA transaction again, and its submit does not name the branches. A run that repeats one earlier
+ * A dtm client can run an undecided TCC again, and its submit does not name the branches. A run that repeats one earlier
  * branch must therefore repeat all of them, because their Trys may have failed. Otherwise its confirm becomes a cancel.
  */
 final class Reruns {
@@ -15,7 +15,7 @@ final class Reruns {
 
     static boolean areTracked(Transaction transaction, int activeVersion) {
         return activeVersion >= KindTerms.SINCE_VERSION && transaction.state() == State.TRYING
-                && !transaction.isPrepared()
+                && transaction.terms().kindTerms().equals(KindTerms.TCC)
                 && transaction.terms().attributes().wire().startsWith(Attributes.DTM_PREFIX);
     }
 

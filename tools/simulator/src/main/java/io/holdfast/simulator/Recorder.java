@@ -2,7 +2,6 @@ package io.holdfast.simulator;
 
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
-import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
@@ -56,8 +55,7 @@ final class Recorder {
             case Command.Operate order -> reply -> {
             };
             case Command.Register register -> {
-                // XA uses dtm's protocol, where late duplicates can look like a partial rerun and cancel it too.
-                if (register.joined() || register.kind() == TransactionKind.XA) {
+                if (register.joined()) {
                     joined.add(register.gid());
                 }
                 yield reply -> {

@@ -157,11 +157,9 @@ final class SimClient {
         }
         send(deal.decide(decision), reply -> {
             switch (reply) {
-                // A confirm becomes a cancel while the Try of another service is missing, or after a partial rerun.
+                // A confirm becomes a cancel while the Try of another service is missing.
                 case Reply.Done done -> world.truth.toldOutcome(deal.gid,
-                        deal.isJoined || deal.kind == SimTransaction.Kind.XA
-                                ? Objects.requireNonNull(done.transaction().state().decision())
-                                : decision);
+                        deal.isJoined ? Objects.requireNonNull(done.transaction().state().decision()) : decision);
                 case Reply.Refused refused -> {
                     if (refused.code() == ErrorCode.DECISION_CONFLICT) {
                         world.truth.toldOutcome(deal.gid,

@@ -65,4 +65,11 @@ class TccRerunsTest {
                 .map(endpoint -> server.dtm(endpoint, body).status()))
                 .containsExactly(200, 200, 200, 500, 200);
     }
+
+    @Test
+    void refusedPrepareOfAnotherTypeIsNoRerun() {
+        assertThat(server.dtm("prepare", "{\"gid\":\"g\",\"trans_type\":\"xa\"}").status()).isEqualTo(409);
+
+        assertThat(List.of(register("01"), send("submit", ""))).containsOnly(200);
+    }
 }
