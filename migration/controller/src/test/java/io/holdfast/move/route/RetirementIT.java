@@ -26,12 +26,6 @@ class RetirementIT {
         proxy.close();
     }
 
-    private String publish(String gid) {
-        return proxy.post(Call.REST + "submit",
-                "{'trans_type': 'msg', 'steps': [{'action': 'topic://news'}], 'gid': '" + proxy.service + gid + "'}")
-                .contentUtf8();
-    }
-
     private void finish() {
         proxy.rules(DRAIN);
         proxy.sql.update(
@@ -46,11 +40,11 @@ class RetirementIT {
         proxy.rules(DRAIN);
         proxy.start();
         proxy.old.close();
-        assertThat(publish("new")).contains("the gid may exist");
+        assertThat(proxy.publish("new")).contains("the gid may exist");
     }
 
     private void assertOnlyTheNewGidRuns() {
-        assertThat(publish("direct")).doesNotContain("SUCCESS");
+        assertThat(proxy.publish("direct")).doesNotContain("SUCCESS");
         assertThat(proxy.fresh.calls).extracting(Call::gid).containsExactly(proxy.service + "new");
     }
 
@@ -59,17 +53,17 @@ class RetirementIT {
         proxy.rules(DRAIN);
         proxy.start();
         proxy.fresh.subscriber = "http://127.0.0.1/b";
-        assertThat(publish("a")).contains("unavailable", "only the new engine has http://127.0.0.1/b");
+        assertThat(proxy.publish("a")).contains("unavailable", "only the new engine has http://127.0.0.1/b");
 
         finish();
-        assertThat(publish("a")).contains("SUCCESS");
+        assertThat(proxy.publish("a")).contains("SUCCESS");
         proxy.old.close();
-        assertThat(publish("b")).contains("SUCCESS");
+        assertThat(proxy.publish("b")).contains("SUCCESS");
         assertThat(proxy.send(AggregatedHttpRequest.of(HttpMethod.GET, Call.REST + "subscribe?topic=news&url=c"))
                 .status().code()).isEqualTo(200);
 
         proxy.rules("{'default': 'holdfast', 'rules': []}");
-        assertThat(publish("c")).contains("the engines disagree");
+        assertThat(proxy.publish("c")).contains("the engines disagree");
         assertThat(proxy.old.calls).isEmpty();
     }
 
@@ -78,7 +72,7 @@ class RetirementIT {
         stopOldEngineAfterADirectCall();
         finish();
 
-        assertThat(publish("new")).contains("SUCCESS");
+        assertThat(proxy.publish("new")).contains("SUCCESS");
         assertOnlyTheNewGidRuns();
     }
 
@@ -88,7 +82,7 @@ class RetirementIT {
         proxy.sql.update("update holdfast_gid_scans set unsafe_until_millis = covered_to_millis + 500 where source = ?",
                 JournalId.hash(proxy.service + "\ndtm"));
 
-        while (!publish("new").contains("SUCCESS")) {
+        while (!proxy.publish("new").contains("SUCCESS")) {
             assertThat(Thread.currentThread().isInterrupted()).isFalse();
         }
         assertOnlyTheNewGidRuns();
@@ -98,17 +92,17 @@ class RetirementIT {
     void retryOfAFinishedTransactionGetsItsOutcomeAfterTheOldEngineIsGone() throws Exception {
         proxy.rules("{'default': 'dtm'}");
         proxy.start();
-        assertThat(publish("old")).contains("SUCCESS");
+        assertThat(proxy.publish("old")).contains("SUCCESS");
         assertThat(proxy.journal("upstream")).containsExactly("dtm");
         proxy.sql.update("update holdfast_journal set state = 'COMMITTED' where service = ?", proxy.service);
         finish();
         proxy.old.close();
 
-        assertThat(publish("old")).contains("already_finished", "current status 'succeed'");
+        assertThat(proxy.publish("old")).contains("already_finished", "current status 'succeed'");
         assertThat(proxy.fresh.calls).isEmpty();
 
         proxy.fresh.gids.add(proxy.service + "old");
         proxy.fresh.respondWith(409, "copied_outcome");
-        assertThat(publish("old")).contains("copied_outcome");
+        assertThat(proxy.publish("old")).contains("copied_outcome");
     }
 }

@@ -22,24 +22,18 @@ class RetriesIT {
         proxy.close();
     }
 
-    private String publish(String gid) {
-        return proxy.post(Call.REST + "submit",
-                "{'trans_type': 'msg', 'steps': [{'action': 'topic://news'}], 'gid': '" + proxy.service + gid + "'}")
-                .contentUtf8();
-    }
-
     @Test
     void anotherSpellingDoesNotRunElsewhereDuringAnOutage() throws Exception {
         proxy.fresh.gids.add(proxy.service + "Straße");
         proxy.rules(DRAIN);
         proxy.start();
-        assertThat(publish("Unscanned")).contains("SUCCESS");
+        assertThat(proxy.publish("Unscanned")).contains("SUCCESS");
         proxy.rules("{'default': 'dtm'}");
         proxy.fresh.close();
 
-        assertThat(publish("strase")).doesNotContain("SUCCESS");
-        assertThat(publish("unscanned")).doesNotContain("SUCCESS");
-        assertThat(publish("new")).contains("SUCCESS");
+        assertThat(proxy.publish("strase")).doesNotContain("SUCCESS");
+        assertThat(proxy.publish("unscanned")).doesNotContain("SUCCESS");
+        assertThat(proxy.publish("new")).contains("SUCCESS");
         assertThat(proxy.old.calls).hasSize(1);
     }
 
@@ -52,7 +46,7 @@ class RetriesIT {
         proxy.old.script = call -> ScriptedEngine.json(409,
                 Map.of("dtm_result", "FAILURE", "message", "current status 'failed', cannot sumbmit. FAILURE"));
 
-        assertThat(publish("stopped")).contains("STOPPED").doesNotContain("FAILURE");
+        assertThat(proxy.publish("stopped")).contains("STOPPED").doesNotContain("FAILURE");
         assertThat(proxy.journal("upstream")).isEmpty();
     }
 

@@ -102,4 +102,10 @@ final class TestProxy implements AutoCloseable {
         database.close();
         pool.close();
     }
+
+    String publish(String gid) {
+        return post(Call.REST + "submit",
+                "{'trans_type': 'msg', 'steps': [{'action': 'topic://news'}], 'gid': '" + service + gid + "'}")
+                .contentUtf8();
+    }
 }
