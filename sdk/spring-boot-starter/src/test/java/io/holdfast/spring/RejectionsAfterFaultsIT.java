@@ -40,6 +40,8 @@ class RejectionsAfterFaultsIT {
                     .run(context -> {
                         assertThat(Banks.deliverPayment(context, 53200)).asString().startsWith("Failed")
                                 .contains("is not final");
+                        // A slow failure keeps the branch's lease.
+                        new JdbcTemplate(postgres.getPostgresDatabase()).execute("delete from holdfast_fence");
                         assertThat(Banks.deliverPayment(context, 23505)).asString().startsWith("Rejected");
                     });
         }
