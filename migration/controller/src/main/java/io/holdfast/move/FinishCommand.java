@@ -133,14 +133,17 @@ final class FinishCommand implements Callable<Integer> {
         for (UpstreamSettings source : context.settings().sources()) {
             try {
                 if (!source.isReading()) {
-                    lines.addAll(handover.handOver(context.transactions(source), targets));
+                    lines.addAll(handover.handOver(Preparation.sourceName(context, source),
+                            context.transactions(source), targets));
                 }
             } catch (EngineException | MoveException e) {
                 missing.add(
                         "cannot copy the outcomes of " + context.settings().describe(source) + ": " + e.getMessage());
             }
         }
-        // The copy can take long, and topics can change meanwhile.
+        // The copy can take long, and the rules, the journal and the topics can change meanwhile.
+        step(context);
+        journal(context);
         missing.addAll(Subscriptions.differences(context));
         return lines;
     }

@@ -1,10 +1,18 @@
 package io.holdfast.move;
 
 import io.holdfast.move.dtm.DtmClient;
+import io.holdfast.move.dtm.GidExpiry;
+import io.holdfast.move.settings.TimeText;
 import io.holdfast.protocol.dtm.CallOrder;
 import io.holdfast.router.engine.EngineException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** The last step of {@code finish} and {@code switch}, which prepares Holdfast for the direct clients of an idle dtm. */
 final class HandoverOptions {
@@ -17,17 +25,38 @@ final class HandoverOptions {
     @Option(names = "--accept-conflicts", description = "Keeps Holdfast's transactions and topics where they conflict with dtm's. Review the reported conflicts first.")
     private boolean acceptsConflicts;
 
+    @Option(names = "--gid-expiry", paramLabel = "TIME", converter = ExpiryConverter.class, description = "How long dtm on Redis or BoltDB remembers a finished gid, or 'never' if no client reuses one. Holdfast rejects older workflow gids. Default: an estimate.")
+    private @Nullable GidExpiry gidExpiry;
+
+    static final class ExpiryConverter implements ITypeConverter<GidExpiry> {
+
+        @Override
+        public GidExpiry convert(String text) {
+            try {
+                return text.equals("never")
+                        ? GidExpiry.NEVER
+                        : new GidExpiry(Math.min(GidExpiry.NEVER.seconds(),
+                                TimeText.parse(text, Duration.ofSeconds(1)).toSeconds()), false);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage() + ", or never");
+            }
+        }
+    }
+
     boolean acceptsConflicts() {
         return acceptsConflicts;
     }
 
     /** Copies the outcomes and stores the call order. Returns the lines that report it. */
-    List<String> handOver(DtmClient source, List<DtmClient> targets) throws EngineException {
+    List<String> handOver(String sourceName, DtmClient source, List<DtmClient> targets) throws EngineException {
         Preparation.copyGidCase(source, targets);
+        Optional<GidExpiry> expiry = Preparation.storeGidExpiry(sourceName,
+                gidExpiry == null ? GidExpiry.of(source) : Optional.of(gidExpiry), targets);
         OutcomeCopy.Result result = new OutcomeCopy(source, targets).run();
         if (!result.conflicts().isEmpty() && !acceptsConflicts) {
             throw new MoveException("gids that belong to different transactions on dtm and on Holdfast ("
-                    + result.conflicts().size() + "): "
+                    + result.conflicts().size()
+                    + (result.conflicts().size() < OutcomeCopy.MAX_CONFLICTS ? "" : " or more") + "): "
                     + String.join(", ", result.conflicts().stream().limit(MAX_NAMED).toList())
                     + ". A retry would get Holdfast's outcome. Platforms with overlapping gids need separate Holdfast servers."
                     + " Otherwise review the business data, then pass --accept-conflicts");
@@ -35,7 +64,7 @@ final class HandoverOptions {
         for (DtmClient target : targets) {
             target.storeCallOrder(isParallel ? CallOrder.PARALLEL : CallOrder.SEQUENTIAL);
         }
-        return List.of(
+        return Stream.concat(Stream.of(
                 "New outcomes copied from " + source.url() + ": " + result.copied()
                         + ". Holdfast does not run a retry of these gids again."
                         + (result.expired() == 0
@@ -44,6 +73,7 @@ final class HandoverOptions {
                                         + "."),
                 isParallel
                         ? "Holdfast makes parallel calls for direct clients, unless dtm.sequentialCalls is set."
-                        : "Holdfast keeps dtm's call order for direct clients.");
+                        : "Holdfast keeps dtm's call order for direct clients."),
+                expiry.map(GidExpiry::text).stream()).toList();
     }
 }

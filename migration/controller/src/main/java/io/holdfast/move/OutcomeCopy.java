@@ -22,6 +22,7 @@ final class OutcomeCopy {
     /** About 200 outcomes, which a busy server records well within the request timeout. */
     private static final int BATCH_CHARS = 32 << 10;
     private static final int PROGRESS_INTERVAL = 100_000;
+    static final int MAX_CONFLICTS = 10_000;
 
     /** @param conflicts the gids that belong to other transactions on a target */
     record Result(long copied, long expired, Set<String> conflicts) {}
@@ -108,7 +109,7 @@ final class OutcomeCopy {
         for (DtmClient target : targets) {
             DtmOutcome.Receipt receipt = target.recordOutcomes(outcomes, false);
             most = Math.max(most, receipt.copied());
-            conflicts.addAll(receipt.conflicts());
+            receipt.conflicts().stream().limit(MAX_CONFLICTS - conflicts.size()).forEach(conflicts::add);
         }
         copied += most;
     }

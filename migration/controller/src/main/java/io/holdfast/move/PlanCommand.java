@@ -1,7 +1,7 @@
 package io.holdfast.move;
 
 import io.holdfast.move.dtm.DtmSubscriber;
-import io.holdfast.move.dtm.DtmTransaction;
+import io.holdfast.move.dtm.GidExpiry;
 import io.holdfast.move.plan.Services;
 import io.holdfast.move.plan.Survey;
 import io.holdfast.move.route.Upstream;
@@ -171,6 +171,10 @@ final class PlanCommand implements Callable<Integer> {
                 survey.run(ageMillis);
                 if (isChecked) {
                     topics(context, source);
+                    if (!source.isReading()) {
+                        GidExpiry.of(context.transactions(source))
+                                .ifPresent(expiry -> lines.add("note: " + expiry.text()));
+                    }
                     services(context, source, survey.services());
                 }
             } catch (EngineException e) {
@@ -245,9 +249,7 @@ final class PlanCommand implements Callable<Integer> {
         lines.add("Checked " + Text.transactions(survey.flows().stream().mapToLong(Survey.Group::count).sum()) + " of "
                 + settings.describe(source) + ".");
         survey.flows().forEach(flow -> lines.add("    " + flow.count() + " x " + flow.text()));
-        if (survey.hasExpiringWorkflows()) {
-            lines.add("Warning: " + DtmTransaction.EXPIRY_WARNING + ".");
-        }
+
         survey.rejections().forEach(group -> miss(
                 "support for " + Text.transactions(group.count()) + (group.count() == 1 ? ", " : ", such as ")
                         + group.gid() + ": " + group.text()));

@@ -74,7 +74,9 @@ public final class RouteCommand implements Callable<Integer> {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         try (Discovery discovery = new Discovery(registry.config(discoveryEndpoint));
                 Context context = options.open();
-                RouteServer server = open(context, discovery)) {
+                RouteServer server = open(context, discovery);
+                GidRulesCopier gidRules = new GidRulesCopier(context)) {
+            gidRules.start();
             // The JVM ends as soon as the hook returns.
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 stopping.complete(null);

@@ -1,5 +1,6 @@
 package io.holdfast.move;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.holdfast.files.TextFile;
 import io.holdfast.move.settings.Step;
 import io.holdfast.router.journal.RulesRow;
@@ -24,7 +25,7 @@ final class RulesCommand implements Callable<Integer> {
 
     record Current(long revision, String document) {}
 
-    record Applied(long revision) {}
+    record Applied(long revision, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {}
 
     @Mixin
     private final MoveOptions options = new MoveOptions();
@@ -58,18 +59,29 @@ final class RulesCommand implements Callable<Integer> {
                         + ". Nothing was changed. To apply it anyway, add --force");
             }
             // A rollback must not wait for an engine.
-            if (!isForced
-                    && context.settings().targets().stream().anyMatch(target -> Step.sendsTo(rules, target.name()))) {
-                options.printText(Preparation.copyGidCase(context));
-            }
+            List<String> warnings = !isForced
+                    && context.settings().targets().stream().anyMatch(target -> Step.sendsTo(rules, target.name()))
+                            ? prepare(context)
+                            : List.of();
+            options.printText(warnings);
             long revision = Changes.enter(context, row.revision(), document, null, MoveOptions.user(), reason);
             String fresh = context.settings().fresh().name();
             options.print(List.of("revision " + revision + " is active"
                     + (Step.sendsTo(rules, fresh) ? "" : "; it routes no traffic to " + fresh)),
-                    new Applied(revision));
+                    new Applied(revision, warnings));
             context.etcd().checkpoint();
             return ExitCode.OK;
         }
+    }
+
+    /** During an outage, failures are only warnings: traffic must be able to leave the failed engine, and the proxy retries the copy. */
+    private List<String> prepare(Context context) {
+        List<String> problems = Preparation.copyGidRules(context);
+        if (!problems.isEmpty() && context.engines().stream().allMatch(engine -> Outages.of(engine).isEmpty())) {
+            throw new MoveException("cannot apply " + file + ": " + String.join("; ", problems)
+                    + ". The rules were not changed. To apply them anyway, add --force");
+        }
+        return problems;
     }
 
     private static void requireKnownUpstreams(Rules rules, List<String> known, Path file) {

@@ -2,7 +2,6 @@ package io.holdfast.move;
 
 import io.holdfast.api.Mode;
 import io.holdfast.config.ConfigException;
-import io.holdfast.move.check.RecentTransactions;
 import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.move.settings.EngineAccess;
@@ -45,9 +44,6 @@ final class SwitchCommand implements Callable<Integer> {
     @Option(names = "--quiet", paramLabel = "TIME", defaultValue = "2m", description = "Required period without new transactions on dtm (default: ${DEFAULT-VALUE}).")
     private String quiet = "2m";
 
-    @Option(names = "--unique-gids", description = "Confirms that no client reuses a gid for new work. Required if dtm has workflows on Redis or BoltDB, where gids expire.")
-    private boolean hasUniqueGids;
-
     @Mixin
     private final HandoverOptions handover = new HandoverOptions();
 
@@ -61,8 +57,8 @@ final class SwitchCommand implements Callable<Integer> {
         }
         try {
             requireIdle(source);
-            requireUniqueGids(source);
-            print(handover.handOver(source, List.of(target)));
+
+            print(handover.handOver(source.url(), source, List.of(target)));
             if (!copyTopics(source, target)) {
                 return MoveCommand.FOUND;
             }
@@ -94,16 +90,6 @@ final class SwitchCommand implements Callable<Integer> {
             return TimeText.parse(quiet, Duration.ZERO);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), "--quiet: " + e.getMessage());
-        }
-    }
-
-    /** A reused gid is rejected in the other modes, but a workflow would return its earlier result. */
-    private void requireUniqueGids(DtmClient source) throws EngineException {
-        RecentTransactions all = new RecentTransactions(source, Long.MAX_VALUE);
-        while (!hasUniqueGids && all.hasNext()) {
-            if (all.next().stream().anyMatch(DtmTransaction::isExpiringWorkflow)) {
-                throw new MoveException(DtmTransaction.EXPIRY_WARNING + ", then pass --unique-gids");
-            }
         }
     }
 

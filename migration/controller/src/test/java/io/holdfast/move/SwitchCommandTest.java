@@ -50,9 +50,12 @@ class SwitchCommandTest {
     }
 
     @Test
-    void expiringWorkflowBlocks() {
-        finished("workflow", "update_time", 600);
-        assertRequires("--unique-gids", "reuses a gid");
+    void gidExpiryOfRedisIsCopied() {
+        finished("saga", "create_time", 20);
+        dtm.answers.put("all?limit=1",
+                Map.of("transactions", List.of(Map.of("id", 0, "gid", "g")), "next_position", "12"));
+        assertRequires("--quiet=5s", "in the last 2m");
+        assertThat(holdfast.requests).anyMatch(request -> request.contains("migration/gid-expiry"));
     }
 
     @Test

@@ -22,6 +22,8 @@ import io.holdfast.protocol.Answers;
 import io.holdfast.protocol.dtm.DtmBody;
 import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.http.Endpoints;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -85,6 +87,16 @@ final class DtmOutcomes {
             }
             return response;
         }, request.readers());
+    }
+
+    /** When a finished transaction ended. For a copy, this is the time that dtm reported, which is no later than its end. */
+    static long endedMillis(Transaction finished) {
+        String copied = finished.terms().attributes().label(COPIED);
+        try {
+            return copied.isEmpty() ? finished.finishedWallMillis() : Instant.parse(copied).toEpochMilli();
+        } catch (DateTimeException e) {
+            return 0;
+        }
     }
 
     /** dtm reports a transaction that was taken over as failed. That must not replace its true outcome after the latter has expired. */

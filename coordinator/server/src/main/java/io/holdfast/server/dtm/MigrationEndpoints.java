@@ -61,6 +61,8 @@ public final class MigrationEndpoints {
         endpoints.post(PREFIX + "outcomes", "outcomes", request -> outcomes.record(request).thenApply(DtmHttp::ok));
         endpoints.post(PREFIX + "call-order", "call_order", request -> store(request, "sequential", callOrder.flag()));
         endpoints.post(PREFIX + "gid-case", "gid_case", request -> store(request, "ignored", gids.flag()));
+        endpoints.post(PREFIX + "gid-expiry", "gid_expiry",
+                request -> DtmGidExpiry.store(request).thenApply(DtmHttp::ok));
     }
 
     private static CompletableFuture<AggregatedHttpResponse> store(Endpoints.Request request, String field,

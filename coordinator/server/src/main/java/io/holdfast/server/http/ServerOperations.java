@@ -37,7 +37,7 @@ public final class ServerOperations {
             .with(OPERATOR, POST, REST, "operator/:action", "transactions/:gid/operator/:action")
             .with(OPERATOR, POST, GRPC, "Operate", "OperateAll")
             .with(OPERATOR, POST, REST, "migration/addresses", "migration/import", "migration/outcomes",
-                    "migration/call-order", "migration/gid-case")
+                    "migration/call-order", "migration/gid-case", "migration/gid-expiry")
             .with(BACKUP, Set.of(GET, POST), REST, "backups/:name")
             .with(BACKUP, GET, REST, "cluster/cut")
             .with(WORKER, GET, REST, "workers", "branches")

@@ -43,6 +43,9 @@ public final class DtmClient {
     @JsonNaming(SnakeCaseStrategy.class)
     record Values(List<Value> kv, String nextPosition) {}
 
+    @JsonNaming(SnakeCaseStrategy.class)
+    record RawPage(List<JsonNode> transactions, String nextPosition) {}
+
     record Value(String k, String v) {}
 
     record Subscribers(List<DtmSubscriber> list) {}
@@ -239,6 +242,26 @@ public final class DtmClient {
         Http.Answer response = http.get(ROOT + "all?limit=1&status=" + Http.encoded(status));
         return response.status() != 400
                 && !parse(ROOT + "all", successful(response).text(), Page.class).transactions().isEmpty();
+    }
+
+    /** Only SQL numbers its rows, only BoltDB uses gids as positions, and only Redis responds to an empty list with the limit 0. */
+    DtmStore store() throws EngineException {
+        RawPage page = get("all?limit=1", RawPage.class).value();
+        if (page.transactions().isEmpty()) {
+            return http.get(ROOT + "all?limit=0&status=none").isSuccess() ? DtmStore.REDIS : DtmStore.SQL;
+        }
+        JsonNode first = page.transactions().getFirst();
+        if (first.path(first.has("ID") ? "ID" : "id").asLong(1) != 0) {
+            return DtmStore.SQL;
+        }
+        return first.path("gid").asText().equals(page.nextPosition()) ? DtmStore.BOLT : DtmStore.REDIS;
+    }
+
+    /** Makes Holdfast reject workflow gids that a source may have forgotten. Returns the expiry that applies. */
+    public GidExpiry storeGidExpiry(String source, GidExpiry expiry) throws EngineException {
+        Http.Answer response = migration("gid-expiry",
+                Map.of("source", source, "seconds", expiry.seconds(), "estimate", expiry.estimate()));
+        return parse(MIGRATION + "gid-expiry", successful(response).text(), GidExpiry.class);
     }
 
     /** Makes Holdfast admit only one spelling of each gid. */

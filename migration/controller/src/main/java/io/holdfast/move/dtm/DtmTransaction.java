@@ -26,10 +26,6 @@ public record DtmTransaction(String gid, String transType, String status, String
     /** The statuses of transactions that dtm is still processing. */
     public static final List<String> OPEN_STATUSES = List.of("prepared", "submitted", "aborting");
 
-    /** Explains the risk of an {@linkplain #isExpiringWorkflow expiring workflow}. */
-    public static final String EXPIRY_WARNING = "this dtm forgets finished gids after days, but Holdfast remembers them for its retention period,"
-            + " and a workflow that reuses a gid would get the earlier result. Make sure that no client reuses a gid for new work";
-
     static final DtmTransaction UNKNOWN = new DtmTransaction("", "", "", "", "", "", "", "", "", "", "", 0, List.of());
 
     /** The URLs of a Saga step. An empty URL succeeds without a call. */
@@ -38,11 +34,6 @@ public record DtmTransaction(String gid, String transType, String status, String
     /** Returns when the transaction began, or else its last update: on Redis and BoltDB, a finished workflow has no creation time. */
     public OptionalLong begunMillis() {
         return epochMillis(createTime.isEmpty() ? updateTime : createTime);
-    }
-
-    /** Returns whether this is a finished workflow on Redis or BoltDB, which delete finished transactions. */
-    public boolean isExpiringWorkflow() {
-        return transType.equals("workflow") && createTime.isEmpty();
     }
 
     /** Converts a timestamp field to epoch milliseconds; empty if it is missing or malformed. */

@@ -44,7 +44,6 @@ public final class Survey {
     private final Map<String, Group> rejections = new TreeMap<>();
     private final Services services = new Services();
     private boolean usesGrpc;
-    private boolean hasExpiringWorkflows;
 
     /** @param target null to collect only the flows */
     public Survey(DtmClient source, @Nullable DtmClient target, List<String> configuredFlows) {
@@ -127,7 +126,7 @@ public final class Survey {
         String flow = details.transaction().transType() + " " + String.join(" ", details.paths());
         count(flows, flow, gid, flow);
         usesGrpc |= result.isGrpc();
-        hasExpiringWorkflows |= details.transaction().isExpiringWorkflow();
+
         details.addresses().forEach(services::add);
         unmatched.removeIf(configured -> Flows.match(details, List.of(configured)));
         Map<String, String> byServer = new TreeMap<>();
@@ -179,8 +178,4 @@ public final class Survey {
         return List.copyOf(unmatched);
     }
 
-    /** Returns whether the engine has workflows whose gids it will forget. */
-    public boolean hasExpiringWorkflows() {
-        return hasExpiringWorkflows;
-    }
 }

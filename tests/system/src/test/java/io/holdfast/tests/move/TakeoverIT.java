@@ -257,7 +257,7 @@ class TakeoverIT {
                 Map.of("status", "succeed", "result", "NDI=")));
 
         assertThat(new Cli(directory).start(directory.resolve("out"), directory.resolve("err"), "migrate", "switch",
-                "--quiet=0s", "--unique-gids",
+                "--quiet=0s", "--gid-expiry=1d",
                 "--from", dtm.url(), "--to", holdfast.url()).waitFor()).isZero();
         holdfast.sigkill();
         holdfast.startAgain();

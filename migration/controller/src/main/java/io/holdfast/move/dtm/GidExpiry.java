@@ -1,0 +1,49 @@
+package io.holdfast.move.dtm;
+
+import io.holdfast.router.engine.EngineException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * How long dtm remembers the gid of a finished transaction.
+ *
+ * @param estimate whether the value was derived from dtm's store, because dtm does not report its configuration
+ */
+public record GidExpiry(long seconds, boolean estimate) {
+
+    /** The longest expiry that the server accepts, 68 years. */
+    public static final GidExpiry NEVER = new GidExpiry(Integer.MAX_VALUE, false);
+
+    private static final Duration REDIS_DEFAULT = Duration.ofDays(1);
+    private static final Duration BOLT_DEFAULT = Duration.ofDays(7);
+    /** dtm's default retry interval. It lets an immediate retry succeed after a migration from an empty store. */
+    private static final Duration MINIMUM = Duration.ofSeconds(10);
+
+    /** Estimates the expiry; empty if the store keeps transactions forever. */
+    public static Optional<GidExpiry> of(DtmClient source) throws EngineException {
+        return switch (source.store()) {
+            case SQL -> Optional.empty();
+            // BoltDB is cleaned only at startup, so its content says nothing about the setting.
+            case BOLT -> Optional.of(new GidExpiry(BOLT_DEFAULT.toSeconds(), true));
+            case REDIS -> Optional.of(new GidExpiry(
+                    Math.clamp(oldestSeconds(source.page("")), MINIMUM.toSeconds(), REDIS_DEFAULT.toSeconds()), true));
+        };
+    }
+
+    /** A transaction that Redis still has proves that the expiry is no shorter than its age. A page is a random sample. */
+    private static long oldestSeconds(DtmClient.Timed<DtmClient.Page> page) {
+        return page.value().transactions().stream().filter(one -> !DtmTransaction.OPEN_STATUSES.contains(one.status()))
+                .flatMapToLong(one -> DtmTransaction.epochMillis(one.updateTime()).stream())
+                .map(ended -> (page.atMillis() - ended) / 1_000).max().orElse(0);
+    }
+
+    /** Explains the effect to an operator. */
+    public String text() {
+        if (equals(NEVER)) {
+            return "A workflow request with a known gid gets the recorded result throughout Holdfast's retention period.";
+        }
+        return "This dtm forgets finished gids, so Holdfast rejects the gid of a workflow that ended " + seconds
+                + " s ago or earlier."
+                + (estimate ? " This is an estimate; to set the value, pass --gid-expiry to finish or switch." : "");
+    }
+}
