@@ -25,7 +25,7 @@ final class HandoverOptions {
     @Option(names = "--accept-conflicts", description = "Keeps Holdfast's transactions and topics where they conflict with dtm's. Review the reported conflicts first.")
     private boolean acceptsConflicts;
 
-    @Option(names = "--gid-expiry", paramLabel = "TIME", converter = ExpiryConverter.class, description = "How long dtm on Redis or BoltDB remembers a finished gid, or 'never' if no client reuses one. Holdfast rejects older workflow gids. Default: an estimate.")
+    @Option(names = "--gid-expiry", paramLabel = "TIME", converter = ExpiryConverter.class, description = "How long dtm on Redis or BoltDB remembers a finished gid, or 'never' if no client reuses one. Holdfast rejects older gids. Default: an estimate.")
     private @Nullable GidExpiry gidExpiry;
 
     static final class ExpiryConverter implements ITypeConverter<GidExpiry> {
@@ -41,6 +41,10 @@ final class HandoverOptions {
                 throw new TypeConversionException(e.getMessage() + ", or never");
             }
         }
+    }
+
+    boolean hasGidExpiry() {
+        return gidExpiry != null;
     }
 
     boolean acceptsConflicts() {

@@ -3,6 +3,7 @@ package io.holdfast.move;
 import io.holdfast.api.Mode;
 import io.holdfast.config.ConfigException;
 import io.holdfast.move.dtm.DtmClient;
+import io.holdfast.move.dtm.DtmStore;
 import io.holdfast.move.dtm.DtmTransaction;
 import io.holdfast.move.settings.EngineAccess;
 import io.holdfast.move.settings.TimeText;
@@ -57,6 +58,10 @@ final class SwitchCommand implements Callable<Integer> {
         }
         try {
             requireIdle(source);
+            if (!handover.hasGidExpiry() && source.store() == DtmStore.BOLT) {
+                throw new MoveException(
+                        "dtm on BoltDB forgets finished gids. Pass its DataExpire, by default --gid-expiry 7d, or --gid-expiry never if no client reuses a gid");
+            }
 
             print(handover.handOver(source.url(), source, List.of(target)));
             if (!copyTopics(source, target)) {
@@ -109,7 +114,7 @@ final class SwitchCommand implements Callable<Integer> {
             return true;
         }
         print(List.of(
-                "To use dtm's subscribers, delete these topics on Holdfast (DELETE /api/dtmsvr/topic/NAME) and run the command again."
+                "If no other platform publishes to them, delete these topics on Holdfast (DELETE /api/dtmsvr/topic/NAME) and run the command again."
                         + " To keep Holdfast's, pass --accept-conflicts."));
         return false;
     }

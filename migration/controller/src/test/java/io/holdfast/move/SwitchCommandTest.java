@@ -95,4 +95,11 @@ class SwitchCommandTest {
         assertRequires("--quiet=5s", "in the last 2m");
         assertThat(holdfast.requests).anyMatch(request -> request.contains("migration/gid-case"));
     }
+
+    @Test
+    void boltNeedsItsGidExpiry() {
+        dtm.answers.put("all?limit=1",
+                Map.of("transactions", List.of(Map.of("id", 0, "gid", "g")), "next_position", "g"));
+        assertRequires("--gid-expiry=7d", "DataExpire");
+    }
 }

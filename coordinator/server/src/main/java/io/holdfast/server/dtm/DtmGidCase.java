@@ -26,11 +26,14 @@ public final class DtmGidCase {
         return ignored;
     }
 
-    /** Submits a begin, and refuses another spelling of a known gid. */
+    /** Submits a begin, and refuses another spelling of a known gid. A client's begin is also subject to the {@link DtmGidExpiry}. */
     CompletableFuture<Reply> begin(Coordinator coordinator, Executor executor, Command.Begin begin) {
         return ignored.isSet(coordinator, executor).thenCompose(isSet -> isSet
                 ? coordinator.submit(withKey(begin)).thenApply(reply -> checked(begin, reply))
-                : coordinator.submit(begin));
+                : coordinator.submit(begin))
+                .thenCompose(reply -> begin.imported() == null
+                        ? DtmGidExpiry.check(coordinator, reply)
+                        : CompletableFuture.completedFuture(reply));
     }
 
     /** Finds a transaction under any spelling, so that the proxy routes all of them to one engine. */

@@ -12,12 +12,11 @@ import io.holdfast.protocol.Answers;
 import io.holdfast.protocol.dtm.DtmBody;
 import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.http.Endpoints;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * dtm on Redis or BoltDB deletes finished transactions, after which a gid starts new work. After a migration from such a dtm, a late
- * workflow request is ambiguous: its result would be wrong for new work, and another run would be wrong for a retry. It gets an error.
+ * request is ambiguous: the earlier outcome would be wrong for new work, and another run would be wrong for a retry. It gets an error.
  */
 final class DtmGidExpiry {
 
@@ -47,21 +46,25 @@ final class DtmGidExpiry {
     private DtmGidExpiry() {
     }
 
-    /** Returns an error if a migrated dtm may have forgotten this workflow by now. */
-    static CompletableFuture<Optional<DtmResult>> rejection(Coordinator coordinator, Transaction workflow) {
-        if (!workflow.state().isFinished()) {
-            return CompletableFuture.completedFuture(Optional.empty());
+    /** Replaces the reply to a begin with a refusal if it found a transaction that a migrated dtm may have forgotten by now. */
+    static CompletableFuture<Reply> check(Coordinator coordinator, Reply reply) {
+        Transaction earlier = switch (reply.ofTransaction()) {
+            case Reply.Done done -> done.changed() ? null : done.transaction();
+            case Reply.Refused refused -> refused.transaction();
+        };
+        if (earlier == null || !earlier.state().isFinished()) {
+            return CompletableFuture.completedFuture(reply);
         }
-        long ageSeconds = (System.currentTimeMillis() - DtmOutcomes.endedMillis(workflow)) / 1_000;
+        long ageSeconds = (System.currentTimeMillis() - DtmOutcomes.endedMillis(earlier)) / 1_000;
+        // Clients take the words "current status" for the outcome of their own request.
         return coordinator.values(NAMESPACE, "", MAX_SOURCES).thenApply(sources -> sources.stream()
                 .filter(source -> ageSeconds >= Expiry.of(source).seconds()).findFirst()
-                .map(source -> new DtmResult.Refused(ErrorCode.INVALID,
-                        "workflow " + workflow.gid() + " ended " + ageSeconds
-                                + " s ago with the current status '" + DtmStatus.of(workflow.state())
-                                + "', and the gid expiry of "
-                                + source.key() + " is " + Expiry.of(source).seconds()
-                                + " s. Nothing was run. Use a new gid for new work, or query for the earlier result",
-                        null)));
+                .<Reply>map(source -> Reply.refused(ErrorCode.INVALID,
+                        "gid " + earlier.gid() + " was used " + ageSeconds
+                                + " s ago, and the gid expiry of " + source.key() + " is " + Expiry.of(source).seconds()
+                                + " s. Nothing was run. Use a new gid for new work, or query for the earlier outcome",
+                        null))
+                .orElse(reply));
     }
 
     /** Stores the expiry of one source, and responds with the value that applies to it. */

@@ -67,7 +67,7 @@ final class DtmMessage {
     /** Stores the message, or finds it. If another message has its gid, the reply is a {@link ErrorCode#BRANCH_CONFLICT}. */
     private CompletableFuture<Reply> store(DtmRequest request, Command.Begin begin) {
         return (begin.branches().stream().anyMatch(DtmTopics::isNamedBy)
-                ? storeForTopics(request, begin)
+                ? storeForTopics(request, begin).thenCompose(reply -> DtmGidExpiry.check(request.coordinator(), reply))
                 : storeChecked(request, begin))
                 .thenApply(reply -> reply instanceof Reply.Done done && !done.changed()
                         && !MessageContent.matches(done.transaction(), begin)

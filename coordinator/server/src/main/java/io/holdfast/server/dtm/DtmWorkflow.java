@@ -75,20 +75,15 @@ final class DtmWorkflow {
                         : gids.begin(request.coordinator(), request.executor(), begin)
                                 .thenCompose(reply -> switch (reply.ofTransaction()) {
                                     case Reply.Done done -> done.changed() || input.continues(done.transaction())
-                                            ? resume(request, done.transaction())
+                                            ? progress(request, done.transaction()).thenCompose(
+                                                    first -> xaDelay.afterResume(first,
+                                                            () -> progress(request, done.transaction())))
                                             : CompletableFuture.completedFuture(DtmAnswers.taken(done.transaction()));
                                     case Reply.Refused refused -> CompletableFuture.completedFuture(
                                             refused.transaction() == null
                                                     ? DtmAnswers.refused(refused)
                                                     : DtmAnswers.otherType(refused.transaction(), WORKFLOW));
                                 }));
-    }
-
-    private CompletableFuture<DtmResult> resume(DtmRequest request, Transaction workflow) {
-        return DtmGidExpiry.rejection(request.coordinator(), workflow)
-                .thenCompose(rejection -> rejection.map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> progress(request, workflow)
-                                .thenCompose(first -> xaDelay.afterResume(first, () -> progress(request, workflow)))));
     }
 
     static Command.Begin begin(DtmRequest request) throws DtmProblem {

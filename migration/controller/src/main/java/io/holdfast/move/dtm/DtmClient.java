@@ -245,7 +245,7 @@ public final class DtmClient {
     }
 
     /** Only SQL numbers its rows, only BoltDB uses gids as positions, and only Redis responds to an empty list with the limit 0. */
-    DtmStore store() throws EngineException {
+    public DtmStore store() throws EngineException {
         RawPage page = get("all?limit=1", RawPage.class).value();
         if (page.transactions().isEmpty()) {
             return http.get(ROOT + "all?limit=0&status=none").isSuccess() ? DtmStore.REDIS : DtmStore.SQL;

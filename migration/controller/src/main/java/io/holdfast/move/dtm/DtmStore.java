@@ -1,6 +1,6 @@
 package io.holdfast.move.dtm;
 
 /** Where a dtm keeps its transactions. Holdfast lists them as a SQL store does. */
-enum DtmStore {
+public enum DtmStore {
     SQL, REDIS, BOLT
 }

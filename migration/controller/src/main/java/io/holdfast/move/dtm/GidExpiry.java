@@ -16,6 +16,8 @@ public record GidExpiry(long seconds, boolean estimate) {
 
     private static final Duration REDIS_DEFAULT = Duration.ofDays(1);
     private static final Duration BOLT_DEFAULT = Duration.ofDays(7);
+    /** BoltDB is cleaned only when dtm starts, so no client can rely on a gid expiring within minutes. */
+    private static final Duration BOLT_MINIMUM = Duration.ofMinutes(10);
     /** dtm's default retry interval. It lets an immediate retry succeed after a migration from an empty store. */
     private static final Duration MINIMUM = Duration.ofSeconds(10);
 
@@ -23,14 +25,15 @@ public record GidExpiry(long seconds, boolean estimate) {
     public static Optional<GidExpiry> of(DtmClient source) throws EngineException {
         return switch (source.store()) {
             case SQL -> Optional.empty();
-            // BoltDB is cleaned only at startup, so its content says nothing about the setting.
-            case BOLT -> Optional.of(new GidExpiry(BOLT_DEFAULT.toSeconds(), true));
+            case BOLT -> Optional.of(new GidExpiry(
+                    Math.clamp(oldestSeconds(source.page("")), BOLT_MINIMUM.toSeconds(), BOLT_DEFAULT.toSeconds()),
+                    true));
             case REDIS -> Optional.of(new GidExpiry(
                     Math.clamp(oldestSeconds(source.page("")), MINIMUM.toSeconds(), REDIS_DEFAULT.toSeconds()), true));
         };
     }
 
-    /** A transaction that Redis still has proves that the expiry is no shorter than its age. A page is a random sample. */
+    /** A finished transaction that dtm still has proves that it remembers gids for that long. */
     private static long oldestSeconds(DtmClient.Timed<DtmClient.Page> page) {
         return page.value().transactions().stream().filter(one -> !DtmTransaction.OPEN_STATUSES.contains(one.status()))
                 .flatMapToLong(one -> DtmTransaction.epochMillis(one.updateTime()).stream())
@@ -40,10 +43,11 @@ public record GidExpiry(long seconds, boolean estimate) {
     /** Explains the effect to an operator. */
     public String text() {
         if (equals(NEVER)) {
-            return "A workflow request with a known gid gets the recorded result throughout Holdfast's retention period.";
+            return "A request with a known gid gets the recorded outcome throughout Holdfast's retention period.";
         }
-        return "This dtm forgets finished gids, so Holdfast rejects the gid of a workflow that ended " + seconds
-                + " s ago or earlier."
+        return "This dtm forgets finished gids, so Holdfast rejects the gid of a transaction that ended at least "
+                + seconds
+                + " s ago."
                 + (estimate ? " This is an estimate; to set the value, pass --gid-expiry to finish or switch." : "");
     }
 }

@@ -112,10 +112,12 @@ final class DtmProxy implements AutoCloseable {
                 return WorkflowResults.restore(call, route.upstream(), begin(call, route.upstream(), row, began));
             }
             if (row.state().isClosed() && isOnlyInJournal(call, route.upstream(), row)) {
-                return call.protocol()
-                        .error(HttpStatus.CONFLICT, "already_finished", "current status '"
-                                + (row.state() == RowState.COMMITTED ? "succeed" : "failed")
-                                + "', and the engine no longer has the transaction; it cannot run again. FAILURE");
+                // After a commit, FAILURE would be wrong for a retry, and "current status" for new work under a reused gid.
+                return row.state() == RowState.COMMITTED
+                        ? call.protocol().error(HttpStatus.BAD_REQUEST, "already_finished",
+                                "an earlier transaction with this gid committed, and the engine no longer has it. Nothing was run. Use a new gid for new work")
+                        : call.protocol().error(HttpStatus.CONFLICT, "already_finished",
+                                "current status 'failed', and the engine no longer has the transaction; it cannot run again. FAILURE");
             }
         }
         Upstream.Delivery delivery = SubmitGuard.applies(call, route.upstream())

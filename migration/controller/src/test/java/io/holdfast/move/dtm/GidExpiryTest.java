@@ -32,8 +32,9 @@ class GidExpiryTest {
     }
 
     @Test
-    void boltHasItsDefault() throws Exception {
-        assertThat(estimate("g", row(0, "succeed", 600))).contains(604_800L);
+    void boltIsLimitedByItsContentAndItsDefault() throws Exception {
+        assertThat(estimate("g", row(0, "succeed", 5))).contains(600L);
+        assertThat(estimate("g", row(0, "succeed", 900_000))).contains(604_800L);
     }
 
     @Test

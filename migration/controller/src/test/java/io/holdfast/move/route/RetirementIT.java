@@ -98,7 +98,8 @@ class RetirementIT {
         finish();
         proxy.old.close();
 
-        assertThat(proxy.publish("old")).contains("already_finished", "current status 'succeed'");
+        assertThat(proxy.publish("old")).contains("already_finished", "committed").doesNotContain("current status",
+                "FAILURE");
         assertThat(proxy.fresh.calls).isEmpty();
 
         proxy.fresh.gids.add(proxy.service + "old");

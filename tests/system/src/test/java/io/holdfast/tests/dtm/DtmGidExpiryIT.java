@@ -55,6 +55,14 @@ class DtmGidExpiryIT {
             assertThat(client.storeGidExpiry("shop/dtm", new GidExpiry(9_000, true)).seconds()).isEqualTo(1);
             Eventually.holds("the gid has expired", Duration.ofMinutes(1), () -> run(http, "recent").status() == 400);
             assertThat(run(http, "open").status()).isEqualTo(200);
+
+            for (String type : List.of("saga", "msg")) {
+                Map<String, Object> job = Map.of("gid", type, "trans_type", type, "steps",
+                        List.of(Map.of("action", "")), "payloads", List.of(""));
+                assertThat(http.post("/api/dtmsvr/submit", job).text()).contains("SUCCESS");
+                Eventually.holds(type + " is rejected", Duration.ofMinutes(1),
+                        () -> http.post("/api/dtmsvr/submit", job).text().contains("gid expiry"));
+            }
         }
     }
 }
