@@ -65,6 +65,13 @@ final class HandoverOptions {
                     + ". A retry would get Holdfast's outcome. Platforms with overlapping gids need separate Holdfast servers."
                     + " Otherwise review the business data, then pass --accept-conflicts");
         }
+        if (!result.shadowed().isEmpty() && !acceptsConflicts) {
+            throw new MoveException(
+                    "dtm on BoltDB may have skipped calls of these finished transactions, because each gid is a prefix of another ("
+                            + result.shadowed().size() + "): "
+                            + String.join(", ", result.shadowed().stream().limit(MAX_NAMED).toList())
+                            + ". Review their business data, then pass --accept-conflicts");
+        }
         for (DtmClient target : targets) {
             target.storeCallOrder(isParallel ? CallOrder.PARALLEL : CallOrder.SEQUENTIAL);
         }

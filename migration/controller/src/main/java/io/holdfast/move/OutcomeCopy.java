@@ -3,7 +3,9 @@ package io.holdfast.move;
 import io.holdfast.move.check.RecentTransactions;
 import io.holdfast.move.dtm.DtmClient;
 import io.holdfast.move.dtm.DtmOutcome;
+import io.holdfast.move.dtm.DtmStore;
 import io.holdfast.move.dtm.DtmTransaction;
+import io.holdfast.move.dtm.ShadowedGids;
 import io.holdfast.move.json.JsonCodec;
 import io.holdfast.router.engine.EngineException;
 import java.util.ArrayList;
@@ -24,8 +26,11 @@ final class OutcomeCopy {
     private static final int PROGRESS_INTERVAL = 100_000;
     static final int MAX_CONFLICTS = 10_000;
 
-    /** @param conflicts the gids that belong to other transactions on a target */
-    record Result(long copied, long expired, Set<String> conflicts) {}
+    /**
+    * @param conflicts the gids that belong to other transactions on a target
+    * @param shadowed the {@linkplain ShadowedGids gids whose outcome dtm may have reported wrongly}
+    */
+    record Result(long copied, long expired, Set<String> conflicts, Set<String> shadowed) {}
 
     private final DtmClient source;
     private final List<DtmClient> targets;
@@ -33,6 +38,7 @@ final class OutcomeCopy {
     private long expired;
     private long retentionMillis;
     private final Set<String> conflicts = new TreeSet<>();
+    private final Set<String> shadowed = new TreeSet<>();
 
     OutcomeCopy(DtmClient source, List<DtmClient> targets) {
         this.source = source;
@@ -59,12 +65,14 @@ final class OutcomeCopy {
             throw new MoveException("transactions began on " + source.url()
                     + " while its outcomes were copied. Stop its callers and run the command again");
         }
-        return new Result(copied, expired, conflicts);
+        return new Result(copied, expired, conflicts, shadowed);
     }
 
     private void copyWithin(long ageMillis) throws EngineException {
         RecentTransactions recent = new RecentTransactions(source, ageMillis);
         List<DtmOutcome> batch = new ArrayList<>();
+        boolean isBolt = source.store() == DtmStore.BOLT;
+        ShadowedGids prefixes = new ShadowedGids();
         int chars = 0;
         long read = 0;
         long nowMillis = source.nowMillis();
@@ -73,6 +81,9 @@ final class OutcomeCopy {
                 if (DtmTransaction.OPEN_STATUSES.contains(one.status())) {
                     throw new MoveException("transaction " + one.gid() + " is unfinished on " + source.url()
                             + ". Let it finish and run the command again");
+                }
+                if (isBolt && shadowed.size() < MAX_CONFLICTS) {
+                    shadowed.addAll(prefixes.shadowedBy(one));
                 }
                 long sinceEnd = Math.max(0, nowMillis - DtmTransaction.epochMillis(one.updateTime()).orElse(nowMillis));
                 if (sinceEnd >= retentionMillis) {

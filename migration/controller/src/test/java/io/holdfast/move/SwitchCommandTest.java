@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -27,14 +28,17 @@ class SwitchCommandTest {
         holdfast.close();
     }
 
-    private void assertRequires(String option, String reason) {
+    private void assertRequires(String option, String reason, String... others) {
         StringWriter output = new StringWriter();
         CommandLine command = new CommandLine(new SwitchCommand()).setOut(new PrintWriter(output))
                 .setErr(new PrintWriter(output));
 
-        assertThat(command.execute("--from", dtm.url(), "--to", holdfast.url())).isEqualTo(1);
+        List<String> arguments = new ArrayList<>(List.of("--from", dtm.url(), "--to", holdfast.url()));
+        arguments.addAll(List.of(others));
+        assertThat(command.execute(arguments.toArray(String[]::new))).isEqualTo(1);
         assertThat(output.toString()).contains(reason).doesNotContain("Stop dtm");
-        assertThat(command.execute("--from", dtm.url(), "--to", holdfast.url(), option)).isZero();
+        arguments.add(option);
+        assertThat(command.execute(arguments.toArray(String[]::new))).isZero();
     }
 
     private void finished(String type, String timeField, int secondsAgo) {
@@ -101,5 +105,19 @@ class SwitchCommandTest {
         dtm.answers.put("all?limit=1",
                 Map.of("transactions", List.of(Map.of("id", 0, "gid", "g")), "next_position", "g"));
         assertRequires("--gid-expiry=7d", "DataExpire");
+    }
+
+    private static Map<String, Object> onBolt(String gid, int secondsAgo) {
+        String time = Instant.now().minusSeconds(secondsAgo).toString();
+        return Map.of("id", 0, "gid", gid, "trans_type", "tcc", "status", "succeed", "create_time", time, "update_time",
+                time);
+    }
+
+    @Test
+    void outcomeThatBoltMayHaveDamagedBlocks() {
+        dtm.answers.put("all?limit=1", Map.of("transactions", List.of(onBolt("a-1", 900)), "next_position", "a-1"));
+        dtm.answers.put("all?limit=1000&position=", Map.of("transactions",
+                List.of(onBolt("a-1", 900), onBolt("a-10", 800), onBolt("b-1", 800), onBolt("b-10", 900))));
+        assertRequires("--accept-conflicts", "(1): b-1.", "--gid-expiry=7d");
     }
 }
