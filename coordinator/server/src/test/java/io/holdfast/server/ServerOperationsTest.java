@@ -24,7 +24,7 @@ class ServerOperationsTest {
             + "|POST /api/v1/(gids|sagas|heartbeats|transactions(/x/(branches|decision))?)"
             + "|GET /api/v1/transactions/x(/wait|/events)?"
             + "|(?i:\\w+ /(api/dtmsvr|dtmgimp.Dtm)/(version|newGid|query|prepare(Workflow)?|submit|abort|register\\w*Branch))"
-            + "|POST /holdfast.v1.Coordinator/(NewGids|Begin|Register|Bind|Decide|Get|Wait|Watch|Heartbeat|Try|VerifyContext|Connect)");
+            + "|POST /holdfast.v1.Coordinator/(NewGids|Begin|Register|Bind|Decide|Get|Wait|Watch|Heartbeat|Try|VerifyContext|Hello|Connect)");
 
     /** Armeria binds gRPC methods and ping for every HTTP method. */
     private static Set<HttpMethod> methods(Route route) {

@@ -30,7 +30,7 @@ public final class ServerOperations {
                     "transactions/:gid/decision")
             .with(TRANSACTION, GET, REST, "transactions/:gid", "transactions/:gid/wait", "transactions/:gid/events")
             .with(TRANSACTION, POST, GRPC, "NewGids", "Begin", "Register", "Bind", "Decide", "Get", "Wait", "Watch",
-                    "Heartbeat", "Try", "VerifyContext", "Connect")
+                    "Heartbeat", "Try", "VerifyContext", "Hello", "Connect")
             .with(LISTING, GET, REST, "transactions")
             .with(LISTING, POST, GRPC, "List")
             .with(MONITORING, Set.of(GET, HEAD), "/", "metrics", "openapi.json")

@@ -16,6 +16,8 @@ import io.holdfast.rpc.v1.DecideRequest;
 import io.holdfast.rpc.v1.GetRequest;
 import io.holdfast.rpc.v1.HeartbeatReply;
 import io.holdfast.rpc.v1.HeartbeatRequest;
+import io.holdfast.rpc.v1.HelloReply;
+import io.holdfast.rpc.v1.HelloRequest;
 import io.holdfast.rpc.v1.ListReply;
 import io.holdfast.rpc.v1.ListRequest;
 import io.holdfast.rpc.v1.NewGidsReply;
@@ -46,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 final class CoordinatorService extends CoordinatorImplBase {
 
     private static final int MAX_CONTEXT_CHARS = 2_048;
+    private static final HelloReply FEATURES = HelloReply.newBuilder().addFeatures("trace-context").build();
 
     /** Ignores frames that a client sends after its call has ended. */
     private static final StreamObserver<ClientFrame> IGNORED = new StreamObserver<>() {
@@ -74,6 +77,11 @@ final class CoordinatorService extends CoordinatorImplBase {
         this.lifecycle = lifecycle;
         this.api = api;
         this.operations = new ProtoOperations(api);
+    }
+
+    @Override
+    public void hello(HelloRequest request, StreamObserver<HelloReply> observer) {
+        answer(observer, coordinator -> CompletableFuture.completedFuture(FEATURES));
     }
 
     @Override
