@@ -9,6 +9,13 @@ import java.time.Duration;
  * @param address where the branch was registered
  * @param payload as registered; for Confirm what Try has returned, if it returned anything
  * @param timeout the limit of this call
+ * @param trace   the trace context of the sender
  */
 public record BranchRequest(String gid, String branchId, Operation operation, String address, byte[] payload,
-        Duration timeout) {}
+        Duration timeout, TraceContext trace) {
+
+    public BranchRequest(String gid, String branchId, Operation operation, String address, byte[] payload,
+            Duration timeout) {
+        this(gid, branchId, operation, address, payload, timeout, TraceContext.NONE);
+    }
+}

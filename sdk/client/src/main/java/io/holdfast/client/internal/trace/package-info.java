@@ -1,0 +1,5 @@
+/** Spans, trace propagation and the logging context of transactions. */
+@NullMarked
+package io.holdfast.client.internal.trace;
+
+import org.jspecify.annotations.NullMarked;
