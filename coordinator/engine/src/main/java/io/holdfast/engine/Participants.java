@@ -4,6 +4,7 @@ import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Payload;
+import io.holdfast.core.Transaction;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -15,6 +16,11 @@ public interface Participants {
      * shortly after the call's timeout. Programming errors are reported too, as {@link Result.Unknown}.
      */
     void call(Call call, Consumer<Result> whenDone);
+
+    /** As {@link #call}, for implementations that need the transaction of the call. The engine calls this method. */
+    default void callFor(Transaction transaction, Call call, Consumer<Result> whenDone) {
+        call(call, whenDone);
+    }
 
     /**
      * How many more calls can be made now. Asked before each call, on the calling thread. Calls beyond that number end

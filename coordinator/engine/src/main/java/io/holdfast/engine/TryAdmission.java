@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface TryAdmission {
 
     /** @param address as recorded now, with the parts that were bound since the registration */
-    record Admitted(BranchAddress address) implements TryAdmission {}
+    record Admitted(BranchAddress address, Transaction transaction) implements TryAdmission {}
 
     /** @param transaction null if there is none */
     record Rejected(ErrorCode code, String message, @Nullable Transaction transaction) implements TryAdmission {}
@@ -53,6 +53,6 @@ public sealed interface TryAdmission {
             return new Rejected(ErrorCode.INVALID, Text.clip("register the branch before its Try: transaction " + gid
                     + " has no branch " + branchId + " with the address " + address), transaction);
         }
-        return new Admitted(recorded);
+        return new Admitted(recorded, transaction);
     }
 }

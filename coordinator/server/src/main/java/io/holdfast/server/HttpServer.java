@@ -45,6 +45,7 @@ import io.holdfast.server.http.ServerOperations;
 import io.holdfast.server.ops.OpsEndpoints;
 import io.holdfast.server.participant.AddressGuard;
 import io.holdfast.server.process.OpenFiles;
+import io.holdfast.server.trace.Tracing;
 import io.holdfast.server.worker.WorkerEndpoints;
 import io.holdfast.server.worker.WorkerPool;
 import io.holdfast.server.worker.WorkerService;
@@ -110,6 +111,12 @@ public final class HttpServer implements AutoCloseable {
      * @param workers accepts the workers that connect
      */
     public HttpServer(ServerConfig config, ServerMetrics metrics, AddressGuard guard, WorkerPool workers) {
+        this(config, metrics, guard, workers, Tracing.DISABLED);
+    }
+
+    /** @param tracing is closed by the caller */
+    public HttpServer(ServerConfig config, ServerMetrics metrics, AddressGuard guard, WorkerPool workers,
+            Tracing tracing) {
         this.config = config;
         this.metrics = metrics;
         this.workers = workers;
@@ -138,7 +145,7 @@ public final class HttpServer implements AutoCloseable {
         new OpsEndpoints(lifecycle, metrics).bind(builder);
         RequestBodies bodies = new RequestBodies(RequestBodies.boundFor(config.maxRequestBytes()), BODY_MILLIS);
         Entrance entrance = new Entrance(lifecycle, traffic, bodies, metrics, errors,
-                new DirectEndpoints());
+                new DirectEndpoints(), tracing);
         DtmCallOrder callOrder = new DtmCallOrder(config.dtmCalls().order());
         DtmGidCase gids = new DtmGidCase();
         BindableService dtm = new DtmEndpoints(entrance, guard, gids, config.limits().maxBranches(),

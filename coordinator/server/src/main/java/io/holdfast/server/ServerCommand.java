@@ -20,12 +20,14 @@ import io.holdfast.server.process.OwnerOnly;
 import io.holdfast.server.process.StandardStreams;
 import io.holdfast.server.process.StopSignal;
 import io.holdfast.server.process.Version;
+import io.holdfast.server.trace.Tracing;
 import io.holdfast.server.worker.Autoscaler;
 import io.holdfast.server.worker.WorkerPool;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -195,6 +197,7 @@ public final class ServerCommand implements Callable<Integer> {
         }
         try (StopSignal stop = new StopSignal();
                 ServerMetrics metrics = new ServerMetrics();
+                Tracing tracing = Tracing.from(System.getenv(), metrics.registry(), InstantSource.system());
                 Discovery discovery = new Discovery(settings.discovery());
                 AddressGuard guard = new AddressGuard(AllowList.parse(settings.allow()), NameResolver.SYSTEM,
                         discovery);
@@ -207,9 +210,10 @@ public final class ServerCommand implements Callable<Integer> {
             }
             FutureTask<RunningEngine> starting = new FutureTask<>(
                     () -> engine.start(settings,
-                            new DtmCallbacks(RepeatedXaCalls.around(workers, settings.dtmCalls().xaRepeatMillis()))));
+                            tracing.around(new DtmCallbacks(
+                                    RepeatedXaCalls.around(workers, settings.dtmCalls().xaRepeatMillis())))));
             Thread.ofPlatform().name("holdfast-start").start(starting);
-            try (HttpServer server = open(settings, metrics, guard, workers, starting);
+            try (HttpServer server = open(settings, metrics, guard, workers, tracing, starting);
                     RunningEngine running = await(starting);
                     Autoscaler scaling = LocalScaling.of(settings, server.url(), running, workers, main);
                     Watch watch = new Watch(new Watch.Sources(running::figures, metrics::refused, server::crowded,
@@ -260,10 +264,10 @@ public final class ServerCommand implements Callable<Integer> {
      * a million transactions.
      */
     private static HttpServer open(ServerConfig settings, ServerMetrics metrics, AddressGuard guard,
-            WorkerPool workers, FutureTask<RunningEngine> starting) {
+            WorkerPool workers, Tracing tracing, FutureTask<RunningEngine> starting) {
         HttpServer server = null;
         try {
-            server = new HttpServer(settings, metrics, guard, workers);
+            server = new HttpServer(settings, metrics, guard, workers, tracing);
             server.start();
             return server;
         } catch (RuntimeException e) {

@@ -204,7 +204,7 @@ public class EngineLink implements Link {
         BranchAddress address = execute(engine -> {
             RequestSize.check(request.payload().length);
             return operations.admitTry(engine, request.gid(), request.branchId(), request.address(), timeoutMillis);
-        }, ANSWER_LIMIT);
+        }, ANSWER_LIMIT).address();
         Participant participant = calls.at(address.toString());
         if (participant == null) {
             return new Answer.Failed("no participant in this application implements " + address

@@ -439,7 +439,7 @@ public final class Dispatcher {
         }
         Attributes attributes = task.transaction.terms().attributes();
         CallPolicy policy = task.transaction.terms().policy();
-        participants.call(
+        participants.callFor(task.transaction,
                 new Participants.Call(task.gid(), task.transaction.mode(), task.branchId(), task.operation,
                         task.url(), body, task.transaction.terms().callHeaders(), policy.requestTimeoutMillis(),
                         attributes.traceparent(), attributes.wire(),

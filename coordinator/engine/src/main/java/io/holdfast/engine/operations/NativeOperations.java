@@ -130,12 +130,12 @@ public final class NativeOperations {
     }
 
     /** Checks that a Try may be relayed to its participant, and completes with the recorded address of the branch. */
-    public CompletableFuture<BranchAddress> admitTry(Coordinator coordinator, String gid, String branchId,
+    public CompletableFuture<TryAdmission.Admitted> admitTry(Coordinator coordinator, String gid, String branchId,
             String address, long timeoutMillis) {
         Bounds.knownGid("gid", gid);
         Bounds.number("timeoutMillis", timeoutMillis, 1, Bounds.MAX_WAIT_MILLIS);
         return TryAdmission.check(coordinator, gid, branchId, address).thenApply(admission -> switch (admission) {
-            case TryAdmission.Admitted admitted -> admitted.address();
+            case TryAdmission.Admitted admitted -> admitted;
             case TryAdmission.Rejected rejected ->
                 throw new ApiProblem(rejected.code(), rejected.message(), null, rejected.transaction());
         });

@@ -4,6 +4,7 @@ import io.holdfast.api.Operation;
 import io.holdfast.core.Attributes;
 import io.holdfast.engine.Participants;
 import io.holdfast.server.participant.DtmWords;
+import io.holdfast.server.participant.ForwardingParticipants;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 

@@ -78,7 +78,7 @@ public final class DtmEndpoints {
         post(endpoints, "resetNextCronTime", operations::resetNextCronTime);
         DtmJsonRpc jsonRpc = new DtmJsonRpc(handlers);
         endpoints.post(DtmJsonRpc.PATH, "json_rpc", request -> jsonRpc.answer(request));
-        return new DtmGrpcService(entrance.lifecycle(), handlers);
+        return new DtmGrpcService(entrance.lifecycle(), handlers, entrance.tracing());
     }
 
     private static CompletableFuture<AggregatedHttpResponse> now(AggregatedHttpResponse answer) {

@@ -27,6 +27,7 @@ import io.holdfast.rpc.dtm.DtmProto.DtmTopicRequest;
 import io.holdfast.rpc.dtm.DtmProto.DtmTransaction;
 import io.holdfast.server.http.Endpoints;
 import io.holdfast.server.http.Lifecycle;
+import io.holdfast.server.trace.Tracing;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -43,10 +44,12 @@ final class DtmGrpcService extends DtmImplBase {
             "starting", "the server is still reading its log: retry later", null);
 
     private final Lifecycle lifecycle;
+    private final Tracing tracing;
 
     private final DtmHandlers handlers;
 
-    DtmGrpcService(Lifecycle lifecycle, DtmHandlers handlers) {
+    DtmGrpcService(Lifecycle lifecycle, DtmHandlers handlers, Tracing tracing) {
+        this.tracing = tracing;
         this.lifecycle = lifecycle;
 
         this.handlers = handlers;
@@ -139,7 +142,8 @@ final class DtmGrpcService extends DtmImplBase {
         CompletableFuture<Void> unused = CompletableFuture.completedFuture(context.request().headers())
                 .thenComposeAsync(
                         headers -> DtmHandlers.run(context.path(),
-                                () -> handler.answer(new DtmRequest(coordinator, headers, translation.body(),
+                                () -> handler.answer(new DtmRequest(tracing.forRequest(coordinator, headers), headers,
+                                        translation.body(),
                                         DtmRequest.GRPC, context.blockingTaskExecutor()))),
                         Endpoints.executor(context, message.getSerializedSize()))
                 .thenAcceptAsync(result -> end(observer, result, reply), context.eventLoop());

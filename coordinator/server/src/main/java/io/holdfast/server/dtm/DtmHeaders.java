@@ -40,6 +40,11 @@ record DtmHeaders(List<Header> headers, @Nullable String traceparent) {
         return content(stored.terms().callHeaders()).equals(content(requested));
     }
 
+    /** Whether a request has no headers except those for tracing. */
+    static boolean areOmitted(List<Header> requested) {
+        return content(requested).isEmpty();
+    }
+
     private static Set<Header> content(List<Header> headers) {
         return headers.stream().filter(header -> !TRACING.matcher(header.name()).matches()).collect(Collectors.toSet());
     }

@@ -173,7 +173,7 @@ final class DtmMessage {
     /** Also succeeds if the callback has already sent the message. */
     CompletableFuture<DtmResult> submit(DtmRequest request) throws DtmProblem {
         Command.Begin begin = begin(request);
-        Command.CallChanges calls = DtmOptions.atSubmit(request.body());
+        Command.CallChanges calls = DtmOptions.atSubmit(request);
         long timeoutMillis = DtmOptions.patienceMillis(request.body());
         return store(request, begin)
                 .thenCompose(stored -> stored instanceof Reply.Done done

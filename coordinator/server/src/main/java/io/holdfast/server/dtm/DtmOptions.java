@@ -3,14 +3,15 @@ package io.holdfast.server.dtm;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.holdfast.api.Mode;
 import io.holdfast.core.Attributes;
+import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Attributes.Label;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command;
 import io.holdfast.core.Transaction;
 import io.holdfast.protocol.dtm.DtmBody;
 import io.holdfast.protocol.dtm.DtmProblem;
+import io.holdfast.server.participant.TraceContext;
 import io.holdfast.server.participant.Traceparent;
-import io.holdfast.server.participant.Tracestate;
 import java.util.List;
 
 /**
@@ -54,7 +55,7 @@ record DtmOptions(long deadlineMillis, CallPolicy policy, Attributes attributes)
         return new DtmOptions(deadlineSeconds * 1_000L, policy,
                 new Attributes(Attributes.DTM_PREFIX + received.protocol(), trace.header(), "",
                         body.text("custom_data", MAX_CUSTOM_DATA_CHARS),
-                        Tracestate.addedTo(headers.headers(), request), body.flag("wait_result"),
+                        TraceContext.of(request).addedTo(headers.headers()), body.flag("wait_result"),
                         received.namesJsonRpc() ? List.of(new Label(PROTOCOL, DtmRequest.JSON_RPC)) : List.of()));
     }
 
@@ -64,9 +65,13 @@ record DtmOptions(long deadlineMillis, CallPolicy policy, Attributes attributes)
     }
 
     /** The call settings in the submit of a TCC. */
-    static Command.CallChanges atSubmit(DtmBody body) throws DtmProblem {
+    static Command.CallChanges atSubmit(DtmRequest request) throws DtmProblem {
+        DtmBody body = request.body();
+        // These replace all stored headers, including the trace headers of the prepare.
+        List<Header> headers = DtmHeaders.of(body).headers();
         return new Command.CallChanges(body.seconds("request_timeout", 0, MAX_REQUEST_TIMEOUT_SECONDS) * 1_000,
-                body.seconds("retry_interval", 0, MAX_RETRY_SECONDS) * 1_000, DtmHeaders.of(body).headers());
+                body.seconds("retry_interval", 0, MAX_RETRY_SECONDS) * 1_000,
+                headers.isEmpty() ? headers : TraceContext.of(request.headers()).addedTo(headers));
     }
 
     /**

@@ -145,7 +145,7 @@ final class DtmTcc {
         long patience = DtmOptions.patienceMillis(request.body());
         String transType = request.transType();
         Command.Decide confirm = new Command.Decide(gid, Decision.CONFIRM, "", List.of(),
-                DtmOptions.atSubmit(request.body()), List.of(), terms(transType).kind());
+                DtmOptions.atSubmit(request), List.of(), terms(transType).kind());
         return request.coordinator().submit(confirm).thenCompose(reply -> switch (reply.ofTransaction()) {
             case Reply.Done done -> {
                 // A confirm becomes a cancel if the Try of a joined service is missing.

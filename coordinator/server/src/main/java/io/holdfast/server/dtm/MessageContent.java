@@ -51,7 +51,7 @@ final class MessageContent {
                 && (again.callback().url().isEmpty()
                         || withoutHost(again.callback()).equals(withoutHost(first.callback())))
                 && (again.delayMillis() == 0 || again.delayMillis() == first.delayMillis())
-                && (request.branches().isEmpty() && request.attributes().headers().isEmpty()
+                && (request.branches().isEmpty() && DtmHeaders.areOmitted(request.attributes().headers())
                         || DtmHeaders.areSentBy(stored, request.attributes().headers()));
     }
 
@@ -63,7 +63,7 @@ final class MessageContent {
         }
         boolean mayOmit = request.branches().isEmpty() || !first.callback().url().isEmpty();
         List<Header> headers = request.attributes().headers();
-        return (mayOmit && headers.isEmpty() || DtmHeaders.areSentBy(stored, headers))
+        return (mayOmit && DtmHeaders.areOmitted(headers) || DtmHeaders.areSentBy(stored, headers))
                 && (again.delayMillis() > 0 || first.dueWallMillis() == 0 || mayOmit && first.delayMillis() > 0);
     }
 

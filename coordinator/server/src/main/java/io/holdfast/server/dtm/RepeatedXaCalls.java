@@ -2,6 +2,7 @@ package io.holdfast.server.dtm;
 
 import io.holdfast.core.Attributes;
 import io.holdfast.engine.Participants;
+import io.holdfast.server.participant.ForwardingParticipants;
 import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

@@ -13,6 +13,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.protocol.Answers;
+import io.holdfast.server.trace.Tracing;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -73,7 +74,7 @@ public final class Endpoints {
                 entrance.metrics().measured(metricPrefix + name, service.decorate(entrance.traffic())));
     }
 
-    private static CompletableFuture<AggregatedHttpResponse> handled(Coordinator coordinator,
+    private CompletableFuture<AggregatedHttpResponse> handled(Coordinator coordinator,
             ServiceRequestContext context, AggregatedHttpRequest whole, Handler handler) {
         return CompletableFuture.completedFuture(whole).thenComposeAsync(request -> attempt(handler,
                 Request.routed(coordinator, context, request.headers(), request.content().array())),
@@ -90,9 +91,9 @@ public final class Endpoints {
         return attempt(handler, request).exceptionally(failure -> failed(request.headers().path(), failure));
     }
 
-    private static CompletableFuture<AggregatedHttpResponse> attempt(Handler handler, Request request) {
+    private CompletableFuture<AggregatedHttpResponse> attempt(Handler handler, Request request) {
         try {
-            return handler.answer(request);
+            return handler.answer(request.tracedBy(entrance.tracing()));
         } catch (Exception e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -131,6 +132,13 @@ public final class Endpoints {
      */
     public record Request(Coordinator coordinator, @Nullable ServiceRequestContext route, @Nullable String parameter,
             RequestHeaders headers, byte[] body, Executor loop, Executor readers) {
+
+        private Request tracedBy(Tracing tracing) {
+            return tracing.isEnabled()
+                    ? new Request(tracing.forRequest(coordinator, headers), route, parameter, headers, body, loop,
+                            readers)
+                    : this;
+        }
 
         /** A request that came by its route. */
         public static Request routed(Coordinator coordinator, ServiceRequestContext route, RequestHeaders headers,

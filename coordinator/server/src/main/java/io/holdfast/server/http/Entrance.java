@@ -1,5 +1,7 @@
 package io.holdfast.server.http;
 
+import io.holdfast.server.trace.Tracing;
+
 /**
  * What every interface for clients shares.
  *
@@ -11,4 +13,4 @@ package io.holdfast.server.http;
  * @param direct    knows the endpoints that usual requests reach without the framework
  */
 public record Entrance(Lifecycle lifecycle, InFlightRequests traffic, RequestBodies bodies, ServerMetrics metrics,
-        ErrorAnswers errors, DirectEndpoints direct) {}
+        ErrorAnswers errors, DirectEndpoints direct, Tracing tracing) {}

@@ -78,9 +78,10 @@ final class CallRequest {
         add(text, "holdfast-branch", headerValue(call.branchId()));
         add(text, "holdfast-op", headerValue(DtmWords.operation(call.wire(), call.operation())));
         add(text, "holdfast-epoch", headerValue(call.epoch()));
+        add(text, Baggage.HEADER, Baggage.of(call));
         Traceparent trace = Traceparent.parse(call.traceparent());
         if (trace != null) {
-            add(text, Traceparent.HEADER, trace.child().header());
+            add(text, Traceparent.HEADER, trace.header());
         }
         if (!isGet) {
             text.append("content-length: ").append(body.length).append("\r\n");
@@ -107,6 +108,7 @@ final class CallRequest {
             headers.put(header.name().toLowerCase(Locale.ROOT), header.value());
         }
         headers.put("accept-encoding", "identity");
+        headers.remove(Baggage.HEADER);
         headers.forEach((name, value) -> add(text, name, value));
     }
 
@@ -145,9 +147,10 @@ final class CallRequest {
         headers.set(BRANCH, branchId);
         headers.set(OPERATION, headerValue(DtmWords.operation(call.wire(), call.operation())));
         headers.set(EPOCH, headerValue(call.epoch()));
+        headers.set(Baggage.HEADER, Baggage.of(call));
         Traceparent trace = Traceparent.parse(call.traceparent());
         if (trace != null) {
-            headers.set(Traceparent.HEADER, trace.child().header());
+            headers.set(Traceparent.HEADER, trace.header());
         }
     }
 

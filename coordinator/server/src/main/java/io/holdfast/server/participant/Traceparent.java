@@ -30,6 +30,8 @@ public record Traceparent(String traceId, String spanId, String flags) {
     private static final Pattern TRACE_ID = Pattern.compile("[0-9a-fA-F]{32}");
     private static final String NO_TRACE = "0".repeat(32);
     private static final String NO_SPAN = "0".repeat(16);
+    /** "holdfast" in ASCII. It is stored with transactions, so it must not change. */
+    private static final String GENERATED_SPAN = "686f6c6466617374";
     private static final String SAMPLED = "01";
     private static final String NOT_SAMPLED = "00";
 
@@ -79,9 +81,9 @@ public record Traceparent(String traceId, String spanId, String flags) {
             return given;
         }
         if (bareTraceId != null && TRACE_ID.matcher(bareTraceId).matches() && !bareTraceId.equals(NO_TRACE)) {
-            return new Traceparent(bareTraceId.toLowerCase(Locale.ROOT), newSpanId(), SAMPLED);
+            return new Traceparent(bareTraceId.toLowerCase(Locale.ROOT), GENERATED_SPAN, SAMPLED);
         }
-        return new Traceparent(hex(nonZero()) + hex(nonZero()), newSpanId(), SAMPLED);
+        return new Traceparent(hex(nonZero()) + hex(nonZero()), GENERATED_SPAN, SAMPLED);
     }
 
     /** Keeps the one flag of this version; the flags of later versions may not be true for our spans. */
@@ -89,18 +91,14 @@ public record Traceparent(String traceId, String spanId, String flags) {
         return Integer.parseInt(flags, 16) % 2 == 1 ? SAMPLED : NOT_SAMPLED;
     }
 
-    /** A new span of the same trace. */
-    public Traceparent child() {
-        return new Traceparent(traceId, newSpanId(), flags);
+    /** Whether the server generated this context for a request without one, so that no span has its id. */
+    public boolean isGenerated() {
+        return spanId.equals(GENERATED_SPAN);
     }
 
     /** The value of the header. */
     public String header() {
         return "00-" + traceId + "-" + spanId + "-" + flags;
-    }
-
-    private static String newSpanId() {
-        return hex(nonZero());
     }
 
     private static long nonZero() {

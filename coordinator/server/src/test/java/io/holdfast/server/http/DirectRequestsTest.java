@@ -15,6 +15,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import io.holdfast.api.State;
 import io.holdfast.server.testing.RecordingCoordinator;
 import io.holdfast.server.testing.TestServer;
+import io.holdfast.server.trace.Tracing;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
@@ -170,7 +171,7 @@ class DirectRequestsTest {
         lifecycle.ready(new RecordingCoordinator());
         try (ServerMetrics metrics = new ServerMetrics()) {
             Entrance entrance = new Entrance(lifecycle, new InFlightRequests(10), new RequestBodies(1 << 20, 1_000),
-                    metrics, new ErrorAnswers(1 << 20), new DirectEndpoints());
+                    metrics, new ErrorAnswers(1 << 20), new DirectEndpoints(), Tracing.DISABLED);
             ServerBuilder builder = Server.builder().http(0).idleTimeout(idle);
             DirectRequests direct = new RequestPipeline(List.of()).install(builder, entrance, Runnable::run, idle);
             new Endpoints(builder, entrance, "", failure -> null).post("/way", "way",

@@ -19,6 +19,7 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.protocol.Answers;
 import io.holdfast.server.testing.RecordingCoordinator;
 import io.holdfast.server.testing.TestServer;
+import io.holdfast.server.trace.Tracing;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -128,7 +129,7 @@ class RequestPipelineTest {
             Lifecycle lifecycle = new Lifecycle();
             lifecycle.ready(new RecordingCoordinator());
             Entrance entrance = new Entrance(lifecycle, new InFlightRequests(10), new RequestBodies(1 << 20, 20_000),
-                    metrics, new ErrorAnswers(1 << 20), new DirectEndpoints());
+                    metrics, new ErrorAnswers(1 << 20), new DirectEndpoints(), Tracing.DISABLED);
             ServerBuilder builder = Server.builder().http(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             direct = new RequestPipeline(List.of(filters)).install(builder, entrance, Runnable::run,
                     Duration.ofHours(1));

@@ -208,7 +208,8 @@ class GrpcParticipantsTest {
                 + got.get("dtm-trans_type")).isEqualTo("g1 stock.1 compensate saga");
         assertThat(got.get("holdfast-gid") + " " + got.get("holdfast-branch") + " " + got.get("holdfast-op") + " "
                 + got.get("holdfast-epoch")).isEqualTo("g1 stock.1 compensate 3.14");
-        assertThat(got.get("traceparent")).startsWith("00-0af7651916cd43dd8448eb211c80319c-").isNotEqualTo(TRACE);
+        assertThat(got.get("traceparent")).isEqualTo(TRACE);
+        assertThat(got.get("baggage")).startsWith("txn.correlation_id=");
         assertThat(got.get("x-tenant")).isEqualTo("blue");
         assertThat(got.get("grpc-timeout")).isNotEqualTo("null");
     }

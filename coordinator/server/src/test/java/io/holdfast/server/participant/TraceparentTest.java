@@ -63,11 +63,9 @@ class TraceparentTest {
     }
 
     @Test
-    void aChildIsAnotherSpanOfTheSameTrace() {
-        Traceparent parent = Traceparent.of(VALID, null);
-
-        assertThat(parent.child().traceId()).isEqualTo(TRACE);
-        assertThat(parent.child().flags()).isEqualTo("01");
-        assertThat(parent.child().spanId()).isNotEqualTo(parent.spanId());
+    void aGeneratedContextIsRecognizedAfterItWasStored() {
+        assertThat(Traceparent.of(Traceparent.of(null, null).header(), null).isGenerated()).isTrue();
+        assertThat(Traceparent.of(null, TRACE).isGenerated()).isTrue();
+        assertThat(Traceparent.of(VALID, null).isGenerated()).isFalse();
     }
 }

@@ -19,27 +19,28 @@ class TracestateTest {
     @Test
     void itIsPassedOnBesideTheHeadersOfTheCaller() {
         assertThat(
-                Tracestate.addedTo(List.of(TENANT), request(TRACEPARENT, "rojo=00f067aa0ba902b7", "congo=t61rcWkgMzE")))
+                TraceContext.of(request(TRACEPARENT, "rojo=00f067aa0ba902b7", "congo=t61rcWkgMzE"))
+                        .addedTo(List.of(TENANT)))
                 .containsExactly(TENANT, new Header("tracestate", "rojo=00f067aa0ba902b7,congo=t61rcWkgMzE"));
     }
 
     @Test
     void withoutATraceItBelongsToNothing() {
-        assertThat(Tracestate.addedTo(List.of(TENANT), request("garbage", "a=1"))).containsExactly(TENANT);
+        assertThat(TraceContext.of(request("garbage", "a=1")).addedTo(List.of(TENANT))).containsExactly(TENANT);
     }
 
     @Test
     void whatTheCallerSaysItselfComesFirst() {
         Header own = new Header("TraceState", "mine=1");
 
-        assertThat(Tracestate.addedTo(List.of(own), request(TRACEPARENT, "a=1"))).containsExactly(own);
+        assertThat(TraceContext.of(request(TRACEPARENT, "a=1")).addedTo(List.of(own))).containsExactly(own);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"garbage", "A=1", "a=1=2", "a=\u00e4", "=1"})
     void aForgedOneIsNotPassedOn(String state) {
-        assertThat(Tracestate.addedTo(List.of(), request(TRACEPARENT, state))).isEmpty();
-        assertThat(Tracestate.addedTo(List.of(), request(TRACEPARENT, "a=" + "1".repeat(600)))).isEmpty();
+        assertThat(TraceContext.of(request(TRACEPARENT, state)).addedTo(List.of())).isEmpty();
+        assertThat(TraceContext.of(request(TRACEPARENT, "a=" + "1".repeat(600))).addedTo(List.of())).isEmpty();
     }
 
     private static RequestHeaders request(String traceparent, String... states) {

@@ -38,6 +38,8 @@ import io.holdfast.rpc.v1.WaitRequest;
 import io.holdfast.rpc.v1.WatchRequest;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.http.Lifecycle;
+import io.holdfast.server.participant.TraceContext;
+import io.holdfast.server.trace.Tracing;
 import io.holdfast.server.worker.WorkerPool;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -71,12 +73,13 @@ final class CoordinatorService extends CoordinatorImplBase {
     private final TryCalls tries;
     private final @Nullable AccessToken token;
 
-    CoordinatorService(Lifecycle lifecycle, NativeApi api, WorkerPool workers, @Nullable AccessToken token) {
+    CoordinatorService(Lifecycle lifecycle, NativeApi api, WorkerPool workers, @Nullable AccessToken token,
+            Tracing tracing) {
         this.token = token;
-        this.tries = new TryCalls(api.operations(), workers);
+        this.tries = new TryCalls(api.operations(), workers, tracing);
         this.lifecycle = lifecycle;
         this.api = api;
-        this.operations = new ProtoOperations(api);
+        this.operations = new ProtoOperations(api, tracing);
     }
 
     @Override
@@ -95,8 +98,7 @@ final class CoordinatorService extends CoordinatorImplBase {
 
     @Override
     public void begin(BeginRequest request, StreamObserver<TransactionStatus> observer) {
-        answer(observer, coordinator -> operations.begin(coordinator,
-                GrpcTrace.withState(request, context()), GrpcTrace.of(context())));
+        answer(observer, coordinator -> operations.begin(coordinator, request, metadata()));
     }
 
     @Override
@@ -111,12 +113,12 @@ final class CoordinatorService extends CoordinatorImplBase {
 
     @Override
     public void decide(DecideRequest request, StreamObserver<TransactionStatus> observer) {
-        answer(observer, coordinator -> operations.decide(coordinator, request));
+        answer(observer, coordinator -> operations.decide(coordinator, request, metadata()));
     }
 
     @Override
     public void try_(TryRequest request, StreamObserver<TryReply> observer) {
-        answer(observer, coordinator -> tries.call(coordinator, request));
+        answer(observer, coordinator -> tries.call(coordinator, request, metadata()));
     }
 
     @Override
@@ -191,11 +193,15 @@ final class CoordinatorService extends CoordinatorImplBase {
         context.setMaxRequestLength(0);
         ConnectStream stream = new ConnectStream((ServerCallStreamObserver<ServerFrame>) observer,
                 context.eventLoop(), new StreamRequests(operations, lifecycle, coordinator,
-                        context.blockingTaskExecutor(), GrpcTrace.of(context)));
+                        context.blockingTaskExecutor()));
         stream.start();
         Lifecycle.Registration atStop = lifecycle.atDrain(() -> context.eventLoop().execute(stream::drain));
         CompletableFuture<Void> unused = context.log().whenComplete().thenAccept(log -> atStop.cancel());
         return stream;
+    }
+
+    private static TraceContext metadata() {
+        return TraceContext.of(context().request().headers());
     }
 
     private static ServiceRequestContext context() {

@@ -43,7 +43,8 @@ public final class GrpcEndpoints {
 
     /** @param dtm the service for clients of dtm */
     public void bind(ServerBuilder server, BindableService dtm) {
-        List<BindableService> services = List.of(new CoordinatorService(entrance.lifecycle(), api, workers, token),
+        List<BindableService> services = List.of(
+                new CoordinatorService(entrance.lifecycle(), api, workers, token, entrance.tracing()),
                 dtm);
         GrpcService service = GrpcService.builder().addServices(services)
                 .supportedSerializationFormats(GrpcSerializationFormats.PROTO).maxRequestMessageLength(maxMessageBytes)

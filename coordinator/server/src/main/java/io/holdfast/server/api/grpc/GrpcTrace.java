@@ -1,31 +1,34 @@
 package io.holdfast.server.api.grpc;
 
-import com.linecorp.armeria.common.RequestHeaders;
-import com.linecorp.armeria.server.ServiceRequestContext;
-import io.holdfast.core.Attributes.Header;
+import io.holdfast.engine.operations.Bounds;
 import io.holdfast.rpc.v1.BeginRequest;
-import io.holdfast.server.participant.Traceparent;
-import io.holdfast.server.participant.Tracestate;
-import java.util.List;
+import io.holdfast.rpc.v1.DecideRequest;
+import io.holdfast.rpc.v1.TryRequest;
+import io.holdfast.server.participant.TraceContext;
 
-/** The trace context of a call, from its metadata. */
+/** Reads the trace fields of requests. */
 final class GrpcTrace {
 
     private GrpcTrace() {
     }
 
-    static String of(ServiceRequestContext context) {
-        RequestHeaders headers = context.request().headers();
-        return Traceparent.of(headers.get(Traceparent.HEADER), headers.get(Traceparent.TRACE_ID_HEADER)).header();
+    static TraceContext of(BeginRequest request, TraceContext metadata) {
+        String parent = request.getParentGid();
+        if (!parent.isEmpty()) {
+            Bounds.knownGid("parent_gid", parent);
+        }
+        return new TraceContext(request.getTraceparent(), request.getTracestate(), request.getBaggage(),
+                request.getXTraceId()).or(metadata).nestedIn(parent);
     }
 
-    /** Adds the trace state of the call to the headers of the request, unless the request names its own trace. */
-    static BeginRequest withState(BeginRequest request, ServiceRequestContext context) {
-        List<Header> state = request.getTraceparent().isEmpty() && !request.containsHeaders(Tracestate.HEADER)
-                ? Tracestate.addedTo(List.of(), context.request().headers())
-                : List.of();
-        return state.isEmpty()
-                ? request
-                : request.toBuilder().putHeaders(Tracestate.HEADER, state.getFirst().value()).build();
+    static TraceContext of(DecideRequest request, TraceContext metadata) {
+        return request.getTraceparent().isEmpty()
+                ? metadata
+                : new TraceContext(request.getTraceparent(), request.getTracestate(), "", "").or(metadata);
+    }
+
+    static TraceContext of(TryRequest request, TraceContext metadata) {
+        return new TraceContext(request.getTraceparent(), request.getTracestate(), request.getBaggage(),
+                request.getXTraceId()).or(metadata);
     }
 }

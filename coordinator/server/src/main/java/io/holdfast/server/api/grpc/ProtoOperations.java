@@ -20,6 +20,8 @@ import io.holdfast.rpc.v1.TransactionStatus;
 import io.holdfast.rpc.v1.TransactionSummary;
 import io.holdfast.rpc.v1.WaitRequest;
 import io.holdfast.server.api.NativeApi;
+import io.holdfast.server.participant.TraceContext;
+import io.holdfast.server.trace.Tracing;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -30,13 +32,16 @@ final class ProtoOperations {
     private static final int MAX_PAGE_BYTES = 4_000_000;
 
     private final NativeApi api;
+    private final Tracing tracing;
 
-    ProtoOperations(NativeApi api) {
+    ProtoOperations(NativeApi api, Tracing tracing) {
+        this.tracing = tracing;
         this.api = api;
     }
 
-    CompletableFuture<TransactionStatus> begin(Coordinator coordinator, BeginRequest request, String traceparent) {
-        return api.operations().begin(coordinator, ProtoRequests.beginning(request, traceparent))
+    CompletableFuture<TransactionStatus> begin(Coordinator coordinator, BeginRequest request, TraceContext metadata) {
+        TraceContext trace = GrpcTrace.of(request, metadata);
+        return api.operations().begin(tracing.forRequest(coordinator, trace), ProtoRequests.beginning(request, trace))
                 .thenApply(ProtoOperations::status);
     }
 
@@ -52,9 +57,10 @@ final class ProtoOperations {
                 .thenApply(address -> BindReply.newBuilder().setAddress(address.toString()).build());
     }
 
-    CompletableFuture<TransactionStatus> decide(Coordinator coordinator, DecideRequest request) {
+    CompletableFuture<TransactionStatus> decide(Coordinator coordinator, DecideRequest request, TraceContext metadata) {
         Bounds.number("wait_millis", request.getWaitMillis(), 0, Bounds.MAX_WAIT_MILLIS);
-        return api.operations().decide(coordinator, ProtoRequests.decision(request)).thenCompose(done -> {
+        Coordinator traced = tracing.forRequest(coordinator, GrpcTrace.of(request, metadata));
+        return api.operations().decide(traced, ProtoRequests.decision(request)).thenCompose(done -> {
             TransactionStatus decided = status(done);
             return request.getWaitMillis() == 0 || decided.getFinished()
                     ? CompletableFuture.completedFuture(decided)

@@ -25,7 +25,7 @@ import io.holdfast.rpc.v1.RegisterRequest;
 import io.holdfast.rpc.v1.TriedBranch;
 import io.holdfast.rpc.v1.TryResult;
 import io.holdfast.server.api.BatchOrder;
-import io.holdfast.server.participant.Traceparent;
+import io.holdfast.server.participant.TraceContext;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -54,21 +54,16 @@ final class ProtoRequests {
         return message;
     }
 
-    static Beginning beginning(BeginRequest from, String traceparent) {
+    static Beginning beginning(BeginRequest from, TraceContext trace) {
         known(from);
         List<Label> labels = new ArrayList<>();
         from.getLabelsMap().forEach((name, value) -> labels.add(new Label(name, value)));
         List<Header> headers = new ArrayList<>();
         from.getHeadersMap().forEach((name, value) -> headers.add(new Header(name, value)));
         return new Beginning(WIRE, from.getGid(), from.getBusinessKey(), ProtoNames.mode(from.getMode()),
-                from.hasDeadlineMillis() ? from.getDeadlineMillis() : null, labels, headers,
+                from.hasDeadlineMillis() ? from.getDeadlineMillis() : null, labels, trace.addedTo(headers),
                 from.hasPolicy() ? policy(from.getPolicy()) : PolicyRequest.DEFAULT, from.getGraph(),
-                branches(from.getBranchesList()), trace(from.getTraceparent(), traceparent));
-    }
-
-    /** The trace context of the request, if it has a well-formed one. */
-    private static String trace(String own, String ofTheCall) {
-        return Traceparent.parse(own) == null ? ofTheCall : own;
+                branches(from.getBranchesList()), trace.traceparentOrNew());
     }
 
     private static PolicyRequest policy(CallPolicy from) {

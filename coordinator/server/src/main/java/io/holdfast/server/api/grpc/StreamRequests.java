@@ -7,27 +7,24 @@ import io.holdfast.rpc.v1.Ping;
 import io.holdfast.rpc.v1.StreamReply;
 import io.holdfast.rpc.v1.StreamRequest;
 import io.holdfast.server.http.Lifecycle;
+import io.holdfast.server.participant.TraceContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Runs the requests of a stream: the same operations as single calls. */
+/** Runs the requests of a stream: the same operations as single calls. The trace context of the stream applies to none of them. */
 final class StreamRequests implements ConnectStream.Handler {
 
     private final ProtoOperations operations;
     private final Lifecycle lifecycle;
     private final Coordinator coordinator;
     private final Executor executor;
-    private final String traceparent;
 
-    /** @param traceparent of the stream, for transactions without their own */
-    StreamRequests(ProtoOperations operations, Lifecycle lifecycle, Coordinator coordinator, Executor executor,
-            String traceparent) {
+    StreamRequests(ProtoOperations operations, Lifecycle lifecycle, Coordinator coordinator, Executor executor) {
         this.operations = operations;
         this.lifecycle = lifecycle;
         this.coordinator = coordinator;
         this.executor = executor;
-        this.traceparent = traceparent;
     }
 
     @Override
@@ -50,13 +47,13 @@ final class StreamRequests implements ConnectStream.Handler {
 
     private CompletableFuture<StreamReply.Builder> reply(StreamRequest request) {
         return switch (ProtoRequests.known(request).getRequestCase()) {
-            case BEGIN -> operations.begin(coordinator, request.getBegin(), traceparent)
+            case BEGIN -> operations.begin(coordinator, request.getBegin(), TraceContext.NONE)
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
             case REGISTER -> operations.register(coordinator, request.getRegister())
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
             case BIND -> operations.bind(coordinator, request.getBind())
                     .thenApply(bound -> StreamReply.newBuilder().setBound(bound));
-            case DECIDE -> operations.decide(coordinator, request.getDecide())
+            case DECIDE -> operations.decide(coordinator, request.getDecide(), TraceContext.NONE)
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
             case HEARTBEAT -> operations.heartbeat(coordinator, request.getHeartbeat())
                     .thenApply(alive -> StreamReply.newBuilder().setHeartbeat(alive));

@@ -7,6 +7,7 @@ import io.holdfast.core.Payload;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
+import io.holdfast.engine.TryAdmission;
 import io.holdfast.engine.operations.NativeOperations;
 import io.holdfast.rpc.v1.TryDone;
 import io.holdfast.rpc.v1.TryOngoing;
@@ -14,7 +15,12 @@ import io.holdfast.rpc.v1.TryRefused;
 import io.holdfast.rpc.v1.TryReply;
 import io.holdfast.rpc.v1.TryRequest;
 import io.holdfast.rpc.v1.WorkerResult;
+import io.holdfast.server.participant.Baggage;
+import io.holdfast.server.participant.TraceContext;
+import io.holdfast.server.trace.CallSpan;
+import io.holdfast.server.trace.Tracing;
 import io.holdfast.server.worker.CallListener;
+import io.holdfast.server.worker.WireCalls;
 import io.holdfast.server.worker.WorkerPool;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,39 +30,53 @@ final class TryCalls {
 
     private final NativeOperations operations;
     private final WorkerPool workers;
+    private final Tracing tracing;
 
-    TryCalls(NativeOperations operations, WorkerPool workers) {
+    TryCalls(NativeOperations operations, WorkerPool workers, Tracing tracing) {
+        this.tracing = tracing;
         this.operations = operations;
         this.workers = workers;
     }
 
-    CompletableFuture<TryReply> call(Coordinator coordinator, TryRequest request) {
+    CompletableFuture<TryReply> call(Coordinator coordinator, TryRequest request, TraceContext metadata) {
         TryRequest known = ProtoRequests.known(request);
         return operations.admitTry(coordinator, known.getGid(), known.getBranchId(), known.getAddress(),
-                known.getTimeoutMillis()).thenCompose(address -> relay(known, address));
+                known.getTimeoutMillis())
+                .thenCompose(admitted -> relay(known, admitted, GrpcTrace.of(known, metadata)));
     }
 
-    private CompletableFuture<TryReply> relay(TryRequest request, BranchAddress address) {
+    private CompletableFuture<TryReply> relay(TryRequest request, TryAdmission.Admitted admitted, TraceContext caller) {
+        BranchAddress address = admitted.address();
         if (request.getIsRetry() && !address.isFenced()) {
             return CompletableFuture.completedFuture(
                     unknown("the response was lost, and a Try without a fence cannot be retried"));
         }
         CompletableFuture<TryReply> reply = new CompletableFuture<>();
-        workers.callTry(new Call(request.getGid(), Mode.TCC, request.getBranchId(), Operation.TRY, address.toString(),
-                Payload.of(request.getPayload().toByteArray()), List.of(), request.getTimeoutMillis(), "", "java", ""),
-                new CallListener() {
-                    @Override
-                    public void answered(WorkerResult answer) {
-                        reply.complete(reply(answer));
-                    }
+        TraceContext stored = TraceContext.of(admitted.transaction().terms().attributes());
+        TraceContext trace = caller.or(stored).nestedIn(Baggage.correlationId(stored.baggage(), ""));
+        Call call = new Call(request.getGid(), Mode.TCC, request.getBranchId(), Operation.TRY, address.toString(),
+                Payload.of(request.getPayload().toByteArray()), trace.addedTo(List.of()), request.getTimeoutMillis(),
+                trace.traceparent(), "java", "");
+        CallSpan span = tracing.startTry(call, admitted.transaction(), caller);
+        workers.callTry(span == null ? call : span.tracedCall(), new CallListener() {
+            @Override
+            public void answered(WorkerResult answer) {
+                reply.complete(reply(answer));
+                if (span != null) {
+                    span.end(WireCalls.result(answer));
+                }
+            }
 
-                    @Override
-                    public void ended(Result result) {
-                        reply.complete(unknown(result instanceof Result.Unknown why
-                                ? why.detail()
-                                : "the service that implements the branch is shutting down"));
-                    }
-                });
+            @Override
+            public void ended(Result result) {
+                reply.complete(unknown(result instanceof Result.Unknown why
+                        ? why.detail()
+                        : "the service that implements the branch is shutting down"));
+                if (span != null) {
+                    span.end(result);
+                }
+            }
+        });
         return reply;
     }
 

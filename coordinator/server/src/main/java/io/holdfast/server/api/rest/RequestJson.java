@@ -19,8 +19,7 @@ import io.holdfast.engine.operations.NewBranch;
 import io.holdfast.engine.operations.OperatorCommand;
 import io.holdfast.server.api.BatchOrder;
 import io.holdfast.server.api.rest.JsonBody.Names;
-import io.holdfast.server.participant.Traceparent;
-import io.holdfast.server.participant.Tracestate;
+import io.holdfast.server.participant.TraceContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,11 +59,11 @@ final class RequestJson {
         if (order != null && decided == Mode.TCC) {
             throw ApiProblem.field("order", "given", "only in a Saga");
         }
-        Traceparent trace = Traceparent.of(headers.get(Traceparent.HEADER), headers.get(Traceparent.TRACE_ID_HEADER));
+        TraceContext trace = TraceContext.of(headers);
         return new Beginning(WIRE, gid(body), optional(body, "businessKey"), decided,
                 body.number("deadlineMillis", 0, Bounds.MAX_DEADLINE_MILLIS), labels(body),
-                Tracestate.addedTo(headers(body), headers),
-                policy(body), order == Order.GRAPH, branches(body, decided), trace.header());
+                trace.addedTo(headers(body)),
+                policy(body), order == Order.GRAPH, branches(body, decided), trace.traceparentOrNew());
     }
 
     private static String gid(JsonBody body) {

@@ -1,14 +1,14 @@
-package io.holdfast.server.dtm;
+package io.holdfast.server.participant;
 
 import io.holdfast.engine.Participants;
 import java.util.function.Consumer;
 
 /** A decorator of participant calls that leaves capacity and reachability to its delegate. */
-abstract class ForwardingParticipants implements Participants {
+public abstract class ForwardingParticipants implements Participants {
 
-    final Participants next;
+    protected final Participants next;
 
-    ForwardingParticipants(Participants next) {
+    protected ForwardingParticipants(Participants next) {
         this.next = next;
     }
 

@@ -1,0 +1,136 @@
+package io.holdfast.server.trace;
+
+import io.holdfast.api.Decision;
+import io.holdfast.api.TransactionKind;
+import io.holdfast.core.Attributes;
+import io.holdfast.core.Command;
+import io.holdfast.core.Reply;
+import io.holdfast.core.StoredValue;
+import io.holdfast.core.Transaction;
+import io.holdfast.engine.Coordinator;
+import io.holdfast.server.participant.TraceContext;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanBuilder;
+import io.opentelemetry.api.trace.SpanKind;
+import io.opentelemetry.api.trace.StatusCode;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Records the begin or decision of one request. Callers get the engine's own future, so tracing cannot change a reply. */
+record TracedCoordinator(Coordinator next, Spans spans, TraceContext caller) implements Coordinator {
+
+    @Override
+    public CompletableFuture<Reply> submit(Command command) {
+        return switch (command) {
+            case Command.Begin begin when begin.imported() == null -> begin(begin);
+            case Command.Decide decide -> decide(decide, decide.decision());
+            case Command.Resolve resolve -> decide(resolve, resolve.decision());
+            default -> next.submit(command);
+        };
+    }
+
+    /** Stores the id of the begin span with the transaction, so that calls find their parent after a restart or failover. */
+    private CompletableFuture<Reply> begin(Command.Begin begin) {
+        Attributes given = begin.attributes();
+        TransactionKind kind = begin.kindTerms().kind();
+        TraceContext parent = TraceContext.of(given);
+        Span span = spans.start(spans.builder(kind.wireName() + " begin", SpanKind.SERVER), parent);
+        Attributes traced = new Attributes(given.wire(), Spans.traceparent(span), given.businessKey(),
+                given.customData(), given.headers(), given.waitResult(), given.labels());
+        CompletableFuture<Reply> result = next.submit(new Command.Begin(begin.gid(), begin.mode(),
+                begin.deadlineMillis(), begin.policy(), begin.order(), traced, begin.branches(), begin.lookedAt(),
+                begin.kindTerms()));
+        if (span.isRecording()) {
+            var unused = result.whenComplete((reply, failure) -> {
+                // A retry without trace context would only add a second root.
+                if (reply instanceof Reply.Done done && !done.changed() && !Spans.spanOf(parent).isValid()) {
+                    return;
+                }
+                Transaction stored = transactionOf(reply);
+                Spans.describe(span, "begin", stored == null ? begin.gid() : stored.gid(), kind, given);
+                end(span, reply, failure);
+            });
+        }
+        return result;
+    }
+
+    /** Creates the span afterwards, because only the reply has the kind and the trace of the transaction. */
+    private CompletableFuture<Reply> decide(Command.OfKind command, Decision decision) {
+        Instant start = Instant.now();
+        CompletableFuture<Reply> result = next.submit(command);
+        var unused = result.whenComplete((reply, failure) -> {
+            Transaction transaction = transactionOf(reply);
+            String name = transaction == null ? "decide" : transaction.kind().wireName() + " decide";
+            SpanBuilder builder = spans.builder(name, SpanKind.SERVER).setStartTimestamp(start);
+            Span span;
+            if (transaction == null) {
+                span = spans.start(builder, caller).setAttribute("txn.id", command.gid()).setAttribute("txn.phase",
+                        "decide");
+            } else {
+                span = spans.start(builder, caller, transaction).setAttribute("txn.state", transaction.state().name());
+                Spans.describe(span, "decide", transaction);
+            }
+            end(span.setAttribute("txn.decision", decision == Decision.CONFIRM ? "confirm" : "cancel"), reply, failure);
+        });
+        return result;
+    }
+
+    private static @Nullable Transaction transactionOf(@Nullable Reply reply) {
+        if (reply instanceof Reply.Done done) {
+            return done.transaction();
+        }
+        return reply instanceof Reply.Refused refused ? refused.transaction() : null;
+    }
+
+    private static void end(Span span, @Nullable Reply reply, @Nullable Throwable failure) {
+        if (reply instanceof Reply.Refused refused) {
+            Spans.fail(span, refused.code());
+        } else if (failure != null) {
+            span.setStatus(StatusCode.ERROR, failure.toString());
+        }
+        span.end();
+    }
+
+    @Override
+    public String newGid() {
+        return next.newGid();
+    }
+
+    @Override
+    public CompletableFuture<@Nullable TransactionView> find(String gid) {
+        return next.find(gid);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Transaction> peek(String gid) {
+        return next.peek(gid);
+    }
+
+    @Override
+    public int activeVersion() {
+        return next.activeVersion();
+    }
+
+    @Override
+    public CompletableFuture<Page> list(ListQuery query) {
+        return next.list(query);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Watch> watch(String gid, Consumer<Transaction> watcher) {
+        return next.watch(gid, watcher);
+    }
+
+    @Override
+    public CompletableFuture<List<StoredValue>> values(String namespace, String firstKey, int most) {
+        return next.values(namespace, firstKey, most);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Transaction> whenFinished(String gid) {
+        return next.whenFinished(gid);
+    }
+}

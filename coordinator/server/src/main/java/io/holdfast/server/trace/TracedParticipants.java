@@ -1,0 +1,41 @@
+package io.holdfast.server.trace;
+
+import io.holdfast.api.Operation;
+import io.holdfast.core.Transaction;
+import io.holdfast.engine.Participants;
+import io.holdfast.server.participant.DtmWords;
+import io.holdfast.server.participant.ForwardingParticipants;
+import io.holdfast.server.participant.TraceContext;
+import java.util.function.Consumer;
+
+/** Records a span for each call of the engine, whether the server, a worker or a connected service executes it. Thread-safe. */
+final class TracedParticipants extends ForwardingParticipants {
+
+    private final Spans spans;
+
+    TracedParticipants(Participants next, Spans spans) {
+        super(next);
+        this.spans = spans;
+    }
+
+    @Override
+    public void call(Call call, Consumer<Result> whenDone) {
+        next.call(call, whenDone);
+    }
+
+    @Override
+    public void callFor(Transaction transaction, Call call, Consumer<Result> whenDone) {
+        // The engine uses TRY only to ask the owner of a prepared transaction.
+        String phase = call.operation() == Operation.TRY
+                ? "callback"
+                : DtmWords.operation(call.wire(), call.operation());
+        CallSpan span = new CallSpan(spans, call, phase, transaction, TraceContext.NONE);
+        next.call(span.tracedCall(), result -> {
+            try {
+                span.end(result);
+            } finally {
+                whenDone.accept(result);
+            }
+        });
+    }
+}

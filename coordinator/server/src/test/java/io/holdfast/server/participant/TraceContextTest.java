@@ -1,0 +1,50 @@
+package io.holdfast.server.participant;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.core.Attributes.Header;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TraceContextTest {
+
+    private static TraceContext withBaggage(String baggage) {
+        return new TraceContext("", "", baggage, "");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"trip-1", "a b+c,d;e=f%", "shop:\u00e4"})
+    void everyGidSurvivesEncoding(String gid) {
+        assertThat(Baggage.correlationId(Baggage.correlated("a=1", gid), "")).isEqualTo(gid);
+    }
+
+    @Test
+    void theOutermostGidTakesPrecedenceOverTheParent() {
+        assertThat(withBaggage("txn.correlation_id = outer;p, a=1").nestedIn("parent").addedTo(List.of()))
+                .containsExactly(new Header("baggage", "a=1,txn.correlation_id=outer"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"garbage", "=1", "b=\u00e4", "b=1\r\nhost: x", "txn.correlation_id=%zz",
+            "txn.correlation_id=%0a"})
+    void malformedMembersAreDropped(String member) {
+        assertThat(withBaggage("a=1," + member).addedTo(List.of())).containsExactly(new Header("baggage", "a=1"));
+    }
+
+    @Test
+    void oversizedValuesAreDroppedButTheCorrelationIdIsKept() {
+        assertThat(new TraceContext("", "", "a=" + "1".repeat(3_000) + ",txn.correlation_id=g", "x".repeat(129))
+                .addedTo(List.of())).containsExactly(new Header("baggage", "txn.correlation_id=g"));
+    }
+
+    @Test
+    void explicitHeadersTakePrecedence() {
+        Header id = new Header("X-Trace-ID", "mine");
+
+        assertThat(new TraceContext("", "", "a=1,txn.correlation_id=g", "other")
+                .addedTo(List.of(id, new Header("Baggage", "b=2"))))
+                .containsExactly(id, new Header("baggage", "b=2,txn.correlation_id=g"));
+    }
+}
