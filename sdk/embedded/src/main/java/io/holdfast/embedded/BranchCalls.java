@@ -6,6 +6,8 @@ import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.HttpCalls;
 import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.link.TraceContext;
+import io.holdfast.core.Attributes;
 import io.holdfast.engine.Participants;
 import io.holdfast.engine.PhaseOneSlots;
 import java.time.Duration;
@@ -166,7 +168,8 @@ public class BranchCalls implements Participants {
             Result result = new Result.Unknown(Trouble.UNEXPECTED_ANSWER, "the participant terminated unexpectedly");
             try {
                 result = result(call.operation(), job.participant.call(new BranchRequest(call.gid(), call.branchId(),
-                        call.operation(), call.url(), call.body().bytes(), Duration.ofMillis(call.timeoutMillis()))));
+                        call.operation(), call.url(), call.body().bytes(), Duration.ofMillis(call.timeoutMillis()),
+                        trace(call))));
             } finally {
                 Job next = job.isAction() ? nextAction() : null;
                 if (next == null) {
@@ -179,6 +182,14 @@ public class BranchCalls implements Participants {
                 }
             }
         });
+    }
+
+    private static TraceContext trace(Call call) {
+        if (call.traceparent().isEmpty() && call.headers().isEmpty()) {
+            return TraceContext.NONE;
+        }
+        return TraceContext.of(call.traceparent(), name -> call.headers().stream()
+                .filter(header -> header.name().equals(name)).map(Attributes.Header::value).findFirst().orElse(""));
     }
 
     private void ended() {

@@ -211,7 +211,7 @@ public class EngineLink implements Link {
                     + ", and the embedded coordinator cannot reach other services");
         }
         return participant.call(new BranchRequest(request.gid(), request.branchId(), request.operation(),
-                address.toString(), request.payload(), Duration.ofMillis(timeoutMillis)));
+                address.toString(), request.payload(), Duration.ofMillis(timeoutMillis), request.trace()));
     }
 
     @Override

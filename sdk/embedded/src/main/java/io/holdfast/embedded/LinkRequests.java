@@ -6,6 +6,7 @@ import io.holdfast.client.internal.link.Choice;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NewTransaction;
 import io.holdfast.client.internal.link.Registration;
+import io.holdfast.client.internal.link.TraceContext;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Command;
 import io.holdfast.core.Payload;
@@ -25,8 +26,18 @@ final class LinkRequests {
         List<Attributes.Label> labels = transaction.labels().entrySet().stream()
                 .map(label -> new Attributes.Label(label.getKey(), label.getValue())).toList();
         Mode mode = transaction.isSaga() ? Mode.SAGA : Mode.TCC;
-        return new Beginning(WIRE, transaction.gid(), "", mode, transaction.deadline().toMillis(), labels, List.of(),
-                Beginning.PolicyRequest.DEFAULT, transaction.isSaga(), branches(transaction.branches(), mode), "");
+        return new Beginning(WIRE, transaction.gid(), "", mode, transaction.deadline().toMillis(), labels,
+                headers(transaction.trace()),
+                Beginning.PolicyRequest.DEFAULT, transaction.isSaga(), branches(transaction.branches(), mode),
+                transaction.trace().traceparent());
+    }
+
+    private static List<Attributes.Header> headers(TraceContext trace) {
+        return trace.isEmpty()
+                ? List.of()
+                : trace.headers().entrySet().stream()
+                        .filter(header -> !header.getKey().equals(TraceContext.TRACEPARENT))
+                        .map(header -> new Attributes.Header(header.getKey(), header.getValue())).toList();
     }
 
     static List<io.holdfast.engine.operations.NewBranch> branches(List<NewBranch> branches, Mode mode) {

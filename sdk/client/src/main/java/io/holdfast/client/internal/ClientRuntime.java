@@ -36,6 +36,9 @@ import io.holdfast.client.internal.participant.ParticipantAdvice;
 import io.holdfast.client.internal.propagation.CallerState;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.Tenants;
+import io.holdfast.client.internal.trace.TraceScope;
+import io.holdfast.client.internal.trace.Tracer;
+import io.holdfast.client.internal.trace.Tracing;
 import io.holdfast.client.internal.workflow.WorkflowRules;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.OpenTransactions;
@@ -76,6 +79,7 @@ public final class ClientRuntime extends Client {
     private final OpenTransactions.Registration forCleanUp;
     private final ConcurrentMap<String, Offer> offers = new ConcurrentHashMap<>();
     private final Watchers watchers = new Watchers();
+    private final Tracing tracing = new Tracing();
     private final AtomicReference<@Nullable CommitCheck> commitCheck = new AtomicReference<>();
     private final Tenants tenants = new Tenants();
     private final List<CallerState> callerStates = new CopyOnWriteArrayList<>();
@@ -153,6 +157,15 @@ public final class ClientRuntime extends Client {
     /** Tells about everything from now on. */
     public void watch(Watcher watcher) {
         watchers.add(watcher);
+    }
+
+    /** Replaces the default tracer, which uses the global OpenTelemetry instance if the application has one. */
+    public void useTracer(Tracer tracer) {
+        tracing.use(tracer);
+    }
+
+    public Tracing tracing() {
+        return tracing;
     }
 
     public Watchers watchers() {
@@ -308,7 +321,8 @@ public final class ClientRuntime extends Client {
 
     private Outcome<Void> requestCancel(String gid) {
         try {
-            return Outcomes.of(link.decide(gid, Choice.cancel("cancelled by its caller", ANSWER_LIMIT)));
+            return Outcomes.of(link.decide(gid,
+                    Choice.cancel("cancelled by its caller", ANSWER_LIMIT).traced(tracing.locate(gid).context())));
         } catch (RefusedException e) {
             TransactionStatus now = e.transaction();
             return now == null ? untold(gid, e, true) : Outcomes.of(now);
@@ -358,7 +372,19 @@ public final class ClientRuntime extends Client {
 
     /** Runs a transaction whose caller waits for the outcome. */
     public <T extends @Nullable Object> Outcome<T> awaited(String gid, Mode mode, Supplier<Outcome<T>> transaction) {
-        Outcome<T> outcome = watchers.during(gid, mode, () -> surroundings.around(transaction));
+        Outcome<T> outcome;
+        TraceScope trace = tracing.transaction(mode == Mode.TCC ? Tracing.Type.TCC : Tracing.Type.SAGA, gid);
+        try {
+            outcome = watchers.during(gid, mode, () -> surroundings.around(transaction));
+            if (outcome instanceof Outcome.Pending) {
+                trace.failed("the outcome of the transaction is unknown");
+            }
+        } catch (Throwable e) {
+            trace.threw(e);
+            throw e;
+        } finally {
+            trace.close();
+        }
         if (outcome instanceof Outcome.Confirmed) {
             surroundings.afterBranches();
         } else if (outcome instanceof Outcome.Cancelled) {
@@ -410,7 +436,7 @@ public final class ClientRuntime extends Client {
     public <B> B offer(Class<B> contract, B participant, Fence fence, ParticipantAdvice advice) {
         Offer offer = new Offer(Contract.of(contract), participant, advice, fence,
                 access(nameOf(contract), fence),
-                watchers.of(nameOf(contract), link.deliveries()), link);
+                watchers.of(nameOf(contract), link.deliveries()), link, tracing);
         Offer before = offers.putIfAbsent(offer.branch(), offer);
         if (before != null) {
             throw new IllegalArgumentException("branch " + offer.branch() + " has two participants: "

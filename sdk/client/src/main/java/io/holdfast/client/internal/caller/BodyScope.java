@@ -4,6 +4,7 @@ import io.holdfast.client.internal.propagation.JoinHeader;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.Strays;
+import io.holdfast.client.internal.trace.LogContext;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -37,9 +38,11 @@ public final class BodyScope extends Scope {
         Strays.noteCarryingMethod();
         return () -> {
             BodyScope scope = new BodyScope(transaction, attempt, Thread.currentThread());
+            LogContext logging = transaction.openLogContext();
             try {
                 return callIn(scope, task);
             } finally {
+                logging.close();
                 scope.endTask();
             }
         };
@@ -49,9 +52,11 @@ public final class BodyScope extends Scope {
         Strays.noteCarryingMethod();
         return () -> {
             BodyScope scope = new BodyScope(transaction, attempt, Thread.currentThread());
+            LogContext logging = transaction.openLogContext();
             try {
                 runIn(scope, task);
             } finally {
+                logging.close();
                 scope.endTask();
             }
         };

@@ -28,6 +28,8 @@ import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.client.internal.propagation.Reservations;
 import io.holdfast.client.internal.propagation.SentRequests;
 import io.holdfast.client.internal.propagation.ThreadContexts;
+import io.holdfast.client.internal.trace.LogContext;
+import io.holdfast.client.internal.trace.TraceLocation;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -78,6 +80,7 @@ public final class OpenTransaction {
     private volatile List<NewBranch> refusedBranches = List.of();
     /** Of a holder; null in the other roles. */
     private volatile @Nullable HeldRequest heldRequest;
+    private volatile TraceLocation trace = TraceLocation.NONE;
 
     /** What this process does in the transaction. */
     private enum Role {
@@ -125,10 +128,22 @@ public final class OpenTransaction {
 
     /** Takes part in the transaction of another service. */
     public static OpenTransaction joined(ClientRuntime client, JoinHeader request, Reservations reservations) {
-        return new OpenTransaction(client, request.gid(),
+        OpenTransaction transaction = new OpenTransaction(client, request.gid(),
                 new Terms(false, request.remaining(), Map.of(), ClientRuntime.ANSWER_LIMIT), Role.GUEST,
                 request.path() + ".",
                 reservations);
+        transaction.traceFrom(client.tracing().locate(request.gid()));
+        return transaction;
+    }
+
+    /** Sets the parent of the begin, the Trys and the decision, on whichever threads they run. */
+    void traceFrom(TraceLocation location) {
+        trace = location;
+    }
+
+    /** Identifies this transaction in the log lines of the current thread. */
+    public LogContext openLogContext() {
+        return new LogContext(gid, trace.context());
     }
 
     public Surroundings surroundings() {
@@ -137,6 +152,15 @@ public final class OpenTransaction {
 
     public OutcomeCallbacks callbacks() {
         return callbacks;
+    }
+
+    void afterOutcome(Outcome<?> outcome) {
+        LogContext logging = openLogContext();
+        try {
+            callbacks.afterOutcome(outcome);
+        } finally {
+            logging.close();
+        }
     }
 
     public BodyChecks checks() {
@@ -239,7 +263,7 @@ public final class OpenTransaction {
         }
         try {
             boolean isNew = client.link().begin(new NewTransaction(gid, false, terms.deadline(), labels, branches,
-                    terms.limit())).changed();
+                    terms.limit()).traced(trace.context(), trace.parentGid())).changed();
             // The answer to an earlier send of this request may have been lost. Without a name no other attempt has this gid.
             boolean isFirst = isNew || !terms.isNamed()
                     || !attempt.isEmpty() && attempt.equals(firstAttempt(planned.size()));
@@ -303,7 +327,8 @@ public final class OpenTransaction {
      */
     private boolean includes(List<NewBranch> branches) {
         try {
-            client.link().begin(new NewTransaction(gid, false, terms.deadline(), Map.of(), branches, terms.limit()));
+            client.link().begin(new NewTransaction(gid, false, terms.deadline(), Map.of(), branches, terms.limit())
+                    .traced(trace.context(), trace.parentGid()));
             return true;
         } catch (RefusedException e) {
             return false;
@@ -401,7 +426,7 @@ public final class OpenTransaction {
     /** Calls the Try of a registered branch. */
     @Nullable
     Object attempt(Planned planned) throws Exception {
-        Held held = new TryCall(client, gid, planned, this::remaining).run();
+        Held held = new TryCall(client, gid, planned, this::remaining).run(trace);
         byte[] kept = held.kept();
         if (reservations != null) {
             reservations.add(planned, kept);
@@ -586,7 +611,7 @@ public final class OpenTransaction {
                 requireHeld();
             }
             status = client.link().decide(gid, new Choice(Decision.CONFIRM, "", tryResults,
-                    requests.unsuccessful(), wait, terms.limit()));
+                    requests.unsuccessful(), wait, terms.limit(), trace.context()));
         } catch (RefusedException e) {
             TransactionStatus now = e.transaction();
             if (now != null && !now.state().isUndecided()) {
@@ -613,7 +638,7 @@ public final class OpenTransaction {
         boolean wasInterrupted = Thread.interrupted();
         boolean isUnanswered = false;
         try {
-            client.link().decide(gid, Choice.cancel(Reasons.toSend(cause), terms.limit()));
+            client.link().decide(gid, Choice.cancel(Reasons.toSend(cause), terms.limit()).traced(trace.context()));
         } catch (RefusedException e) {
             TransactionStatus now = e.transaction();
             Outcome<Void> actual = now == null || now.state().isUndecided() ? null : Outcomes.of(now);

@@ -39,7 +39,7 @@ public final class OutcomeCallbacks implements OutcomeCallback {
             try {
                 callback.afterOutcome(outcome);
             } catch (RuntimeException e) {
-                LOG.atError().addKeyValue("gid", outcome.gid()).setCause(e)
+                LOG.atError().setCause(e)
                         .log("A listener failed after a global transaction completed");
             }
         }

@@ -13,6 +13,9 @@ import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.propagation.Scope;
+import io.holdfast.client.internal.trace.TraceLocation;
+import io.holdfast.client.internal.trace.TraceScope;
+import io.holdfast.client.internal.trace.Tracing;
 import io.holdfast.client.internal.workflow.RecordedReads;
 import java.time.Duration;
 import java.util.List;
@@ -57,8 +60,16 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         String id = gidFor(Scope.current());
         // A refund has to succeed, however late.
         Duration bound = deadline == null || DerivedGid.isFromCompensation(id) ? Duration.ZERO : deadline;
-        return client.watchers().during(id, Mode.SAGA, () -> new Outcomes.Pending<>(
-                submit(id, bound, false), "the Saga has just started")).gid();
+        TraceScope trace = client.tracing().transaction(Tracing.Type.SAGA, id);
+        try {
+            return client.watchers().during(id, Mode.SAGA, () -> new Outcomes.Pending<>(
+                    submit(id, bound, false), "the Saga has just started")).gid();
+        } catch (Throwable e) {
+            trace.threw(e);
+            throw e;
+        } finally {
+            trace.close();
+        }
     }
 
     /** Returns the gid once it is durable. */
@@ -138,6 +149,8 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
     }
 
     private String begin(String id, Duration bound, List<NewBranch> steps) {
-        return client.link().begin(new NewTransaction(id, true, bound, labels, steps, answerLimit())).gid();
+        TraceLocation trace = TraceScope.current();
+        return client.link().begin(new NewTransaction(id, true, bound, labels, steps, answerLimit())
+                .traced(trace.context(), trace.parentGid())).gid();
     }
 }

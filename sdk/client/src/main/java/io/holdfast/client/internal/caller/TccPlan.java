@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.caller;
 
+import io.holdfast.api.CancelledException;
 import io.holdfast.api.Mode;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.Operation;
@@ -13,6 +14,8 @@ import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.Strays;
+import io.holdfast.client.internal.trace.TraceScope;
+import io.holdfast.client.internal.trace.Tracing;
 import io.holdfast.client.internal.workflow.WorkflowRules;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -104,13 +107,14 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
         requireNothingOpen();
         OpenTransaction transaction = open(scope, true);
         Outcome<T> outcome = client.awaited(transaction.gid(), Mode.TCC, () -> execute(transaction, body, hasValue));
-        transaction.callbacks().afterOutcome(outcome);
+        transaction.afterOutcome(outcome);
         return outcome;
     }
 
     @SuppressWarnings("NullAway") // the value is read only if the body has returned one
     private <T extends @Nullable Object> Outcome<T> execute(OpenTransaction transaction, Callable<T> body,
             boolean hasValue) {
+        transaction.traceFrom(TraceScope.current());
         T value = null;
         Throwable thrown = null;
         boolean isFirst = true;
@@ -290,6 +294,21 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
         }
         requireNothingOpen();
         OpenTransaction transaction = open(scope, false);
+        TraceScope trace = client.tracing().transaction(Tracing.Type.TCC, transaction.gid());
+        try {
+            transaction.traceFrom(trace.location());
+            return reserve(transaction);
+        } catch (Throwable e) {
+            if (!(e instanceof CancelledException)) {
+                trace.threw(e);
+            }
+            throw e;
+        } finally {
+            trace.close();
+        }
+    }
+
+    private String reserve(OpenTransaction transaction) {
         try {
             if (prepare(transaction, true)) {
                 asBody(transaction, Outcomes::nothing);

@@ -12,8 +12,11 @@ import io.holdfast.client.internal.link.HttpCalls;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.RefusedException;
+import io.holdfast.client.internal.link.TraceContext;
 import io.holdfast.client.internal.participant.Offer;
 import io.holdfast.client.internal.payload.Payloads;
+import io.holdfast.client.internal.trace.TraceLocation;
+import io.holdfast.client.internal.trace.TraceScope;
 import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.Passage;
 import java.lang.reflect.UndeclaredThrowableException;
@@ -52,7 +55,20 @@ public final class TryCall {
         this.remaining = remaining;
     }
 
-    Held run() throws Exception {
+    Held run(TraceLocation transaction) throws Exception {
+        TraceScope trace = client.tracing().tryCall(planned.contract().name(), planned.branch().branchId(),
+                transaction);
+        try {
+            return untilAnswered(trace.location().context());
+        } catch (Throwable e) {
+            trace.threw(e);
+            throw e;
+        } finally {
+            trace.close();
+        }
+    }
+
+    private Held untilAnswered(TraceContext trace) throws Exception {
         NewBranch branch = planned.branch();
         while (true) {
             Duration timeout = shorter(planned.contract().timeout(), remaining.get());
@@ -61,7 +77,7 @@ public final class TryCall {
                         + branch.branchId() + " was called", null);
             }
             BranchRequest request = new BranchRequest(gid, branch.branchId(), Operation.TRY,
-                    branch.address(Operation.TRY), branch.payload(), timeout);
+                    branch.address(Operation.TRY), branch.payload(), timeout, trace);
             try {
                 Offer offer = client.offer(planned.contract());
                 return offer == null ? elsewhere(request) : here(request, offer);

@@ -16,10 +16,19 @@ import java.util.Map;
  * @param limit      how long to wait for the answer, besides {@code waiting}
  */
 public record Choice(Decision decision, String reason, Map<String, byte[]> tryResults, List<String> givenUp,
-        Duration waiting, Duration limit) {
+        Duration waiting, Duration limit, TraceContext trace) {
     public Choice {
         tryResults = Map.copyOf(tryResults);
         givenUp = List.copyOf(givenUp);
+    }
+
+    public Choice(Decision decision, String reason, Map<String, byte[]> tryResults, List<String> givenUp,
+            Duration waiting, Duration limit) {
+        this(decision, reason, tryResults, givenUp, waiting, limit, TraceContext.NONE);
+    }
+
+    public Choice traced(TraceContext context) {
+        return context.isEmpty() ? this : new Choice(decision, reason, tryResults, givenUp, waiting, limit, context);
     }
 
     /** Of a caller that does not wait for what follows. */

@@ -44,7 +44,9 @@ public final class HttpCalls {
     public static Answer call(BranchRequest request) {
         HttpRequest sent;
         try {
-            sent = HttpRequest.newBuilder(URI.create(url(request))).timeout(request.timeout())
+            HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(url(request)));
+            request.trace().correlated(request.gid()).headers().forEach(builder::header);
+            sent = builder.timeout(request.timeout())
                     .header("content-type", "application/json").header("holdfast-gid", headerValue(request.gid()))
                     .header("holdfast-branch", request.branchId())
                     .header("holdfast-op", request.operation().wireName())

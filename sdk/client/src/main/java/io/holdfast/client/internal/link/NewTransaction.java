@@ -12,11 +12,23 @@ import java.util.Map;
  * @param labels   for people and their tools
  * @param branches with a Saga: all of them
  * @param limit    how long to wait for the answer
+ * @param parentGid the enclosing transaction; empty for none
  */
 public record NewTransaction(String gid, boolean isSaga, Duration deadline, Map<String, String> labels,
-        List<NewBranch> branches, Duration limit) {
+        List<NewBranch> branches, Duration limit, TraceContext trace, String parentGid) {
     public NewTransaction {
         labels = Map.copyOf(labels);
         branches = List.copyOf(branches);
+    }
+
+    public NewTransaction(String gid, boolean isSaga, Duration deadline, Map<String, String> labels,
+            List<NewBranch> branches, Duration limit) {
+        this(gid, isSaga, deadline, labels, branches, limit, TraceContext.NONE, "");
+    }
+
+    public NewTransaction traced(TraceContext context, String parent) {
+        return context.isEmpty() && parent.isEmpty()
+                ? this
+                : new NewTransaction(gid, isSaga, deadline, labels, branches, limit, context, parent);
     }
 }

@@ -56,6 +56,12 @@ public record TraceContext(String traceparent, String tracestate, String baggage
         return headers;
     }
 
+    /** Adds a gid to the baggage as the correlation id, unless it has one. */
+    TraceContext correlated(String gid) {
+        return new TraceContext(traceparent, tracestate,
+                BaggageHeader.withCorrelationId(baggage, BaggageHeader.correlationId(baggage, gid)), xTraceId);
+    }
+
     public boolean isEmpty() {
         return traceparent.isEmpty() && baggage.isEmpty() && xTraceId.isEmpty();
     }

@@ -11,6 +11,8 @@ import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.participant.FenceAccess;
+import io.holdfast.client.internal.trace.TraceScope;
+import io.holdfast.client.internal.trace.Tracing;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
@@ -162,6 +164,12 @@ public final class CommitCheck implements Participant, Messages {
     }
 
     private Answer check(BranchRequest request) {
+        try (TraceScope trace = client.tracing().delivery(Tracing.Type.MESSAGE, BRANCH, request)) {
+            return trace.answered(checkInScope(request));
+        }
+    }
+
+    private Answer checkInScope(BranchRequest request) {
         BranchScope scope = new BranchScope(request);
         try {
             Answer answer = access.inScope(scope,
@@ -206,7 +214,7 @@ public final class CommitCheck implements Participant, Messages {
         if (MessageMarkers.isStillLocked(why)) {
             return new Answer.Ongoing(LOCKED);
         }
-        LOG.atWarn().addKeyValue("gid", request.gid()).setCause(why)
+        LOG.atWarn().setCause(why)
                 .log("Cannot determine whether the database transaction of message {} committed", request.gid());
         return new Answer.Failed(why.toString());
     }

@@ -10,6 +10,8 @@ import io.holdfast.client.internal.caller.Outcomes;
 import io.holdfast.client.internal.link.NewTransaction;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.RefusedException;
+import io.holdfast.client.internal.trace.TraceScope;
+import io.holdfast.client.internal.trace.Tracing;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
@@ -83,12 +85,17 @@ final class OutgoingMessage implements Commits.Part {
         unsubmitted = null;
         isOpen = true;
         check.open(gid);
+        TraceScope trace = client.tracing().transaction(Tracing.Type.MESSAGE, gid);
         try {
-            client.watchers().during(gid, Mode.SAGA, () -> begin(saga));
+            client.watchers().during(gid, Mode.SAGA,
+                    () -> begin(saga.traced(trace.location().context(), trace.location().parentGid())));
         } catch (RuntimeException | Error e) {
+            trace.threw(e);
             failed();
             ended();
             throw e;
+        } finally {
+            trace.close();
         }
     }
 

@@ -11,6 +11,9 @@ import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.StrayWrite;
+import io.holdfast.client.internal.trace.TraceLocation;
+import io.holdfast.client.internal.trace.TraceScope;
+import io.holdfast.client.internal.trace.Tracing;
 import io.holdfast.client.internal.workflow.StepInputs;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.internal.DatabaseFault;
@@ -42,6 +45,7 @@ public final class BranchScope extends Scope {
     private final Part part;
     private final @Nullable Offer offer;
     private final long beganNanos = System.nanoTime();
+    private final TraceLocation trace = TraceScope.current();
     private final Set<String> sent = ConcurrentHashMap.newKeySet(0);
     private final Positions positions = new Positions();
     private final BranchSagas sagas = new BranchSagas();
@@ -97,6 +101,16 @@ public final class BranchScope extends Scope {
     /** The object whose method runs, without its advice; null if the library itself implements the operation. */
     public @Nullable Object participant() {
         return offer == null ? null : offer.target();
+    }
+
+    /** The location of the call that has opened this scope. */
+    public TraceLocation trace() {
+        return trace;
+    }
+
+    /** Available only in the operations of an application's participant. */
+    public Tracing tracing() {
+        return Objects.requireNonNull(offer).tracing();
     }
 
     /** See {@link ParticipantAdvice#threadLocals}. */

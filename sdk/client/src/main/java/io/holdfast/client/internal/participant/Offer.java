@@ -19,6 +19,8 @@ import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.payload.PayloadComparison;
 import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.client.internal.propagation.Scope;
+import io.holdfast.client.internal.trace.TraceScope;
+import io.holdfast.client.internal.trace.Tracing;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
@@ -55,6 +57,7 @@ public final class Offer implements Participant {
     private final Deliveries deliveries;
     private final FenceAccess access;
     private final Link link;
+    private final Tracing tracing;
     private final ExpiredActions expiredActions;
     /** Null if the fence opens no transaction that a wait commits, or the participant may have effects outside it. */
     private final @Nullable EmptyWaits emptyWaits;
@@ -62,7 +65,7 @@ public final class Offer implements Participant {
     private volatile long usualNanos = Long.MAX_VALUE;
 
     public Offer(Contract contract, Object participant, ParticipantAdvice advice, Fence fence, FenceAccess access,
-            Deliveries deliveries, Link link) {
+            Deliveries deliveries, Link link, Tracing tracing) {
         if (contract.isXa() != fence.kind().equals(XA)) {
             throw new IllegalArgumentException(contract + " has the fence " + fence.kind() + "; allowed: "
                     + (contract.isXa()
@@ -76,6 +79,7 @@ public final class Offer implements Participant {
         this.access = access;
         this.deliveries = deliveries;
         this.link = link;
+        this.tracing = tracing;
         this.expiredActions = new ExpiredActions(link, fence);
         this.emptyWaits = fence.skipsUndoOfFailure() && !contract.isXa() && !advice.mayUseOtherSystems()
                 ? new EmptyWaits(fence)
@@ -106,6 +110,10 @@ public final class Offer implements Participant {
     @Override
     public Duration timeout() {
         return contract.timeout();
+    }
+
+    Tracing tracing() {
+        return tracing;
     }
 
     Object target() {
@@ -160,6 +168,13 @@ public final class Offer implements Participant {
 
     @Override
     public Answer call(BranchRequest request) {
+        Tracing.Type type = contract.isSaga() ? Tracing.Type.SAGA : Tracing.Type.TCC;
+        try (TraceScope trace = tracing.delivery(isWorkflow() ? Tracing.Type.WORKFLOW : type, branch(), request)) {
+            return trace.answered(handle(request, trace));
+        }
+    }
+
+    private Answer handle(BranchRequest request, TraceScope trace) {
         Operation operation = request.operation();
         try {
             expiredActions.refuse(request);
@@ -170,7 +185,8 @@ public final class Offer implements Participant {
             return rejection(request, e.code(), String.valueOf(e.getMessage()));
         } catch (Throwable e) {
             // An Error too: without an answer the call would never be repeated.
-            LOG.atWarn().addKeyValue("branch", contract.name()).addKeyValue("gid", request.gid())
+            trace.threw(e);
+            LOG.atWarn().addKeyValue("branch", contract.name())
                     .addKeyValue("operation", operation.wireName()).setCause(e)
                     .log("Participant call failed: {} of branch {} in transaction {}", operation.wireName(),
                             request.branchId(), request.gid());
@@ -193,7 +209,7 @@ public final class Offer implements Participant {
     /** The transaction that has started a refund is reported as cancelled, so the refund must not end without its effect. */
     private Answer rejection(BranchRequest request, String code, String reason) {
         if (DerivedGid.isFromConfirm(request.gid())) {
-            LOG.atError().addKeyValue("gid", request.gid()).log("Branch {} rejected transaction {}, which was"
+            LOG.atError().log("Branch {} rejected transaction {}, which was"
                     + " started by a Confirm. The effect is lost unless that Confirm checks the outcome: {}",
                     contract.name(),
                     request.gid(), reason);
@@ -207,7 +223,7 @@ public final class Offer implements Participant {
                 : "It is retried until it succeeds or an operator cancels it";
         String problem = "branch " + contract.name() + " rejects a call that is part of a Cancel, Compensate or undo: "
                 + reason + ". " + remedy + ". If it may be rejected, name its Saga or message with gid(...)";
-        LOG.atError().addKeyValue("gid", request.gid()).log(problem);
+        LOG.atError().log(problem);
         return new Answer.Failed(problem);
     }
 

@@ -9,6 +9,7 @@ import io.holdfast.client.internal.caller.OpenTransaction;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.Registration;
+import io.holdfast.client.internal.trace.LogContext;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,9 +72,11 @@ public final class IncomingRequest {
     public <E extends Exception> void handle(Handler<E> handler) throws E {
         Object before = CurrentScope.replace(scope);
         OpenTransaction outer = Strays.enter(transaction);
+        LogContext logging = transaction.openLogContext();
         try {
             handler.run();
         } finally {
+            logging.close();
             Strays.exit(outer);
             CurrentScope.set(before);
         }
@@ -173,8 +176,8 @@ public final class IncomingRequest {
                 transaction.checks().verify();
             }
         } catch (RuntimeException e) {
-            LOG.atError().addKeyValue("gid", transaction.gid()).setCause(e)
-                    .log("Cancelling the transaction because a joined request failed verification");
+            LOG.atError().setCause(e)
+                    .log("Cancelling transaction {} because a joined request failed verification", transaction.gid());
             transaction.abort(e);
         }
     }

@@ -10,12 +10,14 @@ import io.holdfast.api.internal.Pings;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.link.TraceContext;
 import io.holdfast.rpc.v1.OfferedBranch;
 import io.holdfast.rpc.v1.PoolFrame;
 import io.holdfast.rpc.v1.WorkerCall;
 import io.holdfast.rpc.v1.WorkerDetail;
 import io.holdfast.rpc.v1.WorkerFrame;
 import io.holdfast.rpc.v1.WorkerHandedBack;
+import io.holdfast.rpc.v1.WorkerHeader;
 import io.holdfast.rpc.v1.WorkerHello;
 import io.holdfast.rpc.v1.WorkerPing;
 import io.holdfast.rpc.v1.WorkerResult;
@@ -214,7 +216,18 @@ final class ParticipantStream {
             return unknown("this service does not implement " + call.getOperation() + " of " + call.getUrl());
         }
         return result(participant.call(new BranchRequest(call.getGid(), call.getBranchId(), operation, call.getUrl(),
-                call.getBody().toByteArray(), Duration.ofMillis(Math.max(1, call.getTimeoutMillis())))));
+                call.getBody().toByteArray(), Duration.ofMillis(Math.max(1, call.getTimeoutMillis())),
+                TraceContext.of(call.getTraceparent(), name -> header(call, name)))));
+    }
+
+    private static @Nullable String header(WorkerCall call, String name) {
+        for (int i = 0; i < call.getHeadersCount(); i++) {
+            WorkerHeader header = call.getHeaders(i);
+            if (header.getName().equalsIgnoreCase(name)) {
+                return header.getValue();
+            }
+        }
+        return null;
     }
 
     /** Null if this version does not know it. */

@@ -21,6 +21,7 @@ import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.Registration;
 import io.holdfast.client.internal.link.Timeline;
+import io.holdfast.client.internal.link.TraceContext;
 import io.holdfast.client.internal.link.TransactionStatus;
 import io.holdfast.rpc.v1.BeginRequest;
 import io.holdfast.rpc.v1.BindRequest;
@@ -85,6 +86,7 @@ public final class RemoteLink implements Link {
     private final SecureRandom random = new SecureRandom();
     private final List<Node> nodes;
     private final ParticipantStreams streams;
+    private final TraceSupport traceSupport;
     private final Heartbeats heartbeats = new Heartbeats(this::heartbeat, System::nanoTime);
     private final ScheduledExecutorService clock = Executors.newScheduledThreadPool(2, task -> {
         Thread thread = new Thread(task, "holdfast-client");
@@ -99,6 +101,7 @@ public final class RemoteLink implements Link {
     public RemoteLink(RemoteSettings settings) {
         this.nodes = settings.nodes().stream().map(address -> new Node(address, settings)).toList();
         this.streams = new ParticipantStreams(nodes, settings);
+        this.traceSupport = new TraceSupport(nodes);
         eachSecond(this::check);
         // On a thread of its own: it waits for answers.
         eachSecond(heartbeats::beat);
@@ -172,6 +175,11 @@ public final class RemoteLink implements Link {
             }
             RefusedException refused = reply == null ? null : refused(reply.getError());
             if (refused != null) {
+                if (refused.code() == ErrorCode.INVALID && TraceSupport.isUnknownField(refused.getMessage())
+                        && (request.hasBegin() || request.hasDecide())) {
+                    // The single call falls back to a request without trace fields.
+                    return ask(limit.minusNanos(System.nanoTime() - beganNanos), single);
+                }
                 throw refused;
             }
             mayHaveArrived = reply == null
@@ -354,9 +362,14 @@ public final class RemoteLink implements Link {
                 .setDeadlineMillis(transaction.deadline().toMillis()).putAllLabels(transaction.labels())
                 .setGraph(transaction.isSaga());
         transaction.branches().forEach(branch -> request.addBranches(branch(branch, transaction.isSaga())));
-        BeginRequest begin = request.build();
+        TraceContext trace = transaction.trace();
+        BeginRequest plain = request.setTraceparent(trace.traceparent()).build();
+        BeginRequest begin = !trace.isEmpty() && traceSupport.isAccepted(transaction.limit())
+                ? request.setTracestate(trace.tracestate()).setBaggage(trace.baggage()).setXTraceId(trace.xTraceId())
+                        .setParentGid(transaction.parentGid()).build()
+                : plain;
         TransactionStatus begun = status(transaction.limit(), StreamRequest.newBuilder().setBegin(begin),
-                stub -> stub.begin(begin));
+                stub -> traceSupport.send(begin, plain, stub::begin));
         if (!transaction.isSaga()) {
             heartbeats.begun(transaction.gid(), transaction.deadline());
         }
@@ -413,9 +426,13 @@ public final class RemoteLink implements Link {
                 .setWaitMillis((int) Math.min(MAX_WAIT_MILLIS, choice.waiting().toMillis()));
         choice.tryResults().forEach((branchId, result) -> request.addTryResults(
                 TryResult.newBuilder().setBranchId(branchId).setResult(ByteString.copyFrom(result))));
-        DecideRequest decide = request.build();
+        TraceContext trace = choice.trace();
+        DecideRequest plain = request.build();
+        DecideRequest decide = !trace.traceparent().isEmpty() && traceSupport.isAccepted(choice.limit())
+                ? request.setTraceparent(trace.traceparent()).setTracestate(trace.tracestate()).build()
+                : plain;
         TransactionStatus decided = status(choice.limit().plus(choice.waiting()),
-                StreamRequest.newBuilder().setDecide(decide), stub -> stub.decide(decide));
+                StreamRequest.newBuilder().setDecide(decide), stub -> traceSupport.send(decide, plain, stub::decide));
         heartbeats.decided(gid);
         return decided;
     }
@@ -502,14 +519,14 @@ public final class RemoteLink implements Link {
         TryRequest.Builder wire = TryRequest.newBuilder().setGid(request.gid()).setBranchId(request.branchId())
                 .setAddress(request.address()).setPayload(ByteString.copyFrom(request.payload()));
         try {
-            return relay(wire, request.timeout());
+            return relay(wire, request.trace(), request.timeout());
         } catch (NoAnswerException lost) {
             Duration left = request.timeout().minusNanos(System.nanoTime() - beganNanos);
             if (!lost.mayHaveBeenDone() || left.toMillis() <= 0 || Thread.currentThread().isInterrupted()) {
                 throw lost;
             }
             try {
-                return relay(wire.setIsRetry(true), left);
+                return relay(wire.setIsRetry(true), request.trace(), left);
             } catch (NoAnswerException | RefusedException e) {
                 // Neither says anything about the first attempt. An older coordinator rejects every retry.
                 lost.addSuppressed(e);
@@ -518,10 +535,15 @@ public final class RemoteLink implements Link {
         }
     }
 
-    private TryReply relay(TryRequest.Builder wire, Duration timeout) {
+    private TryReply relay(TryRequest.Builder wire, TraceContext trace, Duration timeout) {
         TryRequest request = wire.setTimeoutMillis((int) Math.min(MAX_WAIT_MILLIS, Math.max(1, timeout.toMillis())))
                 .build();
-        return ask(timeout.plusSeconds(1), request.getIsRetry(), false, stub -> stub.try_(request));
+        TryRequest traced = !trace.isEmpty() && traceSupport.isAccepted(timeout)
+                ? request.toBuilder().setTraceparent(trace.traceparent()).setTracestate(trace.tracestate())
+                        .setBaggage(trace.baggage()).setXTraceId(trace.xTraceId()).build()
+                : request;
+        return ask(timeout.plusSeconds(1), request.getIsRetry(), false,
+                stub -> traceSupport.send(traced, request, stub::try_));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.trace;
 
+import io.holdfast.client.internal.link.BaggageHeader;
 import io.holdfast.client.internal.link.TraceContext;
 
 /**
@@ -19,7 +20,7 @@ public record SpanInfo(Kind kind, String type, String phase, String gid, String 
     public static final String TYPE = "txn.type";
     public static final String PHASE = "txn.phase";
     public static final String ID = "txn.id";
-    public static final String CORRELATION_ID = "txn.correlation_id";
+    public static final String CORRELATION_ID = BaggageHeader.CORRELATION_ID;
     public static final String BRANCH_ID = "txn.branch_id";
 
     /** The work that a span covers. */

@@ -5,6 +5,7 @@ import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.payload.PayloadComparison;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.Tenants;
+import io.holdfast.client.internal.trace.TraceScope;
 import io.holdfast.client.internal.workflow.StepInputs.Input;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
 import java.util.List;
@@ -131,15 +132,24 @@ final class StepUndo<T extends @Nullable Object> implements RecordedSteps.Undo {
     }
 
     private void accept(T result) {
+        TraceScope trace = workflow.tracing().undo(input.name(), ofUndo);
         try {
             undo.accept(result);
         } catch (NullPointerException e) {
+            trace.threw(e);
             throw result != null || !needsResult()
                     ? e
                     : new IllegalStateException(
                             "step \"" + input.name() + "\" has returned null, which its undo does not accept."
                                     + " Deploy an undo that does",
                             e);
+        } catch (Throwable e) {
+            if (!(e instanceof BranchScope.NothingToUndoException)) {
+                trace.threw(e);
+            }
+            throw e;
+        } finally {
+            trace.close();
         }
     }
 }

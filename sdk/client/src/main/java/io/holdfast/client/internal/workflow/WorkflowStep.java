@@ -7,6 +7,7 @@ import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Workflow;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.propagation.Scope;
+import io.holdfast.client.internal.trace.TraceScope;
 import io.holdfast.client.internal.workflow.StepInputs.Input;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
 import java.util.concurrent.Callable;
@@ -176,6 +177,7 @@ public final class WorkflowStep<T extends @Nullable Object> {
 
     /** A step may ask for the outcome of another transaction. */
     private T callWork() throws Exception {
+        TraceScope trace = workflow.tracing().step(name, scope);
         try {
             return work.call();
         } catch (UnknownOutcomeException e) {
@@ -188,6 +190,11 @@ public final class WorkflowStep<T extends @Nullable Object> {
             RejectedException no = new RejectedException(String.valueOf(e.getMessage()));
             no.initCause(e);
             throw no;
+        } catch (Throwable e) {
+            trace.threw(e);
+            throw e;
+        } finally {
+            trace.close();
         }
     }
 
