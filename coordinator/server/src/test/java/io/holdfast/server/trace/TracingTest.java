@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.Headers;
 import io.grpc.CallOptions;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.rpc.dtm.DtmGrpc;
@@ -293,6 +296,24 @@ class TracingTest {
             eventually(() -> receiver.spans().size() == 3);
             assertThat(receiver.spans()).map(Span::traceId).doesNotHaveDuplicates();
             assertThat(receiver.orphans()).isEmpty();
+        }
+    }
+
+    @Test
+    void explicitTraceOfAStreamAppliesToItsBegins() throws Exception {
+        try (TracedServer server = start()) {
+            Metadata metadata = new Metadata();
+            metadata.put(Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER),
+                    "00-" + "a".repeat(32) + "-" + "b".repeat(16) + "-01");
+            ClientFrame frame = ClientFrame.newBuilder()
+                    .addRequests(StreamRequest.newBuilder().setRequestId(1).setBegin(BeginRequest.getDefaultInstance()))
+                    .build();
+            assertThat(ClientCalls.blockingBidiStreamingCall(
+                    ClientInterceptors.intercept(server.channel, MetadataUtils.newAttachHeadersInterceptor(metadata)),
+                    CoordinatorGrpc.getConnectMethod(), CallOptions.DEFAULT).write(frame)).isTrue();
+
+            eventually(() -> receiver.spans().size() == 1);
+            assertThat(receiver.spans()).map(Span::traceId).containsExactly("a".repeat(32));
         }
     }
 

@@ -193,7 +193,7 @@ final class CoordinatorService extends CoordinatorImplBase {
         context.setMaxRequestLength(0);
         ConnectStream stream = new ConnectStream((ServerCallStreamObserver<ServerFrame>) observer,
                 context.eventLoop(), new StreamRequests(operations, lifecycle, coordinator,
-                        context.blockingTaskExecutor()));
+                        context.blockingTaskExecutor(), metadata()));
         stream.start();
         Lifecycle.Registration atStop = lifecycle.atDrain(() -> context.eventLoop().execute(stream::drain));
         CompletableFuture<Void> unused = context.log().whenComplete().thenAccept(log -> atStop.cancel());

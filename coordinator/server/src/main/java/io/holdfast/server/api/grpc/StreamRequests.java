@@ -12,15 +12,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Runs the requests of a stream: the same operations as single calls. The trace context of the stream applies to none of them. */
+/** Runs the requests of a stream: the same operations as single calls.  */
 final class StreamRequests implements ConnectStream.Handler {
 
     private final ProtoOperations operations;
     private final Lifecycle lifecycle;
     private final Coordinator coordinator;
     private final Executor executor;
+    private final TraceContext metadata;
 
-    StreamRequests(ProtoOperations operations, Lifecycle lifecycle, Coordinator coordinator, Executor executor) {
+    /** @param metadata of the stream. Only its trace applies, to begins without their own: baggage belongs to one transaction */
+    StreamRequests(ProtoOperations operations, Lifecycle lifecycle, Coordinator coordinator, Executor executor,
+            TraceContext metadata) {
+        this.metadata = metadata.traceparent().isEmpty() && metadata.requestId().isEmpty()
+                ? TraceContext.NONE
+                : new TraceContext(metadata.traceparentOrNew(), "", "", "");
         this.operations = operations;
         this.lifecycle = lifecycle;
         this.coordinator = coordinator;
@@ -47,7 +53,7 @@ final class StreamRequests implements ConnectStream.Handler {
 
     private CompletableFuture<StreamReply.Builder> reply(StreamRequest request) {
         return switch (ProtoRequests.known(request).getRequestCase()) {
-            case BEGIN -> operations.begin(coordinator, request.getBegin(), TraceContext.NONE)
+            case BEGIN -> operations.begin(coordinator, request.getBegin(), metadata)
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
             case REGISTER -> operations.register(coordinator, request.getRegister())
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
