@@ -126,7 +126,7 @@ final class SwitchCommand implements Callable<Integer> {
         }
         try {
             UpstreamSettings engine = new UpstreamSettings(option, UpstreamSettings.Kind.DTM, Mode.SAGA,
-                    List.of(UpstreamSettings.baseUrl(address)), List.of(), ca, tokenEnv, List.of());
+                    List.of(UpstreamSettings.baseUrl(address)), List.of(), ca, tokenEnv, List.of(), 0);
             return new DtmClient(new EngineAccess(engine, System::getenv).http(), List.of());
         } catch (IllegalArgumentException | ConfigException e) {
             throw new ParameterException(spec.commandLine(), option + ": " + e.getMessage());

@@ -42,7 +42,7 @@ final class GrpcFrames {
                 .add("grpc-status", status).add("grpc-message", message).endOfStream(true).build());
     }
 
-    private static HttpData frame(byte[] message) {
+    static HttpData frame(byte[] message) {
         return HttpData.wrap(ByteBuffer.allocate(PREFIX_BYTES + message.length).put((byte) 0).putInt(message.length)
                 .put(message).array());
     }

@@ -93,11 +93,12 @@ public final class Upstream implements AutoCloseable {
     Delivery forward(Call call, Duration readyTimeout, Duration lostTimeout) {
         List<Node> nodes = nodes(call.protocol());
         boolean canResend = isHoldfast() && (call.operation().isTransactional() || call.operation() == Operation.QUERY);
+        AggregatedHttpRequest request = DtmTraceHeaders.propagate(call, access.settings().optionsLength());
         long began = System.nanoTime();
         Reply lost = null;
         while (true) {
             boolean canSkipNode = canResend && lost == null && nodes.size() > 1 && !call.waitsForResult();
-            Reply reply = send(call.protocol(), call.request(), canSkipNode ? NODE_TIMEOUT : RESPONSE_TIMEOUT);
+            Reply reply = send(call.protocol(), request, canSkipNode ? NODE_TIMEOUT : RESPONSE_TIMEOUT);
             boolean isRetriable = reply.kind() == Reply.Kind.NOT_READY
                     || (canResend && reply.kind() == Reply.Kind.LOST);
             if (reply.kind() == Reply.Kind.LOST) {

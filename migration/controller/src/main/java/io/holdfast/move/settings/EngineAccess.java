@@ -70,7 +70,8 @@ public final class EngineAccess {
     public List<EngineAccess> nodes() {
         return settings.engines().stream()
                 .map(url -> new EngineAccess(new UpstreamSettings(settings.name(), settings.kind(), settings.mode(),
-                        List.of(url), settings.grpc(), settings.ca(), settings.tokenEnv(), settings.flows()),
+                        List.of(url), settings.grpc(), settings.ca(), settings.tokenEnv(), settings.flows(),
+                        settings.optionsLength()),
                         name -> token))
                 .toList();
     }

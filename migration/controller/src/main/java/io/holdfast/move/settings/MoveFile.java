@@ -27,7 +27,7 @@ public final class MoveFile {
     private static final Set<String> KEYS = ordered("service", "journal", "old", "new", "steps", "hold", "forward",
             "keep", "gates", "upstreams", "rules", "keys");
     private static final Set<String> OLD = ordered("name", "type", "engine", "reading", "flows", "grpc", "ca",
-            "tokenEnv");
+            "tokenEnv", "optionsLength");
     private static final Set<String> NEW = ordered("name", "engine", "flows", "grpc", "ca", "tokenEnv");
     private static final Set<String> OTHER = ordered("name", "kind", "type", "engine", "flows", "grpc", "ca",
             "tokenEnv");

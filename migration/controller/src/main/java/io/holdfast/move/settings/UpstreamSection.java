@@ -40,7 +40,7 @@ final class UpstreamSection {
         }
         return new UpstreamSettings(name, kind, mode, engines, grpc(), ca.isEmpty() ? null : directory.resolve(ca),
                 tokenEnv,
-                section.words("flows").stream().map(this::flow).toList());
+                section.words("flows").stream().map(this::flow).toList(), section.count("optionsLength", 0));
     }
 
     private List<String> engines() {

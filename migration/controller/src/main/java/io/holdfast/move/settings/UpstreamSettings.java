@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param ca       additional certificate authorities
  * @param tokenEnv the environment variable that holds its token; empty for none
  * @param flows    the paths of the first steps that belong to this service
+ * @param optionsLength the length of dtm's column {@code options}, within which the proxy adds trace headers; 0 adds none
  */
 public record UpstreamSettings(String name, Kind kind, Mode mode, List<String> engines, List<String> grpc,
-        @Nullable Path ca, String tokenEnv, List<String> flows) {
+        @Nullable Path ca, String tokenEnv, List<String> flows, int optionsLength) {
 
     /** The API through which an engine is queried. */
     public enum Kind {
