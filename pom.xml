@@ -83,6 +83,7 @@
     <netty.version>4.2.18.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <openapi-generator.version>7.17.0</openapi-generator.version>
+    <micrometer-tracing.version>1.5.12</micrometer-tracing.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <picocli.version>4.7.7</picocli.version>
@@ -94,6 +95,7 @@
     <snakeyaml.version>2.5</snakeyaml.version>
     <spring.version>6.2.19</spring.version>
     <spring-boot.version>3.5.16</spring-boot.version>
+    <tomcat.version>10.1.55</tomcat.version>
     <!-- Test JVMs are short: C1 alone starts them faster. Benchmarks and servers never get this flag. -->
     <test.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g</test.jvm.flags>
     <argLine />

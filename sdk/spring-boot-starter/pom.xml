@@ -14,7 +14,6 @@
     <spring-boot4.version>4.1.2</spring-boot4.version>
     <hibernate7.version>7.4.13.Final</hibernate7.version>
     <servlet.version>6.0.0</servlet.version>
-    <tomcat.version>10.1.55</tomcat.version>
     <!-- The oldest that applications have: that of Spring Boot 3.5. -->
     <micrometer.version>1.15.12</micrometer.version></properties>
   <dependencies>
@@ -142,6 +141,9 @@
       <artifactId>mybatis-plus-spring</artifactId>
       <version>3.5.12</version>
       <scope>test</scope>
+    </dependency>
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-tracing</artifactId><version>${micrometer-tracing.version}</version><scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
   </dependencies>
   <build>

@@ -82,7 +82,8 @@ public final class HttpParticipants implements Filter {
             return;
         }
         answer(response, call.operation(), participant.call(new BranchRequest(call.gid(), call.branchId(),
-                call.operation(), "branch:" + participant.branch(), payload, participant.timeout())));
+                call.operation(), "branch:" + participant.branch(), payload, participant.timeout(),
+                TraceHeaders.of(request))));
     }
 
     /** What follows the path of this filter. */
