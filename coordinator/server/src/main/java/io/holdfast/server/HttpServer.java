@@ -144,6 +144,7 @@ public final class HttpServer implements AutoCloseable {
         }
         new OpsEndpoints(lifecycle, metrics).bind(builder);
         RequestBodies bodies = new RequestBodies(RequestBodies.boundFor(config.maxRequestBytes()), BODY_MILLIS);
+        CoordinatorStack stack = new CoordinatorStack();
         Entrance entrance = new Entrance(lifecycle, traffic, bodies, metrics, errors,
                 new DirectEndpoints(), tracing);
         DtmCallOrder callOrder = new DtmCallOrder(config.dtmCalls().order());

@@ -5,22 +5,29 @@ import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
-import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.server.participant.TraceContext;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanBuilder;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import java.time.Instant;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Records the begin or decision of one request. Callers get the engine's own future, so tracing cannot change a reply. */
-record TracedCoordinator(Coordinator next, Spans spans, TraceContext caller) implements Coordinator {
+final class TracedCoordinator extends ForwardingCoordinator {
+
+    private final Spans spans;
+    private final TraceContext caller;
+
+    TracedCoordinator(Coordinator next, Spans spans, TraceContext caller) {
+        super(next);
+        this.spans = spans;
+        this.caller = caller;
+    }
 
     @Override
     public CompletableFuture<Reply> submit(Command command) {
@@ -92,45 +99,5 @@ record TracedCoordinator(Coordinator next, Spans spans, TraceContext caller) imp
             span.setStatus(StatusCode.ERROR, failure.toString());
         }
         span.end();
-    }
-
-    @Override
-    public String newGid() {
-        return next.newGid();
-    }
-
-    @Override
-    public CompletableFuture<@Nullable TransactionView> find(String gid) {
-        return next.find(gid);
-    }
-
-    @Override
-    public CompletableFuture<@Nullable Transaction> peek(String gid) {
-        return next.peek(gid);
-    }
-
-    @Override
-    public int activeVersion() {
-        return next.activeVersion();
-    }
-
-    @Override
-    public CompletableFuture<Page> list(ListQuery query) {
-        return next.list(query);
-    }
-
-    @Override
-    public CompletableFuture<@Nullable Watch> watch(String gid, Consumer<Transaction> watcher) {
-        return next.watch(gid, watcher);
-    }
-
-    @Override
-    public CompletableFuture<List<StoredValue>> values(String namespace, String firstKey, int most) {
-        return next.values(namespace, firstKey, most);
-    }
-
-    @Override
-    public CompletableFuture<@Nullable Transaction> whenFinished(String gid) {
-        return next.whenFinished(gid);
     }
 }

@@ -1,0 +1,65 @@
+package io.holdfast.engine;
+
+import io.holdfast.core.Command;
+import io.holdfast.core.Reply;
+import io.holdfast.core.StoredValue;
+import io.holdfast.core.Transaction;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Base class for decorators: passes every call on to another coordinator. */
+public abstract class ForwardingCoordinator implements Coordinator {
+
+    protected final Coordinator next;
+
+    protected ForwardingCoordinator(Coordinator next) {
+        this.next = next;
+    }
+
+    @Override
+    public CompletableFuture<Reply> submit(Command command) {
+        return next.submit(command);
+    }
+
+    @Override
+    public String newGid() {
+        return next.newGid();
+    }
+
+    @Override
+    public CompletableFuture<@Nullable TransactionView> find(String gid) {
+        return next.find(gid);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Transaction> peek(String gid) {
+        return next.peek(gid);
+    }
+
+    @Override
+    public int activeVersion() {
+        return next.activeVersion();
+    }
+
+    @Override
+    public CompletableFuture<Page> list(ListQuery query) {
+        return next.list(query);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Watch> watch(String gid, Consumer<Transaction> watcher) {
+        return next.watch(gid, watcher);
+    }
+
+    @Override
+    public CompletableFuture<List<StoredValue>> values(String namespace, String firstKey, int most) {
+        return next.values(namespace, firstKey, most);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Transaction> whenFinished(String gid) {
+        return next.whenFinished(gid);
+    }
+}

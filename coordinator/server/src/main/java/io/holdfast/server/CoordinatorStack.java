@@ -1,0 +1,22 @@
+package io.holdfast.server;
+
+import io.holdfast.config.Principal;
+import io.holdfast.engine.Coordinator;
+
+/**
+ * Stacks the decorators between a caller and the engine. A command passes tracing and auditing, which are added for each request, then
+ * access checks, tenant isolation and flow rules. Stacks are cached for each principal and rebuilt when the settings change, so decorators
+ * keep their state elsewhere.
+ */
+final class CoordinatorStack {
+
+    Coordinator build(Coordinator engine, Principal principal) {
+        Coordinator stack = engine;
+        // Flow rules come last, so that a denied request is not charged.
+
+        // Tenant isolation.
+
+        // Roles, allowed calls and the service label.
+        return stack;
+    }
+}
