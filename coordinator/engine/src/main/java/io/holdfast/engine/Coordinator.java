@@ -63,6 +63,11 @@ public interface Coordinator {
      */
     CompletableFuture<@Nullable Watch> watch(String gid, Consumer<Transaction> watcher);
 
+    /** Replaces the node's only listener. The views of a coordinator that serve callers do not support this. */
+    default void reportUnfinishedTo(UnfinishedListener listener) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not report unfinished transactions");
+    }
+
     /** A subscription to the changes of one transaction. */
     interface Watch {
         /** Ends the subscription; harmless if it has ended. Thread-safe. */
@@ -159,10 +164,19 @@ public interface Coordinator {
      * @param cursor     {@link Page#nextCursor} of the page before; empty for the first
      * @param limit      1 to 1000
      * @param backwards  the newest first
+     * @param gidPrefix  empty for any gid
      */
     record ListQuery(List<State> states, @Nullable Mode mode, String businessKey, long createdFromWallMillis,
             long createdToWallMillis, @Nullable Boolean needsAttention, @Nullable Boolean paused, String cursor,
-            int limit, boolean backwards, @Nullable TransactionKind kind) {
+            int limit, boolean backwards, @Nullable TransactionKind kind, String gidPrefix) {
+
+        /** With any gid. */
+        public ListQuery(List<State> states, @Nullable Mode mode, String businessKey, long createdFromWallMillis,
+                long createdToWallMillis, @Nullable Boolean needsAttention, @Nullable Boolean paused, String cursor,
+                int limit, boolean backwards, @Nullable TransactionKind kind) {
+            this(states, mode, businessKey, createdFromWallMillis, createdToWallMillis, needsAttention, paused, cursor,
+                    limit, backwards, kind, "");
+        }
 
         /** Of any kind. */
         public ListQuery(List<State> states, @Nullable Mode mode, String businessKey, long createdFromWallMillis,
@@ -175,7 +189,12 @@ public interface Coordinator {
         /** The same filter for another page. */
         public ListQuery at(String pageCursor, int pageLimit) {
             return new ListQuery(states, mode, businessKey, createdFromWallMillis, createdToWallMillis, needsAttention,
-                    paused, pageCursor, pageLimit, backwards, kind);
+                    paused, pageCursor, pageLimit, backwards, kind, gidPrefix);
+        }
+
+        public ListQuery withGidPrefix(String prefix) {
+            return new ListQuery(states, mode, businessKey, createdFromWallMillis, createdToWallMillis, needsAttention,
+                    paused, cursor, limit, backwards, kind, prefix);
         }
 
         /** The oldest first. */

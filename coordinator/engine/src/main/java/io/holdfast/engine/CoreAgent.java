@@ -32,6 +32,7 @@ final class CoreAgent implements Agent {
     private final Queue<Runnable> tasks;
     private final Map<String, List<CompletableFuture<@Nullable Transaction>>> watchers = new HashMap<>();
     private final Followers followers = new Followers();
+    private final UnfinishedReporter unfinished = new UnfinishedReporter();
     private final LogAgent logAgent;
     private final DispatchAgent dispatch;
     private final StoreAgent store;
@@ -113,6 +114,12 @@ final class CoreAgent implements Agent {
         boolean taken = tasks.offer(task);
         wakeup.signal();
         return taken;
+    }
+
+    /** Thread-safe. */
+    void reportUnfinishedTo(UnfinishedListener listener) {
+        unfinished.setListener(listener);
+        wakeup.signal();
     }
 
     /** Completes {@code watcher} when the transaction is finished. Called by queries. */
@@ -201,6 +208,7 @@ final class CoreAgent implements Agent {
 
     @Override
     public int poll() {
+        unfinished.poll(core);
         int done = 0;
         while (!store.isBehind()) {
             FromLog told = logAgent.takeDurable();
@@ -254,6 +262,7 @@ final class CoreAgent implements Agent {
 
     private void apply(FromLog.Batch batch) {
         Outcome stepped = core.step(batch.entry());
+        unfinished.applied(core, stepped);
         if (activeVersion != core.activeVersion()) {
             activeVersion = core.activeVersion();
         }
@@ -328,7 +337,7 @@ final class CoreAgent implements Agent {
     public long idleNanos() {
         boolean maySnapshot = asked != null && !store.isSnapshotUnderWay();
         boolean mayApply = logAgent.hasDurable() && !store.isBehind();
-        return mayApply || !tasks.isEmpty() || !queries.isIdle(core.sequence()) || maySnapshot ? 0 : Long.MAX_VALUE;
+        return mayApply || !tasks.isEmpty() || !unfinished.isIdle() || !queries.isIdle(core.sequence()) || maySnapshot ? 0 : Long.MAX_VALUE;
     }
 
     /** Fails everything that waits, because its outcome is unknown. Called by the agent's thread. */

@@ -266,6 +266,11 @@ public final class Engine implements Coordinator, AutoCloseable {
         return coreAgent.activeVersion();
     }
 
+    @Override
+    public void reportUnfinishedTo(UnfinishedListener listener) {
+        coreAgent.reportUnfinishedTo(listener);
+    }
+
     /** Whether this node has disk space for new transactions, even while another node leads. Thread-safe. */
     public boolean hasRoom() {
         return logAgent.hasRoom();

@@ -62,20 +62,21 @@ final class GidIssuer {
 
     /**
      * An entry up to which no transaction had this id, because it was issued later; -1 if that is unknown, because the
-     * id was not issued here, or long ago.
+     * id was not issued here, or long ago. A tenant's prefix is ignored.
      */
     long unusedThrough(String gid) {
-        if (gid.length() != LENGTH) {
+        int start = gid.indexOf(':') + 1;
+        if (gid.length() != start + LENGTH) {
             return -1;
         }
         for (int i = 0; i < SALT_DIGITS; i++) {
-            if (gid.charAt(SALT_AT + i) != salt[i]) {
+            if (gid.charAt(start + SALT_AT + i) != salt[i]) {
                 return -1;
             }
         }
         long number = 0;
         for (int i = COUNTER_AT; i < LENGTH; i++) {
-            int digit = Arrays.binarySearch(DIGITS, gid.charAt(i));
+            int digit = Arrays.binarySearch(DIGITS, gid.charAt(start + i));
             if (digit < 0) {
                 return -1;
             }

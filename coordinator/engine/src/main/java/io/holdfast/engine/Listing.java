@@ -191,6 +191,7 @@ final class Listing {
     private boolean matches(Transaction transaction) {
         long created = transaction.terms().createdWallMillis();
         return (query.states().isEmpty() || query.states().contains(transaction.state()))
+                && transaction.gid().startsWith(query.gidPrefix())
                 && (query.mode() == null || query.mode() == transaction.mode())
                 && (query.kind() == null || query.kind() == transaction.kind())
                 && (query.needsAttention() == null || query.needsAttention() == transaction.needsAttention())

@@ -5,6 +5,7 @@ import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.UnfinishedListener;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -14,10 +15,20 @@ import org.jspecify.annotations.Nullable;
 final class CurrentEngine implements Coordinator {
 
     private volatile @Nullable Coordinator engine;
+    private @Nullable UnfinishedListener listener;
 
     /** @param now null while there is none */
-    void set(@Nullable Coordinator now) {
+    synchronized void set(@Nullable Coordinator now) {
+        if (now != null && listener != null) {
+            now.reportUnfinishedTo(listener);
+        }
         engine = now;
+    }
+
+    @Override
+    public synchronized void reportUnfinishedTo(UnfinishedListener replacement) {
+        listener = replacement;
+        set(engine);
     }
 
     private static EngineUnavailable none() {

@@ -7,6 +7,7 @@ import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.UnfinishedListener;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -122,6 +123,11 @@ public final class RecordingCoordinator implements Coordinator {
     public CompletableFuture<Reply> submit(Command command) {
         commands.add(command);
         return answer.apply(command);
+    }
+
+    @Override
+    public void reportUnfinishedTo(UnfinishedListener listener) {
+        listener.reset(List.of());
     }
 
     @Override

@@ -1,0 +1,51 @@
+package io.holdfast.api.internal;
+
+/** Validates tenant names, and relates them to IDs. The gids, business keys and topics of a tenant start with its name and a colon. */
+public final class TenantNames {
+
+    /** Describes valid names, for error messages. */
+    public static final String ALLOWED = "1 to 32 characters A-Z a-z 0-9 _ . -";
+
+    private static final int MAX_CHARS = 32;
+    private static final char SEPARATOR = ':';
+
+    private TenantNames() {
+    }
+
+    public static boolean isValid(String name) {
+        return !name.isEmpty() && nameLength(name) == name.length();
+    }
+
+    /** Returns the valid name before the first colon, or an empty string. That tenant is not necessarily declared. */
+    public static String of(String id) {
+        int length = nameLength(id);
+        return hasSeparatorAt(id, length) ? id.substring(0, length) : "";
+    }
+
+    /** Returns whether the ID starts with the tenant's name and a colon. The comparison is case-sensitive. */
+    public static boolean owns(String tenant, String id) {
+        return hasSeparatorAt(id, tenant.length()) && id.startsWith(tenant);
+    }
+
+    /** Returns the text with which the tenant's IDs start. */
+    public static String prefix(String tenant) {
+        return tenant + SEPARATOR;
+    }
+
+    private static boolean hasSeparatorAt(String id, int index) {
+        return index > 0 && index < id.length() && id.charAt(index) == SEPARATOR;
+    }
+
+    private static int nameLength(String text) {
+        int limit = Math.min(text.length(), MAX_CHARS);
+        int length = 0;
+        while (length < limit && isNameCharacter(text.charAt(length))) {
+            length++;
+        }
+        return length;
+    }
+
+    private static boolean isNameCharacter(char c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '.' || c == '-';
+    }
+}

@@ -1,0 +1,82 @@
+package io.holdfast.server.tenant;
+
+import io.holdfast.api.internal.TenantNames;
+import io.holdfast.config.Principal;
+import io.holdfast.core.Transaction;
+import io.holdfast.engine.UnfinishedListener;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** Counts unfinished transactions by token name and tenant. A begin is counted before its reply is sent. Thread-safe. */
+public final class UnfinishedCounts {
+
+    private volatile Table table = new Table();
+
+    /**
+     * @param service the name of the token that began the transactions, or null for all. Unlabeled ones count as the root token's
+     * @param tenant  a declared tenant; empty for the transactions without one, null for all
+     */
+    public int count(@Nullable String service, @Nullable String tenant) {
+        Row row = service == null ? table.all : table.byService.get(service);
+        return row == null ? 0 : row.count(tenant);
+    }
+
+    /** Returns a listener that counts for these tenants. The previous counts apply until it has recounted. */
+    public UnfinishedListener listener(Set<String> tenants) {
+        return new UnfinishedListener() {
+            @Override
+            public void reset(List<Transaction> unfinished) {
+                Table recounted = new Table();
+                unfinished.forEach(transaction -> recounted.add(transaction, tenants, 1));
+                table = recounted;
+            }
+
+            @Override
+            public void began(Transaction transaction) {
+                table.add(transaction, tenants, 1);
+            }
+
+            @Override
+            public void finished(Transaction transaction) {
+                table.add(transaction, tenants, -1);
+            }
+        };
+    }
+
+    private static final class Table {
+        final Row all = new Row();
+        final Map<String, Row> byService = new ConcurrentHashMap<>();
+
+        void add(Transaction transaction, Set<String> tenants, int delta) {
+            String prefix = TenantNames.of(transaction.gid());
+            String tenant = tenants.contains(prefix) ? prefix : "";
+            String label = transaction.terms().attributes().label(Principal.SERVICE_LABEL);
+            String service = label.isEmpty() ? Principal.ROOT.name() : label;
+            all.add(tenant, delta);
+            // A server without tokens accepts any name, so unused rows must not accumulate.
+            if (byService.computeIfAbsent(service, name -> new Row()).add(tenant, delta) == 0) {
+                byService.remove(service);
+            }
+        }
+    }
+
+    private static final class Row {
+        private final AtomicInteger total = new AtomicInteger();
+        private final Map<String, AtomicInteger> byTenant = new ConcurrentHashMap<>();
+
+        /** Returns the new total. */
+        int add(String tenant, int delta) {
+            byTenant.computeIfAbsent(tenant, name -> new AtomicInteger()).addAndGet(delta);
+            return total.addAndGet(delta);
+        }
+
+        int count(@Nullable String tenant) {
+            AtomicInteger count = tenant == null ? total : byTenant.get(tenant);
+            return count == null ? 0 : count.get();
+        }
+    }
+}
