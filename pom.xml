@@ -81,6 +81,7 @@
     <micrometer.version>1.17.2</micrometer.version>
     <mysql.version>26.10.0</mysql.version>
     <netty.version>4.2.18.Final</netty.version>
+    <nimbus.version>10.5</nimbus.version>
     <nullaway.version>0.14.3</nullaway.version>
     <openapi-generator.version>7.17.0</openapi-generator.version>
     <micrometer-tracing.version>1.5.12</micrometer-tracing.version>

@@ -16,6 +16,7 @@
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-config</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocol</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-discovery</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-etcd</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-log</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-store</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-raft</artifactId></dependency>
@@ -23,6 +24,7 @@
     <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria</artifactId></dependency>
     <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria-grpc</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-sdk-extension-autoconfigure</artifactId></dependency>

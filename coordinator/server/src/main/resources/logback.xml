@@ -18,6 +18,8 @@
   <logger name="io.etcd.jetcd" level="ERROR"/>
   <!-- Its pools are short-lived in commands, and it reports each of their steps. -->
   <logger name="com.zaxxer.hikari" level="WARN" />
+  <!-- Independent of HOLDFAST_LOG_LEVEL. -->
+  <logger name="audit" level="INFO"/>
   <root level="${HOLDFAST_LOG_LEVEL:-INFO}">
     <appender-ref ref="STDERR"/>
   </root>

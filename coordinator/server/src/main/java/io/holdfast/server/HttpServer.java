@@ -14,6 +14,7 @@ import io.holdfast.engine.operations.EarlyBinding;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.api.grpc.GrpcEndpoints;
 import io.holdfast.server.api.rest.RestEndpoints;
+import io.holdfast.server.audit.AuditLog;
 import io.holdfast.server.backup.BackupEndpoints;
 import io.holdfast.server.backup.BackupSource;
 import io.holdfast.server.cluster.ClusterEndpoints;
@@ -42,9 +43,11 @@ import io.holdfast.server.http.RequestFilter;
 import io.holdfast.server.http.RequestPipeline;
 import io.holdfast.server.http.ServerMetrics;
 import io.holdfast.server.http.ServerOperations;
+import io.holdfast.server.identity.JwtVerifier;
 import io.holdfast.server.ops.OpsEndpoints;
 import io.holdfast.server.participant.AddressGuard;
 import io.holdfast.server.process.OpenFiles;
+import io.holdfast.server.settings.LiveSettings;
 import io.holdfast.server.trace.Tracing;
 import io.holdfast.server.worker.WorkerEndpoints;
 import io.holdfast.server.worker.WorkerPool;
@@ -53,6 +56,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -99,6 +103,8 @@ public final class HttpServer implements AutoCloseable {
     private final InFlightRequests traffic = new InFlightRequests(MAX_UNDER_WAY);
     private final Connections connections = new Connections(OpenFiles.ofThisProcess().connections());
     private final BackupEndpoints backups;
+    private final AuditLog audit = new AuditLog(InstantSource.system());
+    private final JwtVerifier jwt;
 
     private final ClusterEndpoints cluster = new ClusterEndpoints();
     private final MemberEndpoints members;
@@ -117,6 +123,15 @@ public final class HttpServer implements AutoCloseable {
     /** @param tracing is closed by the caller */
     public HttpServer(ServerConfig config, ServerMetrics metrics, AddressGuard guard, WorkerPool workers,
             Tracing tracing) {
+        this(config, metrics, guard, workers, tracing, LiveSettings.NONE);
+    }
+
+    /** @param settings the settings that can change while the server runs */
+    public HttpServer(ServerConfig config, ServerMetrics metrics, AddressGuard guard, WorkerPool workers,
+            Tracing tracing, LiveSettings settings) {
+        jwt = new JwtVerifier(settings, InstantSource.system());
+        metrics.gauge("holdfast.jwt.keys.age.seconds", jwt::keysAgeSeconds);
+        metrics.counter("holdfast.audit.suppressed", audit, AuditLog::suppressed);
         this.config = config;
         this.metrics = metrics;
         this.workers = workers;
@@ -323,6 +338,7 @@ public final class HttpServer implements AutoCloseable {
      */
     @Override
     public void close() {
+        jwt.close();
         CompletableFuture<Void> stopped = server.stop();
         backups.close();
         forward.close();

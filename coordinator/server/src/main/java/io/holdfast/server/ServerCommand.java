@@ -20,6 +20,7 @@ import io.holdfast.server.process.OwnerOnly;
 import io.holdfast.server.process.StandardStreams;
 import io.holdfast.server.process.StopSignal;
 import io.holdfast.server.process.Version;
+import io.holdfast.server.settings.LiveSettings;
 import io.holdfast.server.trace.Tracing;
 import io.holdfast.server.worker.Autoscaler;
 import io.holdfast.server.worker.WorkerPool;
@@ -202,6 +203,7 @@ public final class ServerCommand implements Callable<Integer> {
                 AddressGuard guard = new AddressGuard(AllowList.parse(settings.allow()), NameResolver.SYSTEM,
                         discovery);
                 HttpParticipants participants = new HttpParticipants(guard, metrics.registry())) {
+            LiveSettings live = LiveSettings.NONE;
             WorkerPool workers = new WorkerPool(participants, settings.workers().required());
             if (settings.workers().isPaused()) {
                 workers.pause();
@@ -213,7 +215,7 @@ public final class ServerCommand implements Callable<Integer> {
                             tracing.around(new DtmCallbacks(
                                     RepeatedXaCalls.around(workers, settings.dtmCalls().xaRepeatMillis())))));
             Thread.ofPlatform().name("holdfast-start").start(starting);
-            try (HttpServer server = open(settings, metrics, guard, workers, tracing, starting);
+            try (HttpServer server = open(settings, metrics, guard, workers, tracing, live, starting);
                     RunningEngine running = await(starting);
                     Autoscaler scaling = LocalScaling.of(settings, server.url(), running, workers, main);
                     Watch watch = new Watch(new Watch.Sources(running::figures, metrics::refused, server::crowded,
@@ -264,10 +266,10 @@ public final class ServerCommand implements Callable<Integer> {
      * a million transactions.
      */
     private static HttpServer open(ServerConfig settings, ServerMetrics metrics, AddressGuard guard,
-            WorkerPool workers, Tracing tracing, FutureTask<RunningEngine> starting) {
+            WorkerPool workers, Tracing tracing, LiveSettings live, FutureTask<RunningEngine> starting) {
         HttpServer server = null;
         try {
-            server = new HttpServer(settings, metrics, guard, workers, tracing);
+            server = new HttpServer(settings, metrics, guard, workers, tracing, live);
             server.start();
             return server;
         } catch (RuntimeException e) {

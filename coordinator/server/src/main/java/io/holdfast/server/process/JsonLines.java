@@ -25,6 +25,9 @@ import org.slf4j.event.KeyValuePair;
  */
 public final class JsonLines extends EncoderBase<ILoggingEvent> {
 
+    /** The logger of the audit log, whose lines are never treated as repetitions. */
+    public static final String AUDIT_LOGGER = "audit";
+
     /** Container runtimes split lines that are longer than 16 KiB. */
     static final int MAX_BYTES = 16_000;
     private static final int MAX_CHARS = 4_000;
@@ -38,6 +41,9 @@ public final class JsonLines extends EncoderBase<ILoggingEvent> {
             .withZone(ZoneOffset.UTC);
 
     private final Repetitions repetitions = new Repetitions();
+
+    /** A value that is written as a JSON array. */
+    public record TextArray(List<String> values) {}
 
     /** Called by Logback. */
     public JsonLines() {
@@ -55,7 +61,7 @@ public final class JsonLines extends EncoderBase<ILoggingEvent> {
 
     @Override
     public byte[] encode(ILoggingEvent event) {
-        boolean isOurs = event.getLoggerName().startsWith(OURS);
+        boolean isOurs = event.getLoggerName().startsWith(OURS) || event.getLoggerName().equals(AUDIT_LOGGER);
         long repeated = isOurs ? 0 : repetitions.of(event);
         if (repeated == Repetitions.NOT_NOW) {
             return NOTHING;
@@ -101,9 +107,20 @@ public final class JsonLines extends EncoderBase<ILoggingEvent> {
                 case Integer number -> line.append(",\"").append(name).append("\":").append(number);
                 case Long number -> line.append(",\"").append(name).append("\":").append(number);
                 case Boolean flag -> line.append(",\"").append(name).append("\":").append(flag);
+                case TextArray array -> array(line, name, array.values(), chars);
                 case null, default -> text(line, name, String.valueOf(pair.value), chars);
             }
         }
+    }
+
+    private static void array(StringBuilder line, String name, List<String> values, int chars) {
+        line.append(",\"").append(name).append("\":[");
+        for (int i = 0; i < values.size(); i++) {
+            line.append(i == 0 ? "\"" : ",\"");
+            JsonStringEncoder.getInstance().quoteAsString(clipped(values.get(i), chars), line);
+            line.append('"');
+        }
+        line.append(']');
     }
 
     private static void text(StringBuilder line, String name, String value, int chars) {

@@ -1,0 +1,93 @@
+package io.holdfast.server.identity;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
+import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import io.holdfast.server.settings.JwtSettings;
+import io.holdfast.server.settings.LiveSettings;
+import io.holdfast.server.settings.Settings;
+import java.text.ParseException;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+
+/** Verifies JWTs against the current settings and cached signing keys. Thread-safe; never waits for the identity provider. */
+public final class JwtVerifier implements AutoCloseable {
+
+    /** Enough for hundreds of groups, and limits the parsing that an unauthenticated caller can cause. */
+    private static final int MAX_CHARS = 16 << 10;
+
+    private final InstantSource clock;
+    private volatile @Nullable Provider provider;
+    private boolean isClosed;
+
+    private record Provider(SigningKeys keys, ClaimRules rules) {}
+
+    public JwtVerifier(LiveSettings settings, InstantSource clock) {
+        this.clock = clock;
+        settings.onChange(this::configure);
+    }
+
+    /** Whether a credential looks like a JWT rather than a static token. */
+    public static boolean isJwt(String credential) {
+        return credential.startsWith("ey") && credential.indexOf('.') != credential.lastIndexOf('.');
+    }
+
+    /** Returns the person that a JWT identifies. */
+    public Person verify(String jwt) throws InvalidJwtException {
+        Provider current = provider;
+        if (current == null) {
+            throw new InvalidJwtException("the settings have no jwt section");
+        }
+        if (jwt.length() > MAX_CHARS) {
+            throw new InvalidJwtException("it is longer than " + MAX_CHARS + " characters");
+        }
+        return current.rules().person(signedClaims(jwt, current.keys()), clock.instant());
+    }
+
+    /** Returns how long the signing keys have been unavailable; 0 if the last download succeeded or none is configured. */
+    public long keysAgeSeconds() {
+        Provider current = provider;
+        return current == null ? 0 : current.keys().ageSeconds();
+    }
+
+    private static JWTClaimsSet signedClaims(String jwt, SigningKeys keys) throws InvalidJwtException {
+        DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
+        processor.setJWSTypeVerifier(new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
+        processor.setJWSKeySelector(new JWSVerificationKeySelector<>(JWSAlgorithm.Family.SIGNATURE,
+                (selector, context) -> keys.select(selector)));
+        // ClaimRules checks the claims, with messages that do not quote them.
+        processor.setJWTClaimsSetVerifier(null);
+        try {
+            return processor.process(SignedJWT.parse(jwt), null);
+        } catch (BadJOSEException | JOSEException e) {
+            throw new InvalidJwtException("it is not an access or ID token signed with a known RSA or EC key from jwt.jwksUri");
+        } catch (ParseException | RuntimeException e) {
+            throw new InvalidJwtException("it is malformed or unsigned");
+        }
+    }
+
+    private synchronized void configure(Settings settings) {
+        JwtSettings jwt = isClosed ? null : settings.jwt();
+        Provider previous = provider;
+        SigningKeys keys = previous == null ? null : previous.keys();
+        if (keys != null && (jwt == null || !keys.uri().equals(jwt.jwksUri()))) {
+            keys.close();
+            keys = null;
+        }
+        provider = jwt == null ? null
+                : new Provider(keys == null ? new SigningKeys(jwt.jwksUri(), clock) : keys, new ClaimRules(jwt, settings.tenants()));
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        configure(Settings.EMPTY);
+    }
+}
