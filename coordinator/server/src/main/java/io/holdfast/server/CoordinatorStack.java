@@ -2,6 +2,7 @@ package io.holdfast.server;
 
 import io.holdfast.config.Principal;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.server.tenant.Tenants;
 
 /**
  * Stacks the decorators between a caller and the engine. A command passes tracing and auditing, which are added for each request, then
@@ -10,11 +11,17 @@ import io.holdfast.engine.Coordinator;
  */
 final class CoordinatorStack {
 
+    private final Tenants tenants;
+
+    CoordinatorStack(Tenants tenants) {
+        this.tenants = tenants;
+    }
+
     Coordinator build(Coordinator engine, Principal principal) {
         Coordinator stack = engine;
         // Flow rules come last, so that a denied request is not charged.
 
-        // Tenant isolation.
+        stack = tenants.viewFor(stack, principal.tenant());
 
         // Roles, allowed calls and the service label.
         return stack;

@@ -48,6 +48,7 @@ import io.holdfast.server.ops.OpsEndpoints;
 import io.holdfast.server.participant.AddressGuard;
 import io.holdfast.server.process.OpenFiles;
 import io.holdfast.server.settings.LiveSettings;
+import io.holdfast.server.tenant.Tenants;
 import io.holdfast.server.trace.Tracing;
 import io.holdfast.server.worker.WorkerEndpoints;
 import io.holdfast.server.worker.WorkerPool;
@@ -110,6 +111,7 @@ public final class HttpServer implements AutoCloseable {
     private final MemberEndpoints members;
     private final ForwardToLeader forward;
     private final Server server;
+    private final Tenants tenants;
     private @Nullable ServerCertificate certificate;
 
     /**
@@ -159,7 +161,8 @@ public final class HttpServer implements AutoCloseable {
         }
         new OpsEndpoints(lifecycle, metrics).bind(builder);
         RequestBodies bodies = new RequestBodies(RequestBodies.boundFor(config.maxRequestBytes()), BODY_MILLIS);
-        CoordinatorStack stack = new CoordinatorStack();
+        tenants = new Tenants(settings, metrics.registry());
+        CoordinatorStack stack = new CoordinatorStack(tenants);
         Entrance entrance = new Entrance(lifecycle, traffic, bodies, metrics, errors,
                 new DirectEndpoints(), tracing);
         DtmCallOrder callOrder = new DtmCallOrder(config.dtmCalls().order());
@@ -298,6 +301,7 @@ public final class HttpServer implements AutoCloseable {
     public void serve(Coordinator coordinator, MeterBinder meters) {
         meters.bindTo(metrics.registry());
         workers.recordFencesIn(coordinator);
+        tenants.start(coordinator);
         lifecycle.ready(coordinator);
     }
 

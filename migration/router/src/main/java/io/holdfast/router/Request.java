@@ -1,6 +1,7 @@
 package io.holdfast.router;
 
 import io.holdfast.api.Ids;
+import io.holdfast.api.internal.TenantNames;
 import io.holdfast.router.journal.JournalId;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,6 @@ public final class Request {
     private static final int MAX_CHARS = 512;
     private static final int ID_CHARS_IN_GID = 36;
     private static final Pattern NOT_IN_GID = Pattern.compile("[^A-Za-z0-9_.-]");
-    private static final Pattern TENANT = Pattern.compile("[A-Za-z0-9_.-]{1,32}");
 
     private final String id;
     private final @Nullable String key;
@@ -93,9 +93,9 @@ public final class Request {
      */
     public Request tenant(@Nullable String name) {
         String given = given(name);
-        if (given != null && !TENANT.matcher(given).matches()) {
+        if (given != null && !TenantNames.isValid(given)) {
             throw new IllegalArgumentException("tenant \"" + given
-                    + "\" is not allowed; allowed: 1 to 32 characters A-Z a-z 0-9 _ . -");
+                    + "\" is not allowed; allowed: " + TenantNames.ALLOWED);
         }
         return new Request(id, key, merchant, domain, given, hasOwnGid);
     }

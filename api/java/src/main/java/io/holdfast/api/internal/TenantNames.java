@@ -1,5 +1,7 @@
 package io.holdfast.api.internal;
 
+import org.jspecify.annotations.Nullable;
+
 /** Validates tenant names, and relates them to IDs. The gids, business keys and topics of a tenant start with its name and a colon. */
 public final class TenantNames {
 
@@ -8,6 +10,7 @@ public final class TenantNames {
 
     private static final int MAX_CHARS = 32;
     private static final char SEPARATOR = ':';
+    private static final String IN_BRANCH_ID = ":tenant:";
 
     private TenantNames() {
     }
@@ -30,6 +33,19 @@ public final class TenantNames {
     /** Returns the text with which the tenant's IDs start. */
     public static String prefix(String tenant) {
         return tenant + SEPARATOR;
+    }
+
+    /** Returns the ID of a branch that runs as the given tenant instead of the tenant of its gid. */
+    public static String addToBranchId(String branchId, String tenant) {
+        return branchId + IN_BRANCH_ID + tenant + SEPARATOR;
+    }
+
+    /** Returns the tenant that {@link #addToBranchId} has added, or null. */
+    public static @Nullable String ofBranchId(String branchId) {
+        int marker = branchId.indexOf(IN_BRANCH_ID);
+        int start = marker + IN_BRANCH_ID.length();
+        int end = branchId.lastIndexOf(SEPARATOR);
+        return marker < 0 || end < start ? null : branchId.substring(start, end);
     }
 
     private static boolean hasSeparatorAt(String id, int index) {

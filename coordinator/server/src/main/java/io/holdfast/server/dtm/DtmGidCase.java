@@ -83,6 +83,11 @@ public final class DtmGidCase {
                 begin.branches(), begin.lookedAt(), begin.kindTerms(), begin.imported());
     }
 
+    /** Whether the business key was derived from the gid, in which case it has the tenant's name in lower case. */
+    public static boolean hasFoldedKey(Command.Begin begin) {
+        return begin.attributes().isOfDtm() && begin.attributes().businessKey().equals(key(begin.gid()));
+    }
+
     private static String key(String gid) {
         return DtmIds.folded(gid) + KEY_SUFFIX;
     }

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 final class DtmGidExpiry {
 
     /** Has the expiry of each migrated dtm, in seconds. The shortest applies. */
-    private static final String NAMESPACE = "dtm-gid-expiry";
+    static final String NAMESPACE = "dtm-gid-expiry";
     private static final int MAX_SOURCES = 1_000;
     private static final int MAX_SOURCE_CHARS = 128;
     private static final String ESTIMATE_PREFIX = "~";

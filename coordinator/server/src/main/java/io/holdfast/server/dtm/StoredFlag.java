@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** A switch that is stored in the log, so that it applies on every node and after a restart. Thread-safe. */
 final class StoredFlag {
 
-    private static final String NAMESPACE = "dtm";
+    static final String NAMESPACE = "dtm";
     /** Only the leader changes the value, so a cached one is stale only if the leadership has left and returned within this time. */
     private static final long CACHE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 

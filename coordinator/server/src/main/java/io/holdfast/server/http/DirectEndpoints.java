@@ -14,7 +14,7 @@ public final class DirectEndpoints {
     /** In the place of a gid; no path contains it. */
     private static final String ANY = "/\0/";
     /** Others may be escaped, or mean something else in a path. */
-    private static final Pattern PLAIN_GID = Pattern.compile("[A-Za-z0-9_:-]{1,128}");
+    private static final Pattern PLAIN_GID = Pattern.compile("[A-Za-z0-9_:-][A-Za-z0-9_.:-]{0,127}");
 
     private final Map<String, Endpoint> byPath = new HashMap<>();
 

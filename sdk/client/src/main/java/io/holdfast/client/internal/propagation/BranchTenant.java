@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.propagation;
 
+import io.holdfast.api.internal.TenantNames;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,8 +8,6 @@ import org.jspecify.annotations.Nullable;
  * the branch id, as in {@code stock.1:tenant:acme:}, so that every operation gets it.
  */
 public final class BranchTenant {
-
-    private static final String OPENING = ":tenant:";
 
     private BranchTenant() {
     }
@@ -19,14 +18,11 @@ public final class BranchTenant {
     }
 
     static @Nullable String of(String gid, String branchId) {
-        int start = branchId.indexOf(OPENING);
-        int end = branchId.lastIndexOf(':');
-        return start < 0 || end < start + OPENING.length()
-                ? ofGid(gid)
-                : branchId.substring(start + OPENING.length(), end);
+        String switched = TenantNames.ofBranchId(branchId);
+        return switched == null ? ofGid(gid) : switched;
     }
 
     static String addTo(String branchId, String tenant) {
-        return branchId + OPENING + tenant + ":";
+        return TenantNames.addToBranchId(branchId, tenant);
     }
 }

@@ -1,0 +1,68 @@
+package io.holdfast.server.tenant;
+
+import io.holdfast.engine.Coordinator;
+import io.holdfast.server.settings.FlowRule;
+import io.holdfast.server.settings.LiveSettings;
+import io.holdfast.server.settings.Settings;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the declared tenants to a node. Nothing is counted until the settings have a tenant or a quota. Thread-safe. */
+public final class Tenants {
+
+    private final LiveSettings settings;
+    private final UnfinishedCounts unfinished = new UnfinishedCounts();
+    private final TenantMetrics metrics;
+
+    /** Guarded by {@link LiveSettings}, which runs one listener at a time. */
+    private Set<String> declared;
+    private boolean isCounting;
+
+    public Tenants(LiveSettings settings, MeterRegistry registry) {
+        this.settings = settings;
+        this.metrics = new TenantMetrics(registry, unfinished);
+        this.declared = settings.current().tenants();
+    }
+
+    public UnfinishedCounts unfinished() {
+        return unfinished;
+    }
+
+    /** Follows the engine and the settings. Call it once, before requests are served. */
+    public void start(Coordinator engine) {
+        settings.onChange(next -> apply(engine, next));
+    }
+
+    private void apply(Coordinator engine, Settings next) {
+        Set<String> tenants = next.tenants();
+        metrics.declare(tenants);
+        if (isCounting ? !tenants.equals(declared) : needsCounts(next)) {
+            isCounting = true;
+            engine.reportUnfinishedTo(unfinished.listener(tenants));
+        }
+        Set<String> added = new HashSet<>(tenants);
+        added.removeAll(declared);
+        declared = tenants;
+        if (!added.isEmpty()) {
+            var unused = new ReusedNameCheck(engine, added, System.currentTimeMillis()).start();
+        }
+    }
+
+    private static boolean needsCounts(Settings settings) {
+        return !settings.tenants().isEmpty()
+                || settings.flowRules().stream().anyMatch(rule -> rule.grade() == FlowRule.Grade.THREAD);
+    }
+
+    /**
+     * Returns a caller's view of the coordinator under the current settings.
+     *
+     * @param tenant the caller's tenant; null for a caller that reaches all tenants
+     */
+    public Coordinator viewFor(Coordinator next, @Nullable String tenant) {
+        // Counting comes after isolation, so that one tenant's requests cannot change another's metrics.
+        Coordinator counted = settings.current().tenants().isEmpty() ? next : metrics.countingBegins(next);
+        return tenant == null ? counted : new TenantCoordinator(counted, tenant);
+    }
+}
