@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import io.holdfast.api.internal.ContextKeys;
 import io.holdfast.api.internal.ContextSignature;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -63,6 +64,11 @@ public final class AccessToken {
             matches |= ContextSignature.matches(signature, content, new String(token, StandardCharsets.US_ASCII));
         }
         return matches;
+    }
+
+    /** The context keys of a caller with this tenant; an empty tenant gets the root keys. */
+    public ContextKeys contextKeys(String tenant) {
+        return ContextKeys.derive(taken, tenant);
     }
 
     /** The first token, for the environment of a child process. A secret. */

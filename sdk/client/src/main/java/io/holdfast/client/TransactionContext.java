@@ -85,7 +85,7 @@ public interface TransactionContext {
             return request.send(Map.of());
         }
         try {
-            R response = request.send(Map.of(OutgoingRequest.headerName(), outgoing.header()));
+            R response = request.send(outgoing.headers());
             outgoing.answered(status.applyAsInt(response));
             return response;
         } catch (Throwable e) {

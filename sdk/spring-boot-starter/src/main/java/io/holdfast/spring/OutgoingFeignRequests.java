@@ -41,7 +41,7 @@ public final class OutgoingFeignRequests implements Capability {
     private static Response send(Client client, Request request, Request.Options options, OutgoingRequest outgoing)
             throws IOException {
         Map<String, Collection<String>> headers = new LinkedHashMap<>(request.headers());
-        headers.put(OutgoingRequest.headerName(), List.of(outgoing.header()));
+        outgoing.headers().forEach((name, value) -> headers.put(name, List.of(value)));
         try {
             Response response = client.execute(Request.create(request.httpMethod(), request.url(), headers,
                     request.body(), request.charset(), request.requestTemplate()), options);

@@ -18,10 +18,18 @@ public final class ContextSignature {
 
     /** Signs {@code content} with a token of the coordinator. */
     public static String of(String content, String token) {
+        return of(content, token.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static String of(String content, byte[] key) {
+        return HexFormat.of().formatHex(hmac(key, content), 0, BYTES);
+    }
+
+    static byte[] hmac(byte[] key, String content) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(token.getBytes(StandardCharsets.UTF_8), ALGORITHM));
-            return HexFormat.of().formatHex(mac.doFinal(content.getBytes(StandardCharsets.US_ASCII)), 0, BYTES);
+            mac.init(new SecretKeySpec(key, ALGORITHM));
+            return mac.doFinal(content.getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JVM does not provide " + ALGORITHM, e);
         }
@@ -29,7 +37,11 @@ public final class ContextSignature {
 
     /** Compares in constant time. */
     public static boolean matches(String signature, String content, String token) {
-        return MessageDigest.isEqual(of(content, token).getBytes(StandardCharsets.US_ASCII),
+        return isEqual(of(content, token), signature);
+    }
+
+    static boolean isEqual(String expected, String signature) {
+        return MessageDigest.isEqual(expected.getBytes(StandardCharsets.US_ASCII),
                 signature.getBytes(StandardCharsets.US_ASCII));
     }
 }

@@ -186,9 +186,19 @@ public final class ClientRuntime extends Client {
         return surroundings;
     }
 
-    /** A gid with the tenant of this thread in front, if there is one. */
-    public String ofTenant(String gid) {
+    /** A {@link TenantSource} also selects the database, so the token's tenant never overrides it, even if it reports none. */
+    private @Nullable String tenant(Duration limit) {
         String tenant = surroundings.tenant();
+        return tenant != null || tenants.areConfigured() ? tenant : link.identity().tenant(limit);
+    }
+
+    /**
+     * A gid with the tenant of this thread or of the token in front, if there is one.
+     *
+     * @param limit how long to wait if the token's tenant is not known yet
+     */
+    public String ofTenant(String gid, Duration limit) {
+        String tenant = tenant(limit);
         if (tenant == null || tenant.isEmpty()) {
             tenants.requireNoPrefix(gid);
             return gid;
@@ -207,7 +217,7 @@ public final class ClientRuntime extends Client {
 
     /** The gid of an existing transaction, which the caller may name as it did in {@code gid(...)}: without its tenant. */
     private String existing(String gid) {
-        String tenant = surroundings.tenant();
+        String tenant = tenant(ANSWER_LIMIT);
         if (tenant == null || tenant.isEmpty() || gid.startsWith(tenant + ":")
                 || !Ids.gidProblem(tenant + ":" + gid).isEmpty()) {
             return gid;
@@ -216,7 +226,7 @@ public final class ClientRuntime extends Client {
         try {
             link.find(complete);
         } catch (RefusedException e) {
-            return e.code() == ErrorCode.NOT_FOUND ? gid : complete;
+            return e.code() == ErrorCode.NOT_FOUND && link.identity().canSee(gid) ? gid : complete;
         } catch (NoAnswerException e) {
             // The request that follows reports it.
         }
@@ -352,6 +362,9 @@ public final class ClientRuntime extends Client {
     /** A refusal says nothing about the transaction, unless there is none. */
     private Outcome<Void> untold(String gid, RefusedException refused, boolean cancels) {
         if (refused.code() == ErrorCode.NOT_FOUND) {
+            if (!link.identity().canSee(gid)) {
+                return new Outcomes.Pending<>(gid, "the transaction may exist outside the tenant of holdfast.token");
+            }
             Outcome<Void> outcome = unansweredSagas.resolve(link, gid, cancels);
             if (outcome == null) {
                 throw notFound(gid, refused);
@@ -575,7 +588,7 @@ public final class ClientRuntime extends Client {
             link().find(gid);
             return true;
         } catch (RefusedException e) {
-            return e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.INVALID;
+            return e.code() == ErrorCode.NOT_FOUND ? !link.identity().canSee(gid) : e.code() != ErrorCode.INVALID;
         } catch (NoAnswerException e) {
             return true;
         }

@@ -1,6 +1,5 @@
 package io.holdfast.client.internal.caller;
 
-import io.holdfast.client.internal.propagation.JoinHeader;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.Strays;
@@ -155,6 +154,6 @@ public final class BodyScope extends Scope {
         if (attempt != null) {
             attempt.requireActive();
         }
-        return Map.of(JoinHeader.NAME, transaction.joinHeader());
+        return transaction.joinHeaders();
     }
 }

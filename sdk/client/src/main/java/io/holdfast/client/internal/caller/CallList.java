@@ -8,6 +8,7 @@ import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.workflow.WorkflowRules;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,10 +90,10 @@ public abstract class CallList<P> implements Calls<P> {
     /** The id of a new transaction: that of the plan, or one that a repeated branch finds again, or a new one. */
     public final String gidFor(@Nullable Scope scope) {
         if (gid != null) {
-            return client.ofTenant(gid);
+            return client.ofTenant(gid, answerLimit());
         }
         if (!(scope instanceof BranchScope branch)) {
-            String generated = client.ofTenant(client.link().newGid());
+            String generated = client.ofTenant(client.link().newGid(), answerLimit());
             RetriedCall.began(generated, client);
             return generated;
         }
@@ -115,6 +116,11 @@ public abstract class CallList<P> implements Calls<P> {
             first = gidFor(scope);
         }
         return branch.attempts().gid(client.link(), first);
+    }
+
+    /** How long to wait for each answer of the coordinator. */
+    Duration answerLimit() {
+        return ClientRuntime.ANSWER_LIMIT;
     }
 
     /** Identifies what the coordinator does not compare when a derived gid is used again. */

@@ -39,7 +39,7 @@ abstract class CallPlan<P> extends CallList<P> implements Plan<P> {
         return time.compareTo(SHORTEST) < 0 ? SHORTEST : time;
     }
 
-    /** How long to wait for each answer of the coordinator. */
+    @Override
     final Duration answerLimit() {
         return wait == null || wait.compareTo(ClientRuntime.ANSWER_LIMIT) > 0 ? ClientRuntime.ANSWER_LIMIT : wait;
     }

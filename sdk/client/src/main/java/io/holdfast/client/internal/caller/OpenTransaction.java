@@ -21,11 +21,13 @@ import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.Registration;
 import io.holdfast.client.internal.link.TransactionStatus;
+import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.propagation.BranchTenant;
 import io.holdfast.client.internal.propagation.CallPath;
 import io.holdfast.client.internal.propagation.JoinHeader;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.client.internal.propagation.Reservations;
+import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.SentRequests;
 import io.holdfast.client.internal.propagation.ThreadContexts;
 import io.holdfast.client.internal.trace.LogContext;
@@ -292,7 +294,7 @@ public final class OpenTransaction {
     public static RuntimeException refusedBegin(RefusedException refused) {
         return switch (refused.code()) {
             case OVERLOADED, DRAINING, NO_LEADER, UNAUTHENTICATED, FORBIDDEN, UNKNOWN_OUTCOME ->
-                new UnavailableException(refused.code(), String.valueOf(refused.getMessage()), refused);
+                refused.asUnavailable();
             default -> new IllegalStateException(refused.getMessage(), refused);
         };
     }
@@ -485,12 +487,12 @@ public final class OpenTransaction {
     }
 
     private OutgoingRequest request(JoinHeader header) {
-        return new OutgoingRequest(this, header, header.text(client.settings().token()));
+        return new OutgoingRequest(this, header, header.signedBy(client));
     }
 
-    /** The header of a request of which this transaction does not hear whether it is answered. */
-    String joinHeader() {
-        return nextCall(false).text(client.settings().token());
+    /** The headers of a request of which this transaction does not hear whether it is answered. */
+    Map<String, String> joinHeaders() {
+        return nextCall(false).signedBy(client);
     }
 
     private JoinHeader nextCall(boolean isObserved) {
@@ -585,9 +587,9 @@ public final class OpenTransaction {
                 // It is not cancelled: the gid may belong to a transaction that is confirmed.
                 throw misuse;
             }
-            if (terms.isNamed() && cause instanceof UnavailableException) {
-                return new Outcomes.Pending<>(gid, "the coordinator is unreachable, and an earlier attempt may"
-                        + " have been made");
+            if (terms.isNamed() && cause instanceof UnavailableException unavailable
+&& (unavailable.rule() == null || Scope.current() instanceof BranchScope)) {
+                return new Outcomes.Pending<>(gid, (unavailable.rule() == null ? "the coordinator is unreachable" : unavailable.getMessage()) + ", and an earlier attempt may have been made");
             }
             if (terms.isNamed() && cause != null && client.mayKnow(gid)) {
                 return new Outcomes.Pending<>(gid, "this attempt failed, but an earlier attempt may have been"

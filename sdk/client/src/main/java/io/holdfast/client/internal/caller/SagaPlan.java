@@ -77,7 +77,9 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         try {
             return submitOnce(id, bound, isWaitedFor);
         } catch (UnavailableException e) {
-            if (gid == null && !(Scope.current() instanceof BranchScope)) {
+            // A flow rule never rejects a gid that the coordinator knows.
+            boolean isFirstAttempt = gid == null || e.rule() != null && !client.unansweredSagas().mayArrive(id);
+            if (isFirstAttempt && !(Scope.current() instanceof BranchScope)) {
                 throw e;
             }
             throw new UnknownOutcomeException(id, e.getMessage() + ", and an earlier attempt may have been made",

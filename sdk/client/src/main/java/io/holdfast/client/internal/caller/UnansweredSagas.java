@@ -38,6 +38,10 @@ public final class UnansweredSagas {
         begins.put(gid, new Begin(System.nanoTime(), isNamed));
     }
 
+    boolean mayArrive(String gid) {
+        return inFlight(gid) != null;
+    }
+
     private synchronized @Nullable Begin inFlight(String gid) {
         Begin begin = begins.get(gid);
         return begin != null && System.nanoTime() - begin.sentNanos() < IN_FLIGHT.toNanos() ? begin : null;

@@ -74,6 +74,11 @@ public interface Link extends AutoCloseable {
         return false;
     }
 
+    /** The tenant and the keys of this client's token. */
+    default Identity identity() {
+        return Identity.UNRESTRICTED;
+    }
+
     /** Lets time pass, in the time of the coordinator. */
     void pause(Duration duration) throws InterruptedException;
 

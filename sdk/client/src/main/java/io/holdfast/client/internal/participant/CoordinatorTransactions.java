@@ -16,8 +16,12 @@ public record CoordinatorTransactions(Link link) implements OpenTransactions.Sou
             return !link.find(gid).state().isFinished();
         } catch (RefusedException e) {
             // The coordinator cannot have a transaction with a gid that it does not accept.
-            if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.INVALID) {
+            if (e.code() == ErrorCode.INVALID) {
                 return false;
+            }
+            if (e.code() == ErrorCode.NOT_FOUND) {
+                // A shared table also has the rows of other tenants, whose transactions are hidden from this token.
+                return !link.identity().canSee(gid);
             }
             throw e;
         }

@@ -38,19 +38,20 @@ public final class IncomingRequest {
         this.scope = new BodyScope(transaction);
     }
 
-    /** As {@link #of(ClientRuntime, String, String)}, for a server with one kind of request. */
+    /** For a server with one kind of request, whose callers use the same token. */
     public static IncomingRequest of(ClientRuntime client, String header) {
-        return of(client, header, "");
+        return of(client, header, null, "");
     }
 
     /**
      * @param header the value of {@link OutgoingRequest#headerName}
+     * @param signature the value of {@link JoinHeader#SIGNATURE_NAME}; null if the request has none
      * @param target the same in each attempt of a request, for example its method and URI
      * @throws IllegalArgumentException             if the header is malformed or not signed: refuse the request, and do not log the value
      * @throws io.holdfast.api.UnavailableException if the signature cannot be verified now
      */
-    public static IncomingRequest of(ClientRuntime client, String header, String target) {
-        return new IncomingRequest(client, JoinHeader.verified(header, client), target);
+    public static IncomingRequest of(ClientRuntime client, String header, @Nullable String signature, String target) {
+        return new IncomingRequest(client, JoinHeader.verified(header, signature, client), target);
     }
 
     /** The value for {@link CurrentScope} on each thread that works for the request. */

@@ -3,6 +3,8 @@ package io.holdfast.client.internal.propagation;
 import io.holdfast.client.internal.caller.BodyScope;
 import io.holdfast.client.internal.caller.Capture;
 import io.holdfast.client.internal.caller.OpenTransaction;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +22,12 @@ public final class OutgoingRequest {
 
     private final OpenTransaction transaction;
     private final JoinHeader header;
-    private final String text;
+    private final Map<String, String> headers;
 
-    public OutgoingRequest(OpenTransaction transaction, JoinHeader header, String text) {
+    public OutgoingRequest(OpenTransaction transaction, JoinHeader header, Map<String, String> headers) {
         this.transaction = transaction;
         this.header = header;
-        this.text = text;
+        this.headers = headers;
     }
 
     /** The name of the header that carries the transaction. */
@@ -70,9 +72,14 @@ public final class OutgoingRequest {
         return scope instanceof BodyScope body ? body.request() : null;
     }
 
-    /** The value of the header. */
+    /** All headers to send, by name. */
+    public Map<String, String> headers() {
+        return headers;
+    }
+
+    /** The value of {@link #headerName}, which is sufficient for a receiver with the same token. */
     public String header() {
-        return text;
+        return Objects.requireNonNull(headers.get(JoinHeader.NAME));
     }
 
     /** Called with the HTTP status of the answer. If its body breaks off, {@link #lost} follows. */

@@ -12,6 +12,7 @@ import io.holdfast.api.State;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Choice;
+import io.holdfast.client.internal.link.Identity;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NewTransaction;
@@ -78,6 +79,9 @@ public final class RemoteLink implements Link {
             Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<byte[]> TRANSACTION = Metadata.Key.of("holdfast-transaction-bin",
             Metadata.BINARY_BYTE_MARSHALLER);
+    private static final Metadata.Key<String> RULE = Metadata.Key.of("holdfast-rule", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> RETRY_AFTER = Metadata.Key.of("holdfast-retry-after-millis",
+            Metadata.ASCII_STRING_MARSHALLER);
     /** Refusals of one node that another one, or the same one later, does not give. */
     private static final Set<String> PASSING = Set.of("starting", "draining", "no_leader");
     private static final Set<ErrorCode> NOT_ADMITTED = Set.of(ErrorCode.OVERLOADED, ErrorCode.DRAINING,
@@ -86,6 +90,7 @@ public final class RemoteLink implements Link {
     private final SecureRandom random = new SecureRandom();
     private final List<Node> nodes;
     private final ParticipantStreams streams;
+    private final Handshake handshake;
     private final TraceSupport traceSupport;
     private final Heartbeats heartbeats = new Heartbeats(this::heartbeat, System::nanoTime);
     private final ScheduledExecutorService clock = Executors.newScheduledThreadPool(2, task -> {
@@ -101,7 +106,9 @@ public final class RemoteLink implements Link {
     public RemoteLink(RemoteSettings settings) {
         this.nodes = settings.nodes().stream().map(address -> new Node(address, settings)).toList();
         this.streams = new ParticipantStreams(nodes, settings);
-        this.traceSupport = new TraceSupport(nodes);
+        this.handshake = new Handshake(nodes, settings.token());
+        this.traceSupport = new TraceSupport(handshake);
+        eachSecond(handshake::refresh);
         eachSecond(this::check);
         // On a thread of its own: it waits for answers.
         eachSecond(heartbeats::beat);
@@ -195,7 +202,7 @@ public final class RemoteLink implements Link {
         return code == null
                 ? null
                 : new RefusedException(code, error.getMessage(),
-                        error.hasTransaction() ? status(error.getTransaction()) : null);
+                        error.hasTransaction() ? status(error.getTransaction()) : null, error.getRule(), error.getRetryAfterMillis());
     }
 
     /** Null if it says that the outcome is unknown, or is not known to this version. */
@@ -270,8 +277,21 @@ public final class RemoteLink implements Link {
     }
 
     private static @Nullable String code(StatusRuntimeException failure) {
+        return trailer(failure, CODE);
+    }
+
+    private static <T> @Nullable T trailer(StatusRuntimeException failure, Metadata.Key<T> key) {
         Metadata trailers = failure.getTrailers();
-        return trailers == null ? null : trailers.get(CODE);
+        return trailers == null ? null : trailers.get(key);
+    }
+
+    private static long retryAfterMillis(StatusRuntimeException failure) {
+        String millis = trailer(failure, RETRY_AFTER);
+        return millis != null && millis.matches("\\d{1,18}") ? Long.parseLong(millis) : 0;
+    }
+
+    static boolean isUnsupported(StatusRuntimeException failure) {
+        return failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED || "no_such_endpoint".equals(code(failure));
     }
 
     private static boolean isPassing(StatusRuntimeException failure) {
@@ -312,13 +332,13 @@ public final class RemoteLink implements Link {
     private static RuntimeException problem(StatusRuntimeException failure) {
         ErrorCode code = code(code(failure));
         if (code != null) {
-            return new RefusedException(code, reason(failure), transaction(failure));
+            return new RefusedException(code, reason(failure), transaction(failure), trailer(failure, RULE), retryAfterMillis(failure));
         }
         if (failure.getStatus().getCode() == Status.Code.UNAUTHENTICATED) {
             return new RefusedException(ErrorCode.UNAUTHENTICATED,
                     "authentication with the coordinator failed: set holdfast.token to a valid token", null);
         }
-        if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED || "no_such_endpoint".equals(code(failure))) {
+        if (isUnsupported(failure)) {
             return new RefusedException(ErrorCode.UNSUPPORTED,
                     "the coordinator runs a release that does not support this request: upgrade it", null);
         }
@@ -326,8 +346,7 @@ public final class RemoteLink implements Link {
     }
 
     private static @Nullable TransactionStatus transaction(StatusRuntimeException failure) {
-        Metadata trailers = failure.getTrailers();
-        byte[] encoded = trailers == null ? null : trailers.get(TRANSACTION);
+        byte[] encoded = trailer(failure, TRANSACTION);
         if (encoded == null) {
             return null;
         }
@@ -498,6 +517,11 @@ public final class RemoteLink implements Link {
             preferred = usual;
             return find(gid);
         }
+    }
+
+    @Override
+    public Identity identity() {
+        return handshake;
     }
 
     @Override

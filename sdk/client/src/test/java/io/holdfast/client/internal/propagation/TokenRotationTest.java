@@ -63,17 +63,17 @@ class TokenRotationTest {
     @Test
     void aHeaderIsAcceptedIfAnyTokenOfTheCoordinatorHasSignedIt() throws IOException {
         with(coordinator(null), client -> {
-            assertThat(JoinHeader.verified(HEADER.text(OLD), client)).isEqualTo(HEADER);
-            assertThatIllegalArgumentException().isThrownBy(() -> JoinHeader.verified(HEADER.text("other"), client));
-            assertThatIllegalArgumentException().isThrownBy(() -> JoinHeader.verified(HEADER.text(null), client));
+            assertThat(JoinHeader.verified(HEADER.text(OLD), null, client)).isEqualTo(HEADER);
+            assertThatIllegalArgumentException().isThrownBy(() -> JoinHeader.verified(HEADER.text("other"), null, client));
+            assertThatIllegalArgumentException().isThrownBy(() -> JoinHeader.verified(HEADER.text(null), null, client));
         });
     }
 
     @Test
     void onlyAnotherTokenNeedsTheCoordinator() throws IOException {
         with(coordinator(Status.INTERNAL), client -> {
-            assertThat(JoinHeader.verified(HEADER.text(NEW), client)).isEqualTo(HEADER);
-            assertThatThrownBy(() -> JoinHeader.verified(HEADER.text(OLD), client))
+            assertThat(JoinHeader.verified(HEADER.text(NEW), null, client)).isEqualTo(HEADER);
+            assertThatThrownBy(() -> JoinHeader.verified(HEADER.text(OLD), null, client))
                     .isInstanceOf(UnavailableException.class);
         });
     }
@@ -82,7 +82,7 @@ class TokenRotationTest {
     void anOlderCoordinatorNeitherVerifiesNorBinds() throws IOException {
         with(new CoordinatorImplBase() {
         }, client -> {
-            assertThatIllegalArgumentException().isThrownBy(() -> JoinHeader.verified(HEADER.text(OLD), client));
+            assertThatIllegalArgumentException().isThrownBy(() -> JoinHeader.verified(HEADER.text(OLD), null, client));
             assertThatThrownBy(() -> client.link().bind("g", "01", "branch:stock@a")).isInstanceOfSatisfying(
                     RefusedException.class, refused -> assertThat(refused.code()).isEqualTo(ErrorCode.UNSUPPORTED));
         });

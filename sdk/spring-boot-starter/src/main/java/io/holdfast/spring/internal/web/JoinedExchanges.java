@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.web;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.propagation.IncomingRequest;
+import io.holdfast.client.internal.propagation.JoinHeader;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.spring.internal.propagation.ReactorScope;
 import java.util.function.Supplier;
@@ -40,8 +41,9 @@ public final class JoinedExchanges implements WebFilter {
         ServerHttpRequest request = exchange.getRequest();
         String target = request.getMethod() + " " + request.getPath() + "?" + request.getURI().getRawQuery();
         ServerHttpResponse response = exchange.getResponse();
+        String signature = request.getHeaders().getFirst(JoinHeader.SIGNATURE_NAME);
         // Verifying the signature may call the coordinator.
-        return Mono.fromCallable(() -> IncomingRequest.of(client.get(), header, target))
+        return Mono.fromCallable(() -> IncomingRequest.of(client.get(), header, signature, target))
                 .subscribeOn(Schedulers.boundedElastic())
                 .onErrorResume(IllegalArgumentException.class, e -> refuse(response, HttpStatus.BAD_REQUEST, e))
                 .onErrorResume(UnavailableException.class, e -> refuse(response, HttpStatus.SERVICE_UNAVAILABLE, e))

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.web;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.propagation.IncomingRequest;
+import io.holdfast.client.internal.propagation.JoinHeader;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
@@ -45,7 +46,7 @@ public final class JoinedRequests implements Filter {
         }
         IncomingRequest incoming;
         try {
-            incoming = IncomingRequest.of(client.get(), header,
+            incoming = IncomingRequest.of(client.get(), header, http.getHeader(JoinHeader.SIGNATURE_NAME),
                     http.getMethod() + " " + http.getRequestURI() + "?" + http.getQueryString());
         } catch (IllegalArgumentException e) {
             ((HttpServletResponse) response).sendError(HttpServletResponse.SC_BAD_REQUEST, e.getMessage());

@@ -29,7 +29,7 @@ public final class OutgoingRequests implements ClientHttpRequestInterceptor {
         if (outgoing == null) {
             return execution.execute(request, body);
         }
-        request.getHeaders().set(OutgoingRequest.headerName(), outgoing.header());
+        request.getHeaders().setAll(outgoing.headers());
         try {
             ClientHttpResponse response = execution.execute(request, body);
             outgoing.answered(response.getStatusCode().value());
