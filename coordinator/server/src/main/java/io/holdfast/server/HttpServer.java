@@ -13,6 +13,7 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.operations.EarlyBinding;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.api.grpc.GrpcEndpoints;
+import io.holdfast.server.api.grpc.HelloReplies;
 import io.holdfast.server.api.rest.RestEndpoints;
 import io.holdfast.server.audit.AuditLog;
 import io.holdfast.server.backup.BackupEndpoints;
@@ -110,6 +111,7 @@ public final class HttpServer implements AutoCloseable {
     private final ClusterEndpoints cluster = new ClusterEndpoints();
     private final MemberEndpoints members;
     private final ForwardToLeader forward;
+    private final HelloReplies hellos;
     private final Server server;
     private final Tenants tenants;
     private @Nullable ServerCertificate certificate;
@@ -177,7 +179,8 @@ public final class HttpServer implements AutoCloseable {
         NativeApi api = new NativeApi(lifecycle, guard, config.limits().maxBranches(),
                 new EarlyBinding(workers::onlyFence));
         new RestEndpoints(entrance, api, config.workers().isPaused()).bind(builder);
-        new GrpcEndpoints(entrance, api, workers, config.token(), config.maxRequestBytes()).bind(builder, dtm);
+        hellos = new HelloReplies(config.token());
+        new GrpcEndpoints(entrance, api, workers, config.token(), hellos, config.maxRequestBytes()).bind(builder, dtm);
         new WorkerService(workers).bind(builder);
         new WorkerEndpoints(workers).bind(builder, metrics);
         cluster.bind(builder, metrics);
@@ -251,6 +254,7 @@ public final class HttpServer implements AutoCloseable {
             members.begin(part);
             lifecycle.follow(part.leadership(), part.view()::serves);
             workers.belongTo(() -> part.group().get().isKnown() ? part.group().get().value().toString() : "");
+            hellos.joinedClusterAs(part.config().node());
             forward.begin(part.config().node(), part.group(), part.leadership());
         }
     }

@@ -6,6 +6,7 @@ import io.holdfast.api.Mode;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.api.internal.TenantNames;
 import io.holdfast.client.Client;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
@@ -203,7 +204,7 @@ public final class ClientRuntime extends Client {
             tenants.requireNoPrefix(gid);
             return gid;
         }
-        if (gid.startsWith(tenant + ":")) {
+        if (TenantNames.owns(tenant, gid)) {
             return gid;
         }
         String complete = tenant + ":" + gid;
@@ -212,13 +213,14 @@ public final class ClientRuntime extends Client {
             throw new IllegalArgumentException("tenant \"" + tenant + "\" is not a valid gid prefix: "
                     + (problem.isEmpty() ? "it contains a colon" : problem));
         }
+        tenants.warnIfInvalid(tenant);
         return complete;
     }
 
     /** The gid of an existing transaction, which the caller may name as it did in {@code gid(...)}: without its tenant. */
     private String existing(String gid) {
         String tenant = tenant(ANSWER_LIMIT);
-        if (tenant == null || tenant.isEmpty() || gid.startsWith(tenant + ":")
+        if (tenant == null || tenant.isEmpty() || TenantNames.owns(tenant, gid)
                 || !Ids.gidProblem(tenant + ":" + gid).isEmpty()) {
             return gid;
         }

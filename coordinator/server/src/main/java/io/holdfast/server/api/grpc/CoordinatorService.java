@@ -36,6 +36,7 @@ import io.holdfast.rpc.v1.VerifyContextReply;
 import io.holdfast.rpc.v1.VerifyContextRequest;
 import io.holdfast.rpc.v1.WaitRequest;
 import io.holdfast.rpc.v1.WatchRequest;
+import io.holdfast.server.access.Session;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.http.Lifecycle;
 import io.holdfast.server.participant.TraceContext;
@@ -50,7 +51,6 @@ import org.jspecify.annotations.Nullable;
 final class CoordinatorService extends CoordinatorImplBase {
 
     private static final int MAX_CONTEXT_CHARS = 2_048;
-    private static final HelloReply FEATURES = HelloReply.newBuilder().addFeatures("trace-context").build();
 
     /** Ignores frames that a client sends after its call has ended. */
     private static final StreamObserver<ClientFrame> IGNORED = new StreamObserver<>() {
@@ -72,10 +72,12 @@ final class CoordinatorService extends CoordinatorImplBase {
     private final ProtoOperations operations;
     private final TryCalls tries;
     private final @Nullable AccessToken token;
+    private final HelloReplies hellos;
 
-    CoordinatorService(Lifecycle lifecycle, NativeApi api, WorkerPool workers, @Nullable AccessToken token,
+    CoordinatorService(Lifecycle lifecycle, NativeApi api, WorkerPool workers, @Nullable AccessToken token, HelloReplies hellos,
             Tracing tracing) {
         this.token = token;
+        this.hellos = hellos;
         this.tries = new TryCalls(api.operations(), workers, tracing);
         this.lifecycle = lifecycle;
         this.api = api;
@@ -84,7 +86,7 @@ final class CoordinatorService extends CoordinatorImplBase {
 
     @Override
     public void hello(HelloRequest request, StreamObserver<HelloReply> observer) {
-        answer(observer, coordinator -> CompletableFuture.completedFuture(FEATURES));
+        answer(observer, coordinator -> CompletableFuture.completedFuture(hellos.to(Session.of(context()).principal())));
     }
 
     @Override

@@ -31,10 +31,12 @@ public final class GrpcEndpoints {
     private final int maxMessageBytes;
     private final WorkerPool workers;
     private final @Nullable AccessToken token;
+    private final HelloReplies hellos;
 
-    public GrpcEndpoints(Entrance entrance, NativeApi api, WorkerPool workers, @Nullable AccessToken token,
+    public GrpcEndpoints(Entrance entrance, NativeApi api, WorkerPool workers, @Nullable AccessToken token, HelloReplies hellos,
             int maxMessageBytes) {
         this.token = token;
+        this.hellos = hellos;
         this.workers = workers;
         this.entrance = entrance;
         this.api = api;
@@ -44,7 +46,7 @@ public final class GrpcEndpoints {
     /** @param dtm the service for clients of dtm */
     public void bind(ServerBuilder server, BindableService dtm) {
         List<BindableService> services = List.of(
-                new CoordinatorService(entrance.lifecycle(), api, workers, token, entrance.tracing()),
+                new CoordinatorService(entrance.lifecycle(), api, workers, token, hellos, entrance.tracing()),
                 dtm);
         GrpcService service = GrpcService.builder().addServices(services)
                 .supportedSerializationFormats(GrpcSerializationFormats.PROTO).maxRequestMessageLength(maxMessageBytes)

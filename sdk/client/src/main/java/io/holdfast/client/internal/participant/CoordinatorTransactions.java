@@ -1,6 +1,7 @@
 package io.holdfast.client.internal.participant;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.internal.TenantNames;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.fence.OpenTransactions;
@@ -12,6 +13,11 @@ public record CoordinatorTransactions(Link link) implements OpenTransactions.Sou
 
     @Override
     public boolean isOpen(String gid) {
+        // A shared table also has the rows of other tenants, whose transactions are hidden from this token.
+        String tenant = link.identity().tenant(Link.ANSWER_LIMIT);
+        if (tenant != null && !TenantNames.owns(tenant, gid)) {
+            return true;
+        }
         try {
             return !link.find(gid).state().isFinished();
         } catch (RefusedException e) {
@@ -20,7 +26,7 @@ public record CoordinatorTransactions(Link link) implements OpenTransactions.Sou
                 return false;
             }
             if (e.code() == ErrorCode.NOT_FOUND) {
-                // A shared table also has the rows of other tenants, whose transactions are hidden from this token.
+                // The tenant may not have been known above.
                 return !link.identity().canSee(gid);
             }
             throw e;

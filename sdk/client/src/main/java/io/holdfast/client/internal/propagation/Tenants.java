@@ -1,6 +1,7 @@
 package io.holdfast.client.internal.propagation;
 
 import io.holdfast.api.Operation;
+import io.holdfast.api.internal.TenantNames;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.internal.caller.Capture;
 import io.holdfast.client.internal.link.BranchRequest;
@@ -10,12 +11,16 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Makes the tenant of a transaction current for the application's own code. Thread-safe. */
 public final class Tenants {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Tenants.class);
     /** Those of the client whose branch runs on this thread. */
     private static final ThreadLocal<@Nullable Tenants> OF_BRANCH = new ThreadLocal<>();
 
@@ -25,6 +30,7 @@ public final class Tenants {
         Object call(Callable<@Nullable Object> code) throws Exception;
     }
 
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
     private volatile @Nullable TenantSource source;
     /** Whether the source implements {@link TenantSource#callAs}. */
     private volatile boolean restores;
@@ -56,6 +62,14 @@ public final class Tenants {
         if (restores && prefix != null && !prefix.equals(ofCaller())) {
             throw new IllegalArgumentException("gid " + gid + " would run as the tenant \"" + prefix + "\", but"
                     + " this thread has no tenant. Use a separator other than a colon, or select that tenant");
+        }
+    }
+
+    /** Not an error, because existing applications use other names, such as UUIDs. */
+    public void warnIfInvalid(String tenant) {
+        if (!TenantNames.isValid(tenant) && hasWarned.compareAndSet(false, true)) {
+            LOG.warn("Tenant \"{}\" cannot be declared in the coordinator's settings, so it cannot have its own tokens"
+                    + " or flow rules; allowed: {}", tenant, TenantNames.ALLOWED);
         }
     }
 

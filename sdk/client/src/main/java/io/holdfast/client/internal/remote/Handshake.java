@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.internal.ContextKeys;
+import io.holdfast.api.internal.TenantNames;
 import io.holdfast.client.internal.link.Identity;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.NoAnswerException;
@@ -70,7 +71,7 @@ final class Handshake implements Identity {
             return true;
         }
         Grant known = awaitGrant(Link.ANSWER_LIMIT);
-        return known != null && (known.tenant().isEmpty() || gid.startsWith(known.tenant() + ":"));
+        return known != null && (known.tenant().isEmpty() || TenantNames.owns(known.tenant(), gid));
     }
 
     @Override

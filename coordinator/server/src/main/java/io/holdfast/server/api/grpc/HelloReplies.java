@@ -1,0 +1,43 @@
+package io.holdfast.server.api.grpc;
+
+import com.google.protobuf.ByteString;
+import io.holdfast.config.AccessToken;
+import io.holdfast.config.Principal;
+import io.holdfast.config.Role;
+import io.holdfast.rpc.v1.HelloReply;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the reply to {@code Hello} for each caller. Thread-safe. */
+public final class HelloReplies {
+
+    private static final List<String> FEATURES = List.of("trace-context", "context-keys");
+
+    private final @Nullable AccessToken token;
+    private volatile String node = "";
+
+    public HelloReplies(@Nullable AccessToken token) {
+        this.token = token;
+    }
+
+    /** Followers forward {@code Hello}, so the node that replies is the leader. */
+    public void joinedClusterAs(String self) {
+        node = self;
+    }
+
+    HelloReply to(Principal caller) {
+        String tenant = Objects.requireNonNullElse(caller.tenant(), "");
+        HelloReply.Builder reply = HelloReply.newBuilder().addAllFeatures(FEATURES).setTenant(tenant).setLeader(node);
+        if (token != null && receivesKeys(caller)) {
+            token.contextKeys(tenant).encoded().forEach(key -> reply.addContextKeys(ByteString.copyFrom(key)));
+        }
+        return reply.build();
+    }
+
+    /** A key would outlive a JWT, and would work outside a trusted network. */
+    private static boolean receivesKeys(Principal caller) {
+        return (caller.role() == Role.SERVICE || caller.isOperator()) && caller.actor() == null
+                && !caller.name().equals(Principal.TRUSTED_NETWORK.name());
+    }
+}

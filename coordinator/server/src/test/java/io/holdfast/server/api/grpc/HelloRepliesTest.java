@@ -1,0 +1,50 @@
+package io.holdfast.server.api.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.config.AccessToken;
+import io.holdfast.config.Principal;
+import io.holdfast.config.Role;
+import io.holdfast.rpc.v1.HelloReply;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class HelloRepliesTest {
+
+    private final AccessToken token = new AccessToken("the-old-token-0123456789\nthe-new-token-0123456789");
+    private final HelloReplies replies = new HelloReplies(token);
+
+    @Test
+    void onlyTokensThatBeginTransactionsReceiveKeys() {
+        assertThat(Role.values()).filteredOn(role -> replies.to(Principal.of("x", role)).getContextKeysCount() > 0)
+                .containsExactly(Role.SERVICE, Role.OPERATOR, Role.ADMIN);
+        assertThat(replies.to(Principal.TRUSTED_NETWORK).getContextKeysList()).isEmpty();
+        assertThat(replies.to(Principal.person("ann", Role.OPERATOR, null)).getContextKeysList()).isEmpty();
+        assertThat(new HelloReplies(null).to(Principal.ROOT).getContextKeysList()).isEmpty();
+    }
+
+    @Test
+    void tenantReceivesItsNameAndNoRootKey() {
+        HelloReply reply = replies.to(new Principal("shop", Role.SERVICE, "acme", Set.of(), null, List.of(), null));
+
+        assertThat(reply.getTenant()).isEqualTo("acme");
+        assertThat(reply.getContextKeysList()).hasSize(2)
+                .doesNotContainAnyElementsOf(replies.to(Principal.ROOT).getContextKeysList());
+    }
+
+    @Test
+    void keysFollowAReloadOfTheToken() {
+        HelloReply before = replies.to(Principal.ROOT);
+        token.renew(new AccessToken("the-new-token-0123456789"));
+
+        assertThat(replies.to(Principal.ROOT).getContextKeysList()).containsExactly(before.getContextKeys(1));
+    }
+
+    @Test
+    void onlyAClusterHasALeader() {
+        assertThat(replies.to(Principal.ROOT).getLeader()).isEmpty();
+        replies.joinedClusterAs("n2");
+        assertThat(replies.to(Principal.ROOT).getLeader()).isEqualTo("n2");
+    }
+}
