@@ -7,6 +7,9 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import io.holdfast.api.ErrorCode;
 import io.netty.util.AsciiString;
 import io.netty.util.NetUtil;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +26,11 @@ public final class AccessPolicy {
     public static final AsciiString FORWARDED_BY = AsciiString.cached("holdfast-forwarded-by");
     /** Accompanies a token that a node sends on behalf of a trusted peer. It can only reduce access. */
     private static final AsciiString TRUSTED_PEER = AsciiString.cached("holdfast-trusted-peer");
+    /** The address of the caller of a forwarded request, for the audit log. */
+    private static final AsciiString CLIENT_ADDRESS = AsciiString.cached("holdfast-client-address");
+    /** Proves that a node has set {@link #CLIENT_ADDRESS}. It grants no access. */
+    private static final AsciiString NODE_TOKEN = AsciiString.cached("holdfast-node-token");
+    private static final Pattern CLAIMED_NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
 
     private static final String TOKEN_REQUIRED = "a valid token is required";
     private static final String TOKEN_HEADER = "Authorization: Bearer TOKEN";
@@ -31,6 +39,7 @@ public final class AccessPolicy {
     private final TrustedNetworks trusted;
     private final boolean hasTls;
     private final OperationTable operations;
+    private final @Nullable CredentialStore store;
 
     /**
      * @param token  the token that callers must send; null if none is required, which {@link ListenAddress} allows only on loopback
@@ -38,6 +47,13 @@ public final class AccessPolicy {
      */
     public AccessPolicy(@Nullable AccessToken token, TrustedNetworks trusted, boolean hasTls,
             OperationTable operations) {
+        this(token, trusted, hasTls, operations, null);
+    }
+
+    /** @param store null if callers have no names */
+    public AccessPolicy(@Nullable AccessToken token, TrustedNetworks trusted, boolean hasTls, OperationTable operations,
+            @Nullable CredentialStore store) {
+        this.store = store;
         this.token = token;
         this.trusted = trusted;
         this.hasTls = hasTls;
@@ -50,6 +66,11 @@ public final class AccessPolicy {
      * @param path the normalized path by which the request is routed
      */
     public @Nullable Denial check(Peer peer, String path, RequestHeaders headers) {
+        return authorize(identify(peer, path, headers), path, headers);
+    }
+
+    /** Like {@link #check}, for a caller that {@link #identify} has returned. */
+    public @Nullable Denial authorize(Caller caller, String path, RequestHeaders headers) {
         if (token == null && !BrowserRequests.namesLoopback(headers) && !BrowserRequests.isNativeGrpc(headers)) {
             return new Denial(ErrorCode.FORBIDDEN, "this server listens on loopback, but the request names another"
                     + " host", "Host: localhost, 127.0.0.0/8 or [::1]; any once the server has a token");
@@ -57,18 +78,45 @@ public final class AccessPolicy {
         if (BrowserRequests.isCrossOrigin(headers)) {
             return new Denial(ErrorCode.FORBIDDEN, "the request comes from a web page of another origin", null);
         }
-        Caller caller = identify(peer, headers);
-        if (caller instanceof Caller.Administrator) {
+        if (caller.equals(Caller.ROOT)) {
             return null;
         }
         OperationClass operation = operations.classify(headers.method(), path);
-        if (!caller.may(operation)) {
-            return new Denial(ErrorCode.UNAUTHENTICATED, TOKEN_REQUIRED + explanation(caller, peer, headers),
-                    TOKEN_HEADER);
+        if (operation == OperationClass.HEALTH) {
+            return null;
         }
-        AsciiString browser = operation == OperationClass.HEALTH || hasCredentials(headers)
-                ? null
-                : BrowserRequests.identifyingHeader(headers);
+        return switch (caller) {
+            case Caller.Anonymous anonymous -> unauthenticated(anonymous.reason());
+            case Caller.Authenticated known -> caller.equals(Caller.TRUSTED_PEER)
+                    ? authorizeTrustedPeer(operation, headers)
+                    : authorizeRole(known.principal(), operation);
+        };
+    }
+
+    /** Returns why the role or tenant of a principal excludes an operation, or null if it is granted. */
+    public static @Nullable Denial authorizeRole(Principal principal, OperationClass operation) {
+        if (!operation.isGrantedTo(principal.role())) {
+            String roles = Arrays.stream(Role.values()).filter(operation::isGrantedTo).map(Role::wireName)
+                    .collect(Collectors.joining(" or "));
+            return new Denial(ErrorCode.FORBIDDEN, "token " + principal.name() + " has the role "
+                    + principal.role().wireName() + ", but this operation requires " + roles, null);
+        }
+        return operation.isServerWide() && principal.tenant() != null
+                ? new Denial(ErrorCode.FORBIDDEN, "token " + principal.name() + " is limited to the tenant "
+                        + principal.tenant() + ", but this operation concerns the whole server", "a token without a tenant")
+                : null;
+    }
+
+    private static Denial unauthenticated(String reason) {
+        return new Denial(ErrorCode.UNAUTHENTICATED, reason.isEmpty() ? TOKEN_REQUIRED : TOKEN_REQUIRED + ": " + reason,
+                TOKEN_HEADER);
+    }
+
+    private static @Nullable Denial authorizeTrustedPeer(OperationClass operation, RequestHeaders headers) {
+        if (!operation.isOpenToTrustedNetworks()) {
+            return unauthenticated("a trusted network may only run transactions");
+        }
+        AsciiString browser = hasCredentials(headers) ? null : BrowserRequests.identifyingHeader(headers);
         return browser == null
                 ? null
                 : new Denial(ErrorCode.FORBIDDEN,
@@ -78,35 +126,47 @@ public final class AccessPolicy {
     }
 
     /** Invalid credentials never fall back to the address: that would hide a revoked or mistyped token. */
-    private Caller identify(Peer peer, RequestHeaders headers) {
+    public Caller identify(Peer peer, String path, RequestHeaders headers) {
         if (token == null) {
-            return new Caller.Administrator();
+            return store == null ? Caller.ROOT : byClaimedName(path, headers);
         }
         if (!hasCredentials(headers)) {
-            return trusted.contains(peer.address()) && !headers.contains(FORWARDED_BY)
-                    ? new Caller.TrustedPeer()
-                    : new Caller.Anonymous();
+            return byAddress(peer, headers);
         }
-        if (bypassesTls(peer) || !token.matches(Credentials.token(headers))) {
-            return new Caller.Anonymous();
+        if (hasTls && !peer.usesTls()) {
+            return new Caller.Anonymous("tokens are accepted only over TLS");
         }
-        return headers.contains(TRUSTED_PEER) ? new Caller.TrustedPeer() : new Caller.Administrator();
+        String secret = Credentials.token(headers);
+        if (token.matches(secret)) {
+            return headers.contains(TRUSTED_PEER) ? Caller.TRUSTED_PEER : Caller.ROOT;
+        }
+        return store == null ? Caller.UNKNOWN : store.authenticate(secret);
     }
 
-    private String explanation(Caller caller, Peer peer, RequestHeaders headers) {
-        if (caller instanceof Caller.TrustedPeer) {
-            return ": a trusted network may only run transactions";
-        }
-        if (hasCredentials(headers)) {
-            return bypassesTls(peer) ? ": tokens are accepted only over TLS" : "";
-        }
-        return trusted.blocks().isEmpty() || headers.contains(FORWARDED_BY)
-                ? ""
-                : ": " + NetUtil.toAddressString(peer.address()) + " is not in a trusted network";
+    /** Lets developers try flow rules on a server without a token. The name applies only to transactions, so it restricts nothing. */
+    private Caller byClaimedName(String path, RequestHeaders headers) {
+        String name = Credentials.user(headers);
+        return CLAIMED_NAME.matcher(name).matches() && !Principal.RESERVED_NAMES.contains(name)
+                && operations.classify(headers.method(), path) == OperationClass.TRANSACTION
+                        ? new Caller.Authenticated(Principal.of(name, Role.SERVICE), null)
+                        : Caller.ROOT;
     }
 
-    private boolean bypassesTls(Peer peer) {
-        return hasTls && !peer.usesTls();
+    private Caller byAddress(Peer peer, RequestHeaders headers) {
+        if (trusted.blocks().isEmpty() || headers.contains(FORWARDED_BY)) {
+            return Caller.UNKNOWN;
+        }
+        return trusted.contains(peer.address())
+                ? Caller.TRUSTED_PEER
+                : new Caller.Anonymous(NetUtil.toAddressString(peer.address()) + " is not in a trusted network");
+    }
+
+    /** The address of the caller, also if another node has forwarded the request. */
+    public String clientAddress(Peer peer, RequestHeaders headers) {
+        String forwarded = headers.get(CLIENT_ADDRESS);
+        return forwarded != null && token != null && token.matches(headers.get(NODE_TOKEN, ""))
+                ? forwarded
+                : NetUtil.toAddressString(peer.address());
     }
 
     private static boolean hasCredentials(RequestHeaders headers) {
@@ -116,22 +176,24 @@ public final class AccessPolicy {
     /**
      * Returns the headers with which another node grants the caller the same access. Earlier versions know only bearer tokens. So Basic
      * credentials are converted, and this node vouches for a trusted peer with its own token, but only for a request that it admits.
+     * Other callers keep their own credentials, which a node without roles rejects.
      */
     public RequestHeadersBuilder forwarded(ServiceRequestContext context, RequestHeaders headers) {
         RequestHeadersBuilder sent = headers.toBuilder();
         Peer peer = Peer.of(context);
-        if (token == null || check(peer, context.path(), headers) != null) {
+        Caller caller = identify(peer, context.path(), headers);
+        if (token == null || caller instanceof Caller.Anonymous || authorize(caller, context.path(), headers) != null) {
             return sent;
         }
-        return switch (identify(peer, headers)) {
-            case Caller.Anonymous anonymous -> sent;
-            case Caller.Administrator administrator ->
-                sent.set(HttpHeaderNames.AUTHORIZATION, Credentials.BEARER + Credentials.token(headers));
-            // Sends the path that was classified, so that the receiver cannot read another operation from the raw one.
-            case Caller.TrustedPeer trustedPeer ->
-                sent.path(context.query() == null ? context.path() : context.path() + "?" + context.query())
-                        .set(HttpHeaderNames.AUTHORIZATION, token.bearer())
-                        .set(TRUSTED_PEER, NetUtil.toAddressString(peer.address()));
-        };
+        if (store != null) {
+            sent.set(CLIENT_ADDRESS, NetUtil.toAddressString(peer.address())).set(NODE_TOKEN, token.value());
+        }
+        if (!caller.equals(Caller.TRUSTED_PEER)) {
+            return sent.set(HttpHeaderNames.AUTHORIZATION, Credentials.BEARER + Credentials.token(headers));
+        }
+        // Sends the path that was classified, so that the receiver cannot read another operation from the raw one.
+        return sent.path(context.query() == null ? context.path() : context.path() + "?" + context.query())
+                .set(HttpHeaderNames.AUTHORIZATION, token.bearer())
+                .set(TRUSTED_PEER, NetUtil.toAddressString(peer.address()));
     }
 }

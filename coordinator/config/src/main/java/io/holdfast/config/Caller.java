@@ -1,31 +1,26 @@
 package io.holdfast.config;
 
-/** The identity behind a request, and the operations that it is granted. */
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** The result of authenticating a request. */
 public sealed interface Caller {
 
-    boolean may(OperationClass operation);
+    Caller ROOT = new Authenticated(Principal.ROOT, null);
+    Caller TRUSTED_PEER = new Authenticated(Principal.TRUSTED_NETWORK, null);
+    Caller UNKNOWN = new Anonymous("");
 
-    /** Has no valid credentials. */
-    record Anonymous() implements Caller {
-        @Override
-        public boolean may(OperationClass operation) {
-            return operation == OperationClass.HEALTH;
-        }
-    }
+    /**
+     * Has no valid credentials.
+     *
+     * @param reason can be shown to the caller; may be empty
+     */
+    record Anonymous(String reason) implements Caller {}
 
-    /** Connects from a trusted network without credentials, directly or through a follower. */
-    record TrustedPeer() implements Caller {
-        @Override
-        public boolean may(OperationClass operation) {
-            return operation == OperationClass.HEALTH || operation == OperationClass.TRANSACTION;
-        }
-    }
-
-    /** Has sent the token, or calls a loopback listener that has none. */
-    record Administrator() implements Caller {
-        @Override
-        public boolean may(OperationClass operation) {
-            return true;
-        }
-    }
+    /**
+     * Has valid credentials, or needs none.
+     *
+     * @param expiresAt null if the credentials are valid until they are removed
+     */
+    record Authenticated(Principal principal, @Nullable Instant expiresAt) implements Caller {}
 }

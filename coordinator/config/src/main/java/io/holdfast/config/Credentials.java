@@ -10,6 +10,7 @@ final class Credentials {
 
     static final String BEARER = "Bearer ";
     private static final String BASIC = "Basic ";
+    private static final String EMPTY_PAIR = ":";
 
     private Credentials() {
     }
@@ -20,20 +21,30 @@ final class Credentials {
         if (hasScheme(value, BEARER)) {
             return value.substring(BEARER.length()).strip();
         }
-        return hasScheme(value, BASIC) ? password(value.substring(BASIC.length()).strip()) : "";
+        String pair = basicPair(value);
+        return pair.substring(pair.indexOf(':') + 1);
+    }
+
+    /** Returns the user name of Basic credentials; empty if there is none. */
+    static String user(RequestHeaders headers) {
+        String pair = basicPair(headers.get(HttpHeaderNames.AUTHORIZATION, ""));
+        return pair.substring(0, pair.indexOf(':'));
     }
 
     private static boolean hasScheme(String value, String scheme) {
         return value.regionMatches(true, 0, scheme, 0, scheme.length());
     }
 
-    private static String password(String encoded) {
+    private static String basicPair(String value) {
+        if (!hasScheme(value, BASIC)) {
+            return EMPTY_PAIR;
+        }
         try {
-            String pair = new String(Base64.getDecoder().decode(encoded), StandardCharsets.ISO_8859_1);
-            int colon = pair.indexOf(':');
-            return colon < 0 ? "" : pair.substring(colon + 1);
+            String pair = new String(Base64.getDecoder().decode(value.substring(BASIC.length()).strip()),
+                    StandardCharsets.ISO_8859_1);
+            return pair.indexOf(':') < 0 ? EMPTY_PAIR : pair;
         } catch (IllegalArgumentException e) {
-            return "";
+            return EMPTY_PAIR;
         }
     }
 }

@@ -7,6 +7,7 @@ import static com.linecorp.armeria.common.HttpMethod.POST;
 import static io.holdfast.config.OperationClass.LISTING;
 import static io.holdfast.config.OperationClass.MONITORING;
 import static io.holdfast.config.OperationClass.OPERATOR;
+import static io.holdfast.config.OperationClass.QUERY;
 import static io.holdfast.config.OperationClass.SUBSCRIPTION;
 import static io.holdfast.config.OperationClass.TRANSACTION;
 
@@ -20,8 +21,9 @@ public final class DtmOperationClasses {
     private static final String GRPC = "/dtmgimp.Dtm/";
 
     public static final OperationTable TABLE = OperationTable.EMPTY
-            .with(TRANSACTION, HttpMethod.knownMethods(), "/api/", "ping")
-            .with(TRANSACTION, GET, HTTP, "version", "newGid", "query")
+            .with(QUERY, HttpMethod.knownMethods(), "/api/", "ping")
+            .with(QUERY, GET, HTTP, "version", "query")
+            .with(TRANSACTION, GET, HTTP, "newGid")
             .with(TRANSACTION, POST, HTTP, "prepare", "submit", "abort", "registerBranch", "registerTccBranch",
                     "registerXaBranch", "prepareWorkflow")
             .with(TRANSACTION, POST, GRPC, "NewGid", "Prepare", "Submit", "Abort", "RegisterBranch", "PrepareWorkflow")
@@ -30,8 +32,9 @@ public final class DtmOperationClasses {
             .with(LISTING, GET, HTTP, "all", "scanKV", "queryKV")
             .with(MONITORING, Set.of(GET, HEAD), "/api/", "metrics")
             .with(SUBSCRIPTION, GET, HTTP, "subscribe", "unsubscribe")
-            .with(SUBSCRIPTION, DELETE, HTTP, "topic/:topic")
-            .with(SUBSCRIPTION, POST, GRPC, "Subscribe", "Unsubscribe", "DeleteTopic")
+            .with(OPERATOR, DELETE, HTTP, "topic/:topic")
+            .with(SUBSCRIPTION, POST, GRPC, "Subscribe", "Unsubscribe")
+            .with(OPERATOR, POST, GRPC, "DeleteTopic")
             .with(OPERATOR, GET, HTTP, "resetCronTime")
             .with(OPERATOR, POST, HTTP, "forceStop", "resetNextCronTime");
 

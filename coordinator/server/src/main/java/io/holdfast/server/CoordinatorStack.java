@@ -2,6 +2,7 @@ package io.holdfast.server;
 
 import io.holdfast.config.Principal;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.server.access.AuthorizedCoordinator;
 import io.holdfast.server.tenant.Tenants;
 
 /**
@@ -11,9 +12,11 @@ import io.holdfast.server.tenant.Tenants;
  */
 final class CoordinatorStack {
 
+    private final boolean hasSettings;
     private final Tenants tenants;
 
-    CoordinatorStack(Tenants tenants) {
+    CoordinatorStack(boolean hasSettings, Tenants tenants) {
+        this.hasSettings = hasSettings;
         this.tenants = tenants;
     }
 
@@ -23,7 +26,6 @@ final class CoordinatorStack {
 
         stack = tenants.viewFor(stack, principal.tenant());
 
-        // Roles, allowed calls and the service label.
-        return stack;
+        return hasSettings ? new AuthorizedCoordinator(stack, principal) : stack;
     }
 }

@@ -11,6 +11,7 @@ import io.holdfast.config.ConfigException;
 import io.holdfast.config.tls.ServerCertificate;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.operations.EarlyBinding;
+import io.holdfast.server.access.AccessControl;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.api.grpc.GrpcEndpoints;
 import io.holdfast.server.api.grpc.HelloReplies;
@@ -30,6 +31,7 @@ import io.holdfast.server.dtm.DtmGidCase;
 import io.holdfast.server.dtm.DtmWorkflowRefusals;
 import io.holdfast.server.dtm.MigrationEndpoints;
 import io.holdfast.server.http.AccessFilter;
+import io.holdfast.server.http.AuditFilter;
 import io.holdfast.server.http.Connections;
 import io.holdfast.server.http.ContentEncodingFilter;
 import io.holdfast.server.http.DirectEndpoints;
@@ -45,6 +47,7 @@ import io.holdfast.server.http.RequestPipeline;
 import io.holdfast.server.http.ServerMetrics;
 import io.holdfast.server.http.ServerOperations;
 import io.holdfast.server.identity.JwtVerifier;
+import io.holdfast.server.identity.SettingsCredentials;
 import io.holdfast.server.ops.OpsEndpoints;
 import io.holdfast.server.participant.AddressGuard;
 import io.holdfast.server.process.OpenFiles;
@@ -110,6 +113,7 @@ public final class HttpServer implements AutoCloseable {
 
     private final ClusterEndpoints cluster = new ClusterEndpoints();
     private final MemberEndpoints members;
+    private final AccessControl access;
     private final ForwardToLeader forward;
     private final HelloReplies hellos;
     private final Server server;
@@ -164,7 +168,7 @@ public final class HttpServer implements AutoCloseable {
         new OpsEndpoints(lifecycle, metrics).bind(builder);
         RequestBodies bodies = new RequestBodies(RequestBodies.boundFor(config.maxRequestBytes()), BODY_MILLIS);
         tenants = new Tenants(settings, metrics.registry());
-        CoordinatorStack stack = new CoordinatorStack(tenants);
+        CoordinatorStack stack = new CoordinatorStack(settings.isConfigured(), tenants);
         Entrance entrance = new Entrance(lifecycle, traffic, bodies, metrics, errors,
                 new DirectEndpoints(), tracing);
         DtmCallOrder callOrder = new DtmCallOrder(config.dtmCalls().order());
@@ -188,15 +192,21 @@ public final class HttpServer implements AutoCloseable {
         X509TrustManager trust = group == null ? null : group.trust();
         members = new MemberEndpoints(config.token(), trust);
         members.bind(builder, traffic, bodies, metrics);
-        AccessPolicy access = new AccessPolicy(config.token(), config.trusted(), tls != null, ServerOperations.TABLE);
-        forward = new ForwardToLeader(traffic, bodies, LEADER_WAIT_MILLIS, trust, access);
+        AccessPolicy policy = new AccessPolicy(config.token(), config.trusted(), tls != null, ServerOperations.TABLE,
+                settings.isConfigured() ? new SettingsCredentials(settings, jwt) : null);
+        AuditLog activeAudit = settings.isConfigured() ? audit : null;
+        access = new AccessControl(policy, lifecycle::coordinator, stack::build, activeAudit, metrics.registry());
+        // After the listeners of credentials and decorators, whose new state it reads.
+        settings.onChange(changed -> access.refresh());
+        forward = new ForwardToLeader(traffic, bodies, LEADER_WAIT_MILLIS, trust, policy);
         DirectRequests direct = new RequestPipeline(List.of(
                 // First, so that it also formats the rejections of the other filters.
                 RequestFilter.forPath(DtmWorkflowRefusals.PATH, refusals),
                 new AccessFilter(access),
                 connections,
                 new ContentEncodingFilter(),
-                forward)).install(builder, entrance, readers, IDLE_TIMEOUT);
+                forward,
+                new AuditFilter(activeAudit))).install(builder, entrance, readers, IDLE_TIMEOUT);
         connections.bind(builder);
         metrics.gauge("holdfast.ready", () -> lifecycle.phase() == Lifecycle.Phase.READY ? 1 : 0);
         metrics.gauge("holdfast.leads", () -> lifecycle.leads() ? 1 : 0);
@@ -275,6 +285,7 @@ public final class HttpServer implements AutoCloseable {
         }
         if (config.token() != null && newer.token() != null) {
             config.token().renew(newer.token());
+            access.refresh();
         }
     }
 

@@ -42,14 +42,14 @@ class ServerOperationsTest {
         }
     }
 
-    /** A stream is authorized once, when it opens. */
+    /** Whoever may open the stream is granted all of these. */
     @Test
     void connectStreamCarriesOnlyTransactionOperations() {
         assertThat(StreamRequest.getDescriptor().getOneofs().getFirst().getFields())
                 .filteredOn(field -> !field.getName().equals("ping")).isNotEmpty()
                 .allSatisfy(field -> assertThat(ServerOperations.TABLE.classify(HttpMethod.POST,
                         "/holdfast.v1.Coordinator/" + field.getMessageType().getName().replace("Request", "")))
-                        .isEqualTo(OperationClass.TRANSACTION));
+                        .isIn(OperationClass.TRANSACTION, OperationClass.QUERY));
     }
 
     @ParameterizedTest

@@ -8,6 +8,7 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.Page;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
+import io.holdfast.server.access.Session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +23,7 @@ final class BatchRun {
     /** Keeps an error message short. */
     private static final int MAX_SUGGESTIONS = 5;
 
+    private final Session session;
     private final Coordinator coordinator;
     private final BatchOrder batch;
     private final List<String> gids = new ArrayList<>();
@@ -30,7 +32,8 @@ final class BatchRun {
     private boolean skippedPaused;
     private boolean skippedPausedWithoutError;
 
-    BatchRun(Coordinator coordinator, BatchOrder batch) {
+    BatchRun(Session session, Coordinator coordinator, BatchOrder batch) {
+        this.session = session;
         this.coordinator = coordinator;
         this.batch = batch;
     }
@@ -99,10 +102,7 @@ final class BatchRun {
             throw new ApiProblem(ErrorCode.WRONG_STATE, "confirmCount is " + expected + ", but " + gids.size()
                     + " transactions match now; nothing was changed, repeat the dry run", null, null);
         }
-        List<CompletableFuture<Reply>> replies = new ArrayList<>(gids.size());
-        for (String gid : gids) {
-            replies.add(coordinator.submit(batch.order().forGid(gid)));
-        }
+        List<CompletableFuture<Reply>> replies = session.submitAll(gids.stream().map(batch.order()::forGid).toList());
         return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new)).thenApply(all -> {
             List<BatchOrder.Refusal> refused = new ArrayList<>();
             for (int i = 0; i < gids.size(); i++) {

@@ -9,6 +9,7 @@ import io.holdfast.engine.operations.Bounds;
 import io.holdfast.engine.operations.EarlyBinding;
 import io.holdfast.engine.operations.NativeOperations;
 import io.holdfast.engine.operations.OperatorCommand;
+import io.holdfast.server.access.Session;
 import io.holdfast.server.http.Lifecycle;
 import io.holdfast.server.participant.AddressGuard;
 import io.holdfast.server.participant.AddressRejected;
@@ -58,7 +59,7 @@ public final class NativeApi {
                 .thenApply(done -> OrderLog.done(command.forGid(gid), done));
     }
 
-    public CompletableFuture<BatchOrder.Result> operateAll(Coordinator coordinator, BatchOrder batch) {
-        return new BatchRun(coordinator, batch).run();
+    public CompletableFuture<BatchOrder.Result> operateAll(Session session, Coordinator coordinator, BatchOrder batch) {
+        return new BatchRun(session, coordinator, batch).run();
     }
 }

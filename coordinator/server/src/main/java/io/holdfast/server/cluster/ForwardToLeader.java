@@ -24,6 +24,7 @@ import io.holdfast.protocol.Answers;
 import io.holdfast.protocol.GrpcRefusal;
 import io.holdfast.rpc.dtm.DtmGrpc;
 import io.holdfast.rpc.v1.CoordinatorGrpc;
+import io.holdfast.server.access.Session;
 import io.holdfast.server.http.InFlightRequests;
 import io.holdfast.server.http.Leadership;
 import io.holdfast.server.http.RequestBodies;
@@ -183,6 +184,8 @@ public final class ForwardToLeader implements RequestFilter {
         context.setMaxRequestLength(0);
         HttpResponse response = following(watched, to, clients.computeIfAbsent(to.api(), api -> client(api))
                 .execute(request.withHeaders(headers(context, request.headers(), to))));
+        // This node may learn of a revocation before the leader.
+        Session.of(context).onDenied(context, response::abort);
         String why = "node " + to.node() + " is unreachable or no longer the leader";
         return HttpResponse.of(response.recover(failure -> noLeader(request.headers(), why))
                 .recoverAndResume(failure -> StreamMessage.of(HttpHeaders.of(GRPC_STATUS, GRPC_UNAVAILABLE,
@@ -271,6 +274,9 @@ public final class ForwardToLeader implements RequestFilter {
             // A leader that is to be removed hands over the leadership first, and still answers the request.
             if (!context.path().startsWith(MemberEndpoints.PATH)) {
                 response = following(watched, to, response);
+            }
+            if (context.path().endsWith("/Watch") || context.path().endsWith("/events")) {
+                Session.of(context).onDenied(context, response::abort);
             }
             return answered(response).recover(failure -> failed(to, failure));
         }

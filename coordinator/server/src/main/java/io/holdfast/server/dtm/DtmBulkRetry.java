@@ -12,6 +12,7 @@ import io.holdfast.engine.Coordinator.Page;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.protocol.Answers;
 import io.holdfast.protocol.dtm.DtmProblem;
+import io.holdfast.server.access.Session;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -28,6 +29,7 @@ final class DtmBulkRetry {
     private static final List<State> UNFINISHED = Arrays.stream(State.values()).filter(state -> !state.isFinished())
             .toList();
 
+    private final Session session;
     private final Coordinator coordinator;
     private final Executor executor;
     private final long thresholdMillis;
@@ -39,7 +41,8 @@ final class DtmBulkRetry {
 
     private record Candidate(String gid, long waitedMillis) {}
 
-    DtmBulkRetry(Coordinator coordinator, QueryParams parameters, Executor executor) throws DtmProblem {
+    DtmBulkRetry(Session session, Coordinator coordinator, QueryParams parameters, Executor executor) throws DtmProblem {
+        this.session = session;
         this.coordinator = coordinator;
         this.executor = executor;
         this.thresholdMillis = DtmQueries.number(parameters, "timeout", DEFAULT_THRESHOLD_SECONDS, 0, Integer.MAX_VALUE)
@@ -75,10 +78,10 @@ final class DtmBulkRetry {
     }
 
     private CompletableFuture<Integer> retry() {
-        List<CompletableFuture<Reply>> replies = candidates.stream()
-                .map(candidate -> coordinator.submit(new Command.Operate(candidate.gid(), OperatorAction.RETRY,
-                        DtmOperations.ACTOR, "resetCronTime")))
-                .toList();
+        List<CompletableFuture<Reply>> replies = session.submitAll(candidates.stream()
+                .map(candidate -> new Command.Operate(candidate.gid(), OperatorAction.RETRY, DtmOperations.ACTOR,
+                        "resetCronTime"))
+                .toList());
         return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new)).thenComposeAsync(all -> {
             int retried = 0;
             for (CompletableFuture<Reply> reply : replies) {

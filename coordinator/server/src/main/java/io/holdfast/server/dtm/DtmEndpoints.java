@@ -14,6 +14,7 @@ import io.holdfast.protocol.Answers;
 import io.holdfast.protocol.dtm.DtmBody;
 import io.holdfast.protocol.dtm.DtmGrpcRequests;
 import io.holdfast.protocol.dtm.DtmProblem;
+import io.holdfast.server.access.Session;
 import io.holdfast.server.http.Endpoints;
 import io.holdfast.server.http.Entrance;
 import io.holdfast.server.participant.AddressGuard;
@@ -62,7 +63,7 @@ public final class DtmEndpoints {
                 context.blockingTaskExecutor()));
         get(endpoints, "resetCronTime", (coordinator, context) -> {
             requireOwnSite(context.request().headers());
-            return new DtmBulkRetry(coordinator, context.queryParams(), context.blockingTaskExecutor()).run();
+            return new DtmBulkRetry(Session.of(context), coordinator, context.queryParams(), context.blockingTaskExecutor()).run();
         });
         topic(endpoints, HttpMethod.GET, "subscribe", handlers::subscribe);
         topic(endpoints, HttpMethod.GET, "unsubscribe", handlers::unsubscribe);
@@ -78,7 +79,7 @@ public final class DtmEndpoints {
         post(endpoints, "resetNextCronTime", operations::resetNextCronTime);
         DtmJsonRpc jsonRpc = new DtmJsonRpc(handlers);
         endpoints.post(DtmJsonRpc.PATH, "json_rpc", request -> jsonRpc.answer(request));
-        return new DtmGrpcService(entrance.lifecycle(), handlers, entrance.tracing());
+        return new DtmGrpcService( handlers, entrance.tracing());
     }
 
     private static CompletableFuture<AggregatedHttpResponse> now(AggregatedHttpResponse answer) {
@@ -99,7 +100,7 @@ public final class DtmEndpoints {
 
     private void topic(Endpoints endpoints, HttpMethod method, String path, DtmHandlers.Handler handler) {
         endpoints.bind(method, PREFIX + path, path.replaceAll("/.*", ""), (context, request) -> {
-            Coordinator coordinator = entrance.lifecycle().coordinator();
+            Coordinator coordinator = Session.of(context).coordinator();
             return coordinator == null
                     ? Answers.starting().toHttpResponse()
                     : HttpResponse.of(endpoints.answer(received -> topic(handler, received),

@@ -25,8 +25,8 @@ import io.holdfast.rpc.dtm.DtmProto.DtmProgress;
 import io.holdfast.rpc.dtm.DtmProto.DtmProgressesReply;
 import io.holdfast.rpc.dtm.DtmProto.DtmTopicRequest;
 import io.holdfast.rpc.dtm.DtmProto.DtmTransaction;
+import io.holdfast.server.access.Session;
 import io.holdfast.server.http.Endpoints;
-import io.holdfast.server.http.Lifecycle;
 import io.holdfast.server.trace.Tracing;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -43,15 +43,12 @@ final class DtmGrpcService extends DtmImplBase {
     private static final DtmResult.Refused STARTING = new DtmResult.Refused(HttpStatus.SERVICE_UNAVAILABLE.code(),
             "starting", "the server is still reading its log: retry later", null);
 
-    private final Lifecycle lifecycle;
     private final Tracing tracing;
 
     private final DtmHandlers handlers;
 
-    DtmGrpcService(Lifecycle lifecycle, DtmHandlers handlers, Tracing tracing) {
+    DtmGrpcService( DtmHandlers handlers, Tracing tracing) {
         this.tracing = tracing;
-        this.lifecycle = lifecycle;
-
         this.handlers = handlers;
     }
 
@@ -62,7 +59,7 @@ final class DtmGrpcService extends DtmImplBase {
 
     @Override
     public void newGid(Empty request, StreamObserver<DtmGidReply> observer) {
-        Coordinator coordinator = lifecycle.coordinator();
+        Coordinator coordinator = Session.of(ServiceRequestContext.current()).coordinator();
         if (coordinator == null) {
             observer.onError(refusal(STARTING));
             return;
@@ -133,7 +130,7 @@ final class DtmGrpcService extends DtmImplBase {
 
     private <R> void answer(MessageLite message, Translation translation, DtmHandlers.Handler handler,
             StreamObserver<R> observer, Function<DtmResult, R> reply) {
-        Coordinator coordinator = lifecycle.coordinator();
+        Coordinator coordinator = Session.of(ServiceRequestContext.current()).coordinator();
         if (coordinator == null) {
             observer.onError(refusal(STARTING));
             return;

@@ -9,28 +9,39 @@ import io.holdfast.config.AccessPolicy;
 import io.holdfast.config.Peer;
 import io.holdfast.protocol.Answers;
 import io.holdfast.protocol.GrpcRefusal;
+import io.holdfast.server.access.AccessControl;
+import io.holdfast.server.access.Session;
 import io.netty.channel.Channel;
 
-/** Applies the server's {@link AccessPolicy} to every protocol and to the fast path. Thread-safe. */
+/** Denies a request or attaches its {@link Session}, on every protocol and on the fast path. Thread-safe. */
 public final class AccessFilter implements RequestFilter {
 
-    private final AccessPolicy policy;
+    private final AccessControl access;
 
-    public AccessFilter(AccessPolicy policy) {
-        this.policy = policy;
+    public AccessFilter(AccessControl access) {
+        this.access = access;
     }
 
     @Override
     public HttpResponse serve(HttpService delegate, ServiceRequestContext context, HttpRequest request)
             throws Exception {
-        AccessPolicy.Denial denial = policy.check(Peer.of(context), context.path(), request.headers());
-        return denial == null
-                ? delegate.serve(context, request)
-                : GrpcRefusal.of(request.headers(), Answers.error(denial.code(), denial.message(), denial.allowed()));
+        Session session = access.open(Peer.of(context), context.path(), request.headers());
+        AccessPolicy.Denial denial = session.denial();
+        if (denial != null) {
+            session.recordDenial(denial.code(), denial.message());
+            return GrpcRefusal.of(request.headers(), Answers.error(denial.code(), denial.message(), denial.allowed()));
+        }
+        context.setAttr(Session.KEY, session);
+        return delegate.serve(context, request);
     }
 
     @Override
     public boolean tryEnter(Channel connection, RequestHeaders request) {
-        return policy.check(Peer.of(connection), request.path(), request) == null;
+        Session session = access.open(Peer.of(connection), request.path(), request);
+        if (session.denial() != null) {
+            return false;
+        }
+        connection.attr(Session.KEY).set(session);
+        return true;
     }
 }

@@ -3,7 +3,7 @@ package io.holdfast.server.http;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.RequestHeadersBuilder;
-import io.holdfast.engine.Coordinator;
+import io.holdfast.server.access.Session;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -104,15 +105,16 @@ public final class DirectRequests {
     Endpoints.@Nullable Request admitted(Channel connection, HttpRequest request, @Nullable String parameter,
             ByteBuf body,
             Executor loop) {
-        Coordinator coordinator = entrance.lifecycle().coordinator();
-        if (coordinator == null) {
+        if (entrance.lifecycle().coordinator() == null) {
             return null;
         }
         RequestHeaders headers = headers(request);
         if (!pipeline.tryEnter(connection, headers)) {
             return null;
         }
-        return new Endpoints.Request(coordinator, null, parameter, headers, ByteBufUtil.getBytes(body), loop, readers);
+        Session session = Objects.requireNonNull(connection.attr(Session.KEY).getAndSet(null),
+                "the request has not passed access control");
+        return new Endpoints.Request(session, Objects.requireNonNull(session.coordinator()), null, parameter, headers, ByteBufUtil.getBytes(body), loop, readers);
     }
 
     private static RequestHeaders headers(HttpRequest request) {

@@ -13,6 +13,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.protocol.Answers;
+import io.holdfast.server.access.Session;
 import io.holdfast.server.trace.Tracing;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -41,7 +42,7 @@ public final class Endpoints {
     /** @param name names the endpoint in the metrics */
     public void get(String path, String name, Handler handler) {
         bind(HttpMethod.GET, path, name, (Whole) (context, request) -> {
-            Coordinator coordinator = entrance.lifecycle().coordinator();
+            Coordinator coordinator = Session.of(context).coordinator();
             return streamed(context, coordinator == null
                     ? CompletableFuture.completedFuture(Answers.starting())
                     : attempt(handler, Request.routed(coordinator, context, request.headers(), new byte[0])));
@@ -57,7 +58,7 @@ public final class Endpoints {
         entrance.direct().add(path, metricPrefix + name, request -> answer(handler, request));
         bind(HttpMethod.POST, path, name, (Whole) (context, request) -> streamed(context,
                 entrance.bodies().receive(context, request).thenCompose(whole -> {
-                    Coordinator coordinator = entrance.lifecycle().coordinator();
+                    Coordinator coordinator = Session.of(context).coordinator();
                     return coordinator == null
                             ? CompletableFuture.completedFuture(Answers.starting())
                             : handled(coordinator, context, whole, handler);
@@ -130,12 +131,12 @@ public final class Endpoints {
      * @param loop      builds small answers: the engine completes its futures on the thread of the core
      * @param readers   builds large answers, which would block the connections of an event loop
      */
-    public record Request(Coordinator coordinator, @Nullable ServiceRequestContext route, @Nullable String parameter,
+    public record Request(Session session, Coordinator coordinator, @Nullable ServiceRequestContext route, @Nullable String parameter,
             RequestHeaders headers, byte[] body, Executor loop, Executor readers) {
 
         private Request tracedBy(Tracing tracing) {
             return tracing.isEnabled()
-                    ? new Request(tracing.forRequest(coordinator, headers), route, parameter, headers, body, loop,
+                    ? new Request(session, tracing.forRequest(coordinator, headers), route, parameter, headers, body, loop,
                             readers)
                     : this;
         }
@@ -143,7 +144,7 @@ public final class Endpoints {
         /** A request that came by its route. */
         public static Request routed(Coordinator coordinator, ServiceRequestContext route, RequestHeaders headers,
                 byte[] body) {
-            return new Request(coordinator, route, null, headers, body, route.eventLoop(),
+            return new Request(Session.of(route), coordinator, route, null, headers, body, route.eventLoop(),
                     route.blockingTaskExecutor());
         }
     }

@@ -33,7 +33,7 @@ public final class Lifecycle {
         return coordinator == null ? Phase.STARTING : Phase.READY;
     }
 
-    /** The engine; null while it is starting. */
+    /** The engine without access checks; null while it is starting. Endpoints use the coordinator of their session instead. */
     public @Nullable Coordinator coordinator() {
         return coordinator;
     }

@@ -6,11 +6,14 @@ import static com.linecorp.armeria.common.HttpMethod.HEAD;
 import static com.linecorp.armeria.common.HttpMethod.OPTIONS;
 import static com.linecorp.armeria.common.HttpMethod.POST;
 import static io.holdfast.config.OperationClass.BACKUP;
+import static io.holdfast.config.OperationClass.HANDSHAKE;
 import static io.holdfast.config.OperationClass.HEALTH;
 import static io.holdfast.config.OperationClass.LISTING;
 import static io.holdfast.config.OperationClass.MEMBERSHIP;
+import static io.holdfast.config.OperationClass.MIGRATION;
 import static io.holdfast.config.OperationClass.MONITORING;
 import static io.holdfast.config.OperationClass.OPERATOR;
+import static io.holdfast.config.OperationClass.QUERY;
 import static io.holdfast.config.OperationClass.TRANSACTION;
 import static io.holdfast.config.OperationClass.WORKER;
 
@@ -18,7 +21,7 @@ import io.holdfast.config.DtmOperationClasses;
 import io.holdfast.config.OperationTable;
 import java.util.Set;
 
-/** Classifies every endpoint of the server. An endpoint that is missing here requires the token, and fails {@code ServerOperationsTest}. */
+/** Classifies every endpoint of the server. An endpoint that is missing here requires the role admin, and fails {@code ServerOperationsTest}. */
 public final class ServerOperations {
 
     private static final String REST = "/api/v1/";
@@ -28,21 +31,23 @@ public final class ServerOperations {
             .with(HEALTH, Set.of(GET, HEAD, OPTIONS), "/health/", "live", "ready")
             .with(TRANSACTION, POST, REST, "gids", "transactions", "sagas", "heartbeats", "transactions/:gid/branches",
                     "transactions/:gid/decision")
-            .with(TRANSACTION, GET, REST, "transactions/:gid", "transactions/:gid/wait", "transactions/:gid/events")
-            .with(TRANSACTION, POST, GRPC, "NewGids", "Begin", "Register", "Bind", "Decide", "Get", "Wait", "Watch",
-                    "Heartbeat", "Try", "VerifyContext", "Hello", "Connect")
-            .with(LISTING, GET, REST, "transactions")
+            .with(QUERY, GET, REST, "transactions/:gid", "transactions/:gid/wait", "transactions/:gid/events")
+            .with(TRANSACTION, POST, GRPC, "NewGids", "Begin", "Register", "Bind", "Decide", 
+                    "Heartbeat", "Try", "VerifyContext", "Connect")
+            .with(QUERY, POST, GRPC, "Get", "Wait", "Watch")
+            .with(HANDSHAKE, POST, GRPC, "Hello")
+            .with(LISTING, GET, REST, "transactions", "branches")
             .with(LISTING, POST, GRPC, "List")
-            .with(MONITORING, Set.of(GET, HEAD), "/", "metrics", "openapi.json")
+            .with(MONITORING, Set.of(GET, HEAD), "/", "metrics")
+            .with(LISTING, Set.of(GET, HEAD), "/", "openapi.json")
             .with(OPERATOR, POST, REST, "operator/:action", "transactions/:gid/operator/:action")
             .with(OPERATOR, POST, GRPC, "Operate", "OperateAll")
-            .with(OPERATOR, POST, REST, "migration/addresses", "migration/import", "migration/outcomes",
+            .with(MIGRATION, POST, REST, "migration/addresses", "migration/import", "migration/outcomes",
                     "migration/call-order", "migration/gid-case", "migration/gid-expiry")
             .with(BACKUP, Set.of(GET, POST), REST, "backups/:name")
-            .with(BACKUP, GET, REST, "cluster/cut")
-            .with(WORKER, GET, REST, "workers", "branches")
+            .with(MONITORING, GET, REST, "workers", "cluster")
             .with(WORKER, POST, "/holdfast.v1.Workers/", "Work")
-            .with(MEMBERSHIP, GET, REST, "cluster")
+            .with(MEMBERSHIP, GET, REST, "cluster/cut")
             .with(MEMBERSHIP, POST, REST, "cluster/members", "cluster/members/:id/lead")
             .with(MEMBERSHIP, DELETE, REST, "cluster/members/:id");
 

@@ -18,7 +18,6 @@ import io.holdfast.server.testing.TestServer;
 import io.holdfast.server.trace.Tracing;
 import java.net.Socket;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -173,7 +172,7 @@ class DirectRequestsTest {
             Entrance entrance = new Entrance(lifecycle, new InFlightRequests(10), new RequestBodies(1 << 20, 1_000),
                     metrics, new ErrorAnswers(1 << 20), new DirectEndpoints(), Tracing.DISABLED);
             ServerBuilder builder = Server.builder().http(0).idleTimeout(idle);
-            DirectRequests direct = new RequestPipeline(List.of()).install(builder, entrance, Runnable::run, idle);
+            DirectRequests direct = OpenAccess.pipeline(entrance).install(builder, entrance, Runnable::run, idle);
             new Endpoints(builder, entrance, "", failure -> null).post("/way", "way",
                     request -> CompletableFuture.completedFuture(AggregatedHttpResponse.of(HttpStatus.OK)));
             Server server = builder.build();

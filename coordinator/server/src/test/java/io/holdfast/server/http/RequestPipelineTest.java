@@ -131,7 +131,7 @@ class RequestPipelineTest {
             Entrance entrance = new Entrance(lifecycle, new InFlightRequests(10), new RequestBodies(1 << 20, 20_000),
                     metrics, new ErrorAnswers(1 << 20), new DirectEndpoints(), Tracing.DISABLED);
             ServerBuilder builder = Server.builder().http(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            direct = new RequestPipeline(List.of(filters)).install(builder, entrance, Runnable::run,
+            direct = OpenAccess.pipeline(entrance, filters).install(builder, entrance, Runnable::run,
                     Duration.ofHours(1));
             for (String path : List.of("/open", "/closed")) {
                 new Endpoints(builder, entrance, "", failure -> null).post(path, "test", request -> {

@@ -63,7 +63,10 @@ final class Cases {
         return client.get("/api/v1/transactions?businessKey=" + ServerClient.encoded(key)).path("transactions").path(0);
     }
 
-    /** How many unfinished transactions wait for the same target, including this one; -1 if it waits for none. Changes nothing. */
+    /**
+     * How many unfinished transactions wait for the same target, including this one; -1 if it waits for none, or if the caller is not an
+     * operator. Changes nothing.
+     */
     static int alike(ServerClient client, JsonNode transaction) throws ClientException, InterruptedException {
         String target = target(transaction);
         if (target.isEmpty()) {
@@ -77,6 +80,9 @@ final class Cases {
             // The server can reject a target without a port once its last transaction has finished.
             if (e.code().equals(ErrorCode.INVALID.wireName())) {
                 return 0;
+            }
+            if (e.code().equals(ErrorCode.FORBIDDEN.wireName())) {
+                return -1;
             }
             throw e;
         }

@@ -12,6 +12,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -31,6 +33,7 @@ final class ConnectStream implements StreamObserver<ClientFrame> {
     private static final int MAX_REPLIES_PER_FRAME = 1_000;
     /** Clients usually accept messages of up to 4 MiB. */
     private static final int MAX_FRAME_BYTES = 1 << 20;
+    private static final long REVOCATION_GRACE_MILLIS = 250;
 
     private final ServerCallStreamObserver<ServerFrame> to;
     private final Executor loop;
@@ -42,6 +45,7 @@ final class ConnectStream implements StreamObserver<ClientFrame> {
     private boolean frameRequested;
     private boolean clientIsDone;
     private boolean serverStops;
+    private boolean isRevoked;
     private boolean over;
 
     /** Runs a request. It calls back once, from any thread, at once or later. */
@@ -116,7 +120,7 @@ final class ConnectStream implements StreamObserver<ClientFrame> {
     }
 
     private void requestFrame() {
-        if (!over && !clientIsDone && !serverStops && !frameRequested && underWay.size() < ENOUGH_UNDER_WAY) {
+        if (!over && !clientIsDone && !serverStops && !isRevoked && !frameRequested && underWay.size() < ENOUGH_UNDER_WAY) {
             frameRequested = true;
             to.request(1);
         }
@@ -128,6 +132,22 @@ final class ConnectStream implements StreamObserver<ClientFrame> {
         endIfNothingIsLeft();
     }
 
+    /**
+     * Ends the stream because its credentials are no longer valid. If requests are still pending after a grace period, the status has no
+     * error code, which a client would take for their rejection. Called by the event loop.
+     */
+    void revoke(ScheduledExecutorService eventLoop) {
+        isRevoked = true;
+        endIfNothingIsLeft();
+        var unused = eventLoop.schedule(() -> {
+            if (!over) {
+                over = true;
+                to.onError(Status.UNAVAILABLE
+                        .withDescription("the token was revoked; the outcome of pending requests is unknown").asException());
+            }
+        }, REVOCATION_GRACE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
     private void endIfNothingIsLeft() {
         if (over || !underWay.isEmpty()) {
             return;
@@ -135,6 +155,9 @@ final class ConnectStream implements StreamObserver<ClientFrame> {
         if (clientIsDone) {
             over = true;
             to.onCompleted();
+        } else if (isRevoked) {
+            over = true;
+            to.onError(GrpcErrors.revoked());
         } else if (serverStops) {
             over = true;
             to.onError(GrpcErrors.draining("the server is stopping; all accepted requests have completed"));

@@ -168,13 +168,13 @@ final class CoordinatorService extends CoordinatorImplBase {
     @Override
     public void operateAll(OperateAllRequest request, StreamObserver<OperateAllReply> observer) {
         Executor executor = context().blockingTaskExecutor();
-        answer(observer, coordinator -> api.operateAll(coordinator, ProtoRequests.batch(request))
+        answer(observer, coordinator -> api.operateAll(Session.of(context()), coordinator, ProtoRequests.batch(request))
                 .thenApplyAsync(ProtoViews::batch, executor));
     }
 
     @Override
     public void watch(WatchRequest request, StreamObserver<TransactionSummary> observer) {
-        Coordinator coordinator = lifecycle.coordinator();
+        Coordinator coordinator = Session.of(context()).coordinator();
         if (coordinator == null) {
             observer.onError(GrpcErrors.starting());
             return;
@@ -185,7 +185,8 @@ final class CoordinatorService extends CoordinatorImplBase {
     @Override
     public StreamObserver<ClientFrame> connect(StreamObserver<ServerFrame> observer) {
         ServiceRequestContext context = context();
-        Coordinator coordinator = lifecycle.coordinator();
+        Session session = Session.of(context);
+        Coordinator coordinator = session.coordinator();
         if (coordinator == null) {
             observer.onError(GrpcErrors.starting());
             return IGNORED;
@@ -194,9 +195,10 @@ final class CoordinatorService extends CoordinatorImplBase {
         // The limit applies to each message, not to the whole stream, which lasts for days.
         context.setMaxRequestLength(0);
         ConnectStream stream = new ConnectStream((ServerCallStreamObserver<ServerFrame>) observer,
-                context.eventLoop(), new StreamRequests(operations, lifecycle, coordinator,
+                context.eventLoop(), new StreamRequests(operations, lifecycle, session, coordinator,
                         context.blockingTaskExecutor(), metadata()));
         stream.start();
+        session.onDenied(context, () -> stream.revoke(context.eventLoop()));
         Lifecycle.Registration atStop = lifecycle.atDrain(() -> context.eventLoop().execute(stream::drain));
         CompletableFuture<Void> unused = context.log().whenComplete().thenAccept(log -> atStop.cancel());
         return stream;
@@ -212,7 +214,7 @@ final class CoordinatorService extends CoordinatorImplBase {
 
     /** Sends answers from the event loop: the engine completes its futures on the thread of the core. */
     private <T> void answer(StreamObserver<T> observer, Function<Coordinator, CompletableFuture<T>> operation) {
-        Coordinator coordinator = lifecycle.coordinator();
+        Coordinator coordinator = Session.of(context()).coordinator();
         if (coordinator == null) {
             observer.onError(GrpcErrors.starting());
             return;

@@ -43,6 +43,12 @@ final class GrpcErrors {
                 metadata(ErrorCode.DRAINING.wireName(), null, null));
     }
 
+    /** The credentials with which a stream was opened are no longer valid. */
+    static StatusException revoked() {
+        return of(new ApiProblem(ErrorCode.UNAUTHENTICATED,
+                "the token was removed, changed or has expired; reconnect with a valid token", null, null));
+    }
+
     /** All clients together are sending too much data; the request was not carried out. */
     static Status noRoom(Metadata metadata) {
         metadata.put(CODE, ErrorCode.OVERLOADED.wireName());

@@ -1,34 +1,39 @@
 package io.holdfast.server.api.grpc;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.config.AccessPolicy;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.rpc.v1.Ping;
 import io.holdfast.rpc.v1.StreamReply;
 import io.holdfast.rpc.v1.StreamRequest;
+import io.holdfast.server.access.Session;
 import io.holdfast.server.http.Lifecycle;
 import io.holdfast.server.participant.TraceContext;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Runs the requests of a stream: the same operations as single calls.  */
+/** Runs the requests of a stream: the same operations as single calls, under the current settings. Owned by an event loop. */
 final class StreamRequests implements ConnectStream.Handler {
 
     private final ProtoOperations operations;
     private final Lifecycle lifecycle;
-    private final Coordinator coordinator;
     private final Executor executor;
     private final TraceContext metadata;
+    private Session session;
+    private Coordinator coordinator;
 
     /** @param metadata of the stream. Only its trace applies, to begins without their own: baggage belongs to one transaction */
-    StreamRequests(ProtoOperations operations, Lifecycle lifecycle, Coordinator coordinator, Executor executor,
+    StreamRequests(ProtoOperations operations, Lifecycle lifecycle, Session session, Coordinator coordinator, Executor executor,
             TraceContext metadata) {
         this.metadata = metadata.traceparent().isEmpty() && metadata.requestId().isEmpty()
                 ? TraceContext.NONE
                 : new TraceContext(metadata.traceparentOrNew(), "", "", "");
         this.operations = operations;
         this.lifecycle = lifecycle;
+        this.session = session;
         this.coordinator = coordinator;
         this.executor = executor;
     }
@@ -51,7 +56,21 @@ final class StreamRequests implements ConnectStream.Handler {
         });
     }
 
+    private void reauthorize() {
+        Session current = session.reopen();
+        AccessPolicy.Denial denial = current.denial();
+        if (denial != null) {
+            current.recordDenial(denial.code(), denial.message());
+            throw new ApiProblem(denial.code(), denial.message(), denial.allowed(), null);
+        }
+        coordinator = Objects.requireNonNull(current.coordinator());
+        session = current;
+    }
+
     private CompletableFuture<StreamReply.Builder> reply(StreamRequest request) {
+        if (session.isOutdated()) {
+            reauthorize();
+        }
         return switch (ProtoRequests.known(request).getRequestCase()) {
             case BEGIN -> operations.begin(coordinator, request.getBegin(), metadata)
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));

@@ -1,12 +1,14 @@
 package io.holdfast.server.api.grpc;
 
 import com.linecorp.armeria.server.ServiceRequestContext;
+import io.grpc.StatusException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.rpc.v1.TransactionSummary;
 import io.holdfast.rpc.v1.WatchRequest;
+import io.holdfast.server.access.Session;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.http.Lifecycle;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +42,7 @@ final class WatchCall {
             observer.onError(GrpcErrors.of(e));
             return;
         }
+        Session.of(context).onRevoked(context, () -> call.fail(GrpcErrors.revoked()));
         Lifecycle.Registration atStop = lifecycle.atDrain(() -> context.eventLoop().execute(call::stop));
         CompletableFuture<Void> unused = watching.handleAsync((watch, failure) -> {
             if (failure != null) {
@@ -87,11 +90,13 @@ final class WatchCall {
 
     /** The server stops. The call ends with an error, because a client would take a normal end for the end of the transaction. */
     private void stop() {
+        fail(GrpcErrors.draining("the server is stopping, and the transaction is not finished; call Watch again"));
+    }
+
+    private void fail(StatusException error) {
         if (!over && !to.isCancelled()) {
             over = true;
-            to.onError(
-                    GrpcErrors
-                            .draining("the server is stopping, and the transaction is not finished; call Watch again"));
+            to.onError(error);
         }
     }
 }

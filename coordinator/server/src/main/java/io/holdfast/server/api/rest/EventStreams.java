@@ -9,6 +9,7 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.server.access.Session;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.http.Lifecycle;
 import java.util.Set;
@@ -52,6 +53,7 @@ final class EventStreams {
                 return null;
             });
             stream.start();
+            Session.of(context).onRevoked(context, () -> stream.breakOff("because the token was revoked"));
             return writer;
         }, context.eventLoop());
     }

@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.protocol.Answers;
+import io.holdfast.server.access.Session;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.http.Endpoints;
 import io.holdfast.server.http.Entrance;
@@ -42,7 +43,7 @@ public final class RestEndpoints {
         endpoints.get(ONE, "getTransaction", on(handlers::get));
         endpoints.get(ONE + "/wait", "waitForEnd", on(handlers::waitForEnd));
         endpoints.bind(HttpMethod.GET, ONE + "/events", "watchTransaction", (context, request) -> {
-            Coordinator coordinator = entrance.lifecycle().coordinator();
+            Coordinator coordinator = Session.of(context).coordinator();
             return coordinator == null
                     ? Answers.starting().toHttpResponse()
                     : HttpResponse.of(events.open(coordinator, context)

@@ -103,7 +103,7 @@ final class RestHandlers {
     CompletableFuture<AggregatedHttpResponse> operateAll(RestRequest request) {
         request.requireNoQuery();
         RequestJson.BatchRequest batch = RequestJson.batch(request.body(), RequestJson.action(request.path("action")));
-        return api.operateAll(request.coordinator(), batch.order())
+        return api.operateAll(request.received().session(), request.coordinator(), batch.order())
                 .thenApplyAsync(result -> batch(result, batch.hasEmptyStates()), request.readers());
     }
 

@@ -1,0 +1,8 @@
+package io.holdfast.config;
+
+/** The credentials that a server accepts besides its own token. Must be thread-safe and must not block. */
+public interface CredentialStore {
+
+    /** @param secret a bearer token, or the password of Basic credentials */
+    Caller authenticate(String secret);
+}

@@ -1,0 +1,67 @@
+package io.holdfast.server.identity;
+
+import io.holdfast.config.Caller;
+import io.holdfast.config.CredentialStore;
+import io.holdfast.config.Principal;
+import io.holdfast.server.settings.LiveSettings;
+import io.holdfast.server.settings.NamedToken;
+import io.holdfast.server.settings.Settings;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** Authenticates the named tokens of the current settings, and JWTs. Thread-safe. */
+public final class SettingsCredentials implements CredentialStore {
+
+    private static final Pattern TOKEN = Pattern.compile("hf_[0-9a-fA-F]{64}");
+
+    private final JwtVerifier jwt;
+    private volatile Map<String, Caller> byHash = Map.of();
+
+    public SettingsCredentials(LiveSettings settings, JwtVerifier jwt) {
+        this.jwt = jwt;
+        settings.onChange(this::index);
+    }
+
+    private void index(Settings settings) {
+        Map<String, Caller> callers = new HashMap<>();
+        for (NamedToken token : settings.tokens().values()) {
+            Caller caller = new Caller.Authenticated(new Principal(token.name(), token.role(), token.tenant(),
+                    token.branches(), token.calls(), token.topics(), null), null);
+            token.sha256().forEach(hash -> callers.put(hash, caller));
+        }
+        byHash = callers;
+    }
+
+    @Override
+    public Caller authenticate(String secret) {
+        if (TOKEN.matcher(secret).matches()) {
+            // The timing of the lookup can reveal only the hash, not the token.
+            return byHash.getOrDefault(sha256(secret), Caller.UNKNOWN);
+        }
+        if (!JwtVerifier.isJwt(secret)) {
+            return Caller.UNKNOWN;
+        }
+        try {
+            var person = jwt.verify(secret);
+            return new Caller.Authenticated(Principal.person(person.subject(), person.role(), person.tenant()),
+                    person.expiresAt());
+        } catch (InvalidJwtException e) {
+            return new Caller.Anonymous(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The hash by which the settings name a token. */
+    public static String sha256(String token) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.US_ASCII)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM supports SHA-256", e);
+        }
+    }
+}
