@@ -261,6 +261,8 @@ final class CoreAgent implements Agent {
     }
 
     private void apply(FromLog.Batch batch) {
+        // A listener that was set before these commands were submitted must see them.
+        unfinished.poll(core);
         Outcome stepped = core.step(batch.entry());
         unfinished.applied(core, stepped);
         if (activeVersion != core.activeVersion()) {

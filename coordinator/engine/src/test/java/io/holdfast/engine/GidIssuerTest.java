@@ -17,6 +17,8 @@ class GidIssuerTest {
         issuer = new GidIssuer(Clock.SYSTEM, 0x1234_5678, () -> applied[0]);
         String first = issuer.next();
         assertThat(issuer.unusedThrough(first)).isEqualTo(7);
+        assertThat(issuer.unusedThrough("acme:" + first)).isEqualTo(7);
+        assertThat(issuer.unusedThrough("acme:x" + first)).isEqualTo(-1);
         assertThat(issuer.unusedThrough("a gid of somebody else's")).isEqualTo(-1);
         assertThat(issuer.unusedThrough(new GidIssuer(Clock.SYSTEM, 9, () -> 8).next())).isEqualTo(-1);
         assertThat(issuer.unusedThrough(first.substring(0, 24) + "9")).as("not issued yet").isEqualTo(-1);
