@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -111,11 +112,16 @@ public final class Session {
         recordDenial(requestEvent(), code, message);
     }
 
-    void recordDenial(AuditEvent event, ErrorCode code, String message) {
+    public void recordDenial(AuditEvent event, ErrorCode code, String message) {
         control.countDenial(code);
+        audit(log -> log.refused(event, message));
+    }
+
+    /** Writes to the audit log, if the server has one. */
+    public void audit(Consumer<AuditLog> writer) {
         AuditLog audit = control.audit();
         if (audit != null) {
-            audit.refused(event, message);
+            writer.accept(audit);
         }
     }
 

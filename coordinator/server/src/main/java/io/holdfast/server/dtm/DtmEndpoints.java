@@ -65,9 +65,9 @@ public final class DtmEndpoints {
             requireOwnSite(context.request().headers());
             return new DtmBulkRetry(Session.of(context), coordinator, context.queryParams(), context.blockingTaskExecutor()).run();
         });
-        topic(endpoints, HttpMethod.GET, "subscribe", handlers::subscribe);
-        topic(endpoints, HttpMethod.GET, "unsubscribe", handlers::unsubscribe);
-        topic(endpoints, HttpMethod.DELETE, "topic/{topic}", handlers::deleteTopic);
+        topic(endpoints, HttpMethod.GET, "subscribe", "subscribe", handlers::subscribe);
+        topic(endpoints, HttpMethod.GET, "unsubscribe", "unsubscribe", handlers::unsubscribe);
+        topic(endpoints, HttpMethod.DELETE, "topic/{topic}", "deleteTopic", handlers::deleteTopic);
         post(endpoints, "prepare", handlers::prepare);
         post(endpoints, "submit", handlers::submit);
         post(endpoints, "abort", handlers::abort);
@@ -98,12 +98,12 @@ public final class DtmEndpoints {
                 .thenApply(DtmHttp::response));
     }
 
-    private void topic(Endpoints endpoints, HttpMethod method, String path, DtmHandlers.Handler handler) {
+    private void topic(Endpoints endpoints, HttpMethod method, String path, String command, DtmHandlers.Handler handler) {
         endpoints.bind(method, PREFIX + path, path.replaceAll("/.*", ""), (context, request) -> {
             Coordinator coordinator = Session.of(context).coordinator();
             return coordinator == null
                     ? Answers.starting().toHttpResponse()
-                    : HttpResponse.of(endpoints.answer(received -> topic(handler, received),
+                    : HttpResponse.of(endpoints.answer(received -> topic(new TopicChange(Session.of(context), command, handler), received),
                             Endpoints.Request.routed(coordinator, context, request.headers(), new byte[0]))
                             .thenApply(AggregatedHttpResponse::toHttpResponse));
         });

@@ -96,17 +96,21 @@ final class DtmGrpcService extends DtmImplBase {
 
     @Override
     public void subscribe(DtmTopicRequest request, StreamObserver<Empty> observer) {
-        answer(request, () -> DtmGrpcRequests.of(request), handlers::subscribe, observer);
+        answer(request, () -> DtmGrpcRequests.of(request), topicChange("subscribe", handlers::subscribe), observer);
     }
 
     @Override
     public void unsubscribe(DtmTopicRequest request, StreamObserver<Empty> observer) {
-        answer(request, () -> DtmGrpcRequests.of(request), handlers::unsubscribe, observer);
+        answer(request, () -> DtmGrpcRequests.of(request), topicChange("unsubscribe", handlers::unsubscribe), observer);
     }
 
     @Override
     public void deleteTopic(DtmTopicRequest request, StreamObserver<Empty> observer) {
-        answer(request, () -> DtmGrpcRequests.of(request), handlers::deleteTopic, observer);
+        answer(request, () -> DtmGrpcRequests.of(request), topicChange("deleteTopic", handlers::deleteTopic), observer);
+    }
+
+    private static TopicChange topicChange(String command, DtmHandlers.Handler handler) {
+        return new TopicChange(Session.of(ServiceRequestContext.current()), command, handler);
     }
 
     private static DtmProgressesReply progresses(TransactionView view) {
