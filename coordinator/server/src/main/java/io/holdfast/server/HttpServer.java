@@ -49,6 +49,7 @@ import io.holdfast.server.http.ServerOperations;
 import io.holdfast.server.identity.JwtVerifier;
 import io.holdfast.server.identity.SettingsCredentials;
 import io.holdfast.server.ops.OpsEndpoints;
+import io.holdfast.server.ops.SettingsEndpoints;
 import io.holdfast.server.participant.AddressGuard;
 import io.holdfast.server.process.OpenFiles;
 import io.holdfast.server.settings.LiveSettings;
@@ -165,6 +166,7 @@ public final class HttpServer implements AutoCloseable {
             InetSocketAddress address = new InetSocketAddress(config.listenAddress(), port);
             builder.port(address, config.trusted().protocols(tls != null));
         }
+        new SettingsEndpoints(settings, config.token() != null).bind(builder, metrics);
         new OpsEndpoints(lifecycle, metrics).bind(builder);
         RequestBodies bodies = new RequestBodies(RequestBodies.boundFor(config.maxRequestBytes()), BODY_MILLIS);
         tenants = new Tenants(settings, metrics.registry());

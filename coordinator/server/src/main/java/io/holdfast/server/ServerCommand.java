@@ -21,6 +21,8 @@ import io.holdfast.server.process.StandardStreams;
 import io.holdfast.server.process.StopSignal;
 import io.holdfast.server.process.Version;
 import io.holdfast.server.settings.LiveSettings;
+import io.holdfast.server.settings.SettingsReloader;
+import io.holdfast.server.settings.SettingsReloader.InvalidSettingsException;
 import io.holdfast.server.trace.Tracing;
 import io.holdfast.server.worker.Autoscaler;
 import io.holdfast.server.worker.WorkerPool;
@@ -92,6 +94,9 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(names = "--tls-key", paramLabel = "FILE", description = "Server private key in PEM format (PKCS#8 or PKCS#1).")
     private @Nullable String tlsKey;
 
+    @Option(names = "--settings", paramLabel = "SOURCE", description = "File or etcd://HOST:PORT[/KEY] with tenants, tokens, flow rules and the schedule.")
+    private @Nullable String settingsSource;
+
     @Option(names = "--backups", paramLabel = "DIR", description = "Backup directory. Required for online backups.")
     private @Nullable String backups;
 
@@ -150,6 +155,7 @@ public final class ServerCommand implements Callable<Integer> {
     private Map<Setting, List<String>> options() {
         Map<Setting, List<String>> options = new EnumMap<>(Setting.class);
         put(options, Setting.DATA, data);
+        put(options, Setting.SETTINGS, settingsSource);
         put(options, Setting.PORT, port);
         put(options, Setting.LISTEN, listen);
         put(options, Setting.DTM_GRPC_PORT, dtmGrpcPort);
@@ -197,13 +203,14 @@ public final class ServerCommand implements Callable<Integer> {
                             + " raise ulimit -n to " + OpenFiles.ENOUGH);
         }
         try (StopSignal stop = new StopSignal();
+                SettingsReloader reloader = SettingsReloader.start(settings.settings(), settings.data(), settings.token() != null, InstantSource.system());
                 ServerMetrics metrics = new ServerMetrics();
                 Tracing tracing = Tracing.from(System.getenv(), metrics.registry(), InstantSource.system());
                 Discovery discovery = new Discovery(settings.discovery());
                 AddressGuard guard = new AddressGuard(AllowList.parse(settings.allow()), NameResolver.SYSTEM,
                         discovery);
                 HttpParticipants participants = new HttpParticipants(guard, metrics.registry())) {
-            LiveSettings live = LiveSettings.NONE;
+            LiveSettings live = reloader.live();
             WorkerPool workers = new WorkerPool(participants, settings.workers().required());
             if (settings.workers().isPaused()) {
                 workers.pause();
@@ -224,7 +231,10 @@ public final class ServerCommand implements Callable<Integer> {
                 server.offerBackups(running.backupSource());
                 server.join(running.cluster());
                 server.serve(running.coordinator(), running.metrics());
-                stop.onHangup(() -> readAgain(settings, server));
+                stop.onHangup(() -> {
+reloader.refresh();
+readAgain(settings, server);
+});
                 PrintWriter out = commandLine().getOut();
                 out.println("holdfast " + Version.CURRENT + " listening on " + server.url() + " data="
                         + settings.data().toAbsolutePath().normalize());
@@ -240,6 +250,8 @@ public final class ServerCommand implements Callable<Integer> {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return OK;
+        } catch (InvalidSettingsException e) {
+            return complain(USAGE, e.getMessage());
         } catch (Exception e) {
             LOG.atError().setCause(e).log("the server failed");
             return complain(FAILED, e.getMessage() == null ? e.toString() : e.getMessage());

@@ -2,6 +2,7 @@ package io.holdfast.cli;
 
 import io.holdfast.cli.check.CheckParticipantCommand;
 import io.holdfast.cli.cluster.ClusterCommand;
+import io.holdfast.cli.operator.DoctorCommand;
 import io.holdfast.cli.operator.MembersCommands;
 import io.holdfast.cli.operator.TxCommands;
 import io.holdfast.cli.worker.WorkerCommand;
@@ -76,6 +77,7 @@ public final class Holdfast implements Runnable {
         commands.put("tx", () -> TxCommands.commandLine());
         commands.put("cluster", () -> new ClusterCommand(Holdfast.class));
         commands.put("members", () -> new MembersCommands());
+        commands.put("doctor", () -> new DoctorCommand());
         commands.put("migrate", () -> new MoveCommand());
         commands.put("route", () -> new RouteCommand());
         commands.put("worker", () -> new WorkerCommand());

@@ -29,6 +29,7 @@ import io.holdfast.server.http.InFlightRequests;
 import io.holdfast.server.http.Leadership;
 import io.holdfast.server.http.RequestBodies;
 import io.holdfast.server.http.RequestFilter;
+import io.holdfast.server.ops.SettingsEndpoints;
 import io.holdfast.server.worker.WorkerEndpoints;
 import io.holdfast.server.worker.WorkerService;
 import io.netty.channel.Channel;
@@ -64,7 +65,7 @@ public final class ForwardToLeader implements RequestFilter {
     private static final String GRPC_UNAVAILABLE = "14";
     /** Requests that each node answers for itself. */
     private static final Set<String> OWN = Set.of("/api/ping", "/api/metrics", "/api/v1/cluster",
-            WorkerEndpoints.WORKERS, WorkerEndpoints.BRANCHES);
+            WorkerEndpoints.WORKERS, WorkerEndpoints.BRANCHES, SettingsEndpoints.PATH);
     private static final String OWN_BACKUPS = "/api/v1/backups/";
     private static final String OWN_CLUSTER = "/api/v1/cluster/";
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);

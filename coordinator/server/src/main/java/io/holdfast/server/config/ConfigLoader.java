@@ -7,9 +7,13 @@ import io.holdfast.core.Limits;
 import io.holdfast.discovery.DiscoveryConfig;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.engine.Retention;
+import io.holdfast.etcd.EtcdAddress;
 import io.holdfast.files.TextFile;
 import io.holdfast.protocol.dtm.CallOrder;
 import io.holdfast.server.participant.AllowList;
+import io.holdfast.server.settings.EtcdSource;
+import io.holdfast.server.settings.FileSource;
+import io.holdfast.server.settings.SettingsSource;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -82,7 +86,22 @@ public final class ConfigLoader {
                 workers(), flag(Setting.MUST_EXIST), discovery(), (int) number(Setting.DTM_GRPC_PORT),
                 new DtmCalls((int) number(Setting.DTM_XA_REPEAT_MILLIS),
                         flag(Setting.DTM_SEQUENTIAL_CALLS) ? CallOrder.SEQUENTIAL : CallOrder.PARALLEL),
-                trusted());
+                trusted(), settingsSource());
+    }
+
+    private @Nullable SettingsSource settingsSource() {
+        String location = confidential(Setting.SETTINGS);
+        if (location == null) {
+            return null;
+        }
+        if (!location.contains("://")) {
+            return new FileSource(path(Setting.SETTINGS));
+        }
+        try {
+            return new EtcdSource(EtcdAddress.parse(location, System::getenv));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("settings: " + e.getMessage(), Setting.SETTINGS);
+        }
     }
 
     private List<String> allow() {

@@ -9,6 +9,7 @@ import io.holdfast.discovery.DiscoveryConfig;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.server.participant.AllowList;
+import io.holdfast.server.settings.SettingsSource;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -37,13 +38,14 @@ import org.jspecify.annotations.Nullable;
  * @param dtmGrpcPort     a second port; 0 for none
  * @param dtmCalls        how the participants of dtm's clients are called
  * @param trusted         the networks that may run transactions without the token
+ * @param settings        the source of the run-time settings; null for none
  */
 public record ServerConfig(Path data, String listen, int port, List<String> allow, @Nullable AccessToken token,
         @Nullable Tls tls, boolean insecure, Limits limits, SnapshotOptions snapshots, int maxRequestBytes,
         int drainMillis,
         @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers, boolean mustExist,
         @Nullable DiscoveryConfig discovery,
-        int dtmGrpcPort, DtmCalls dtmCalls, TrustedNetworks trusted) {
+        int dtmGrpcPort, DtmCalls dtmCalls, TrustedNetworks trusted, @Nullable SettingsSource settings) {
 
     public static final int DEFAULT_PORT = 36_789;
     public static final int DEFAULT_MAX_REQUEST_BYTES = Bounds.DEFAULT_MAX_REQUEST_BYTES;
@@ -82,7 +84,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
             @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers) {
         this(data, listen, port, allow, token, tls, insecure, limits, snapshots, maxRequestBytes, drainMillis, backups,
                 cluster,
-                workers, false, null, 0, DtmCalls.DEFAULT, TrustedNetworks.NONE);
+                workers, false, null, 0, DtmCalls.DEFAULT, TrustedNetworks.NONE, null);
     }
 
     private static void requireFit(ClusterConfig cluster, String listen, int port, @Nullable Tls tls,
@@ -124,7 +126,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
                         other.limits, other.snapshots, other.maxRequestBytes, other.drainMillis, other.backups,
                         other.cluster, other.workers, other.mustExist, other.discovery, other.dtmGrpcPort,
                         other.dtmCalls,
-                        other.trusted)
+                        other.trusted, other.settings)
                         .equals(this);
     }
 

@@ -39,6 +39,9 @@ public enum Setting implements ConfigKey {
             "HOLDFAST_TOKEN"),
     TOKEN_FILE("tokenFile", new Form.Place(""),
             "File containing the tokens, one per line. Alternative to `token`.", "--token-file"),
+    SETTINGS("settings", new Form.Text(""),
+            "File or `etcd://HOST:PORT[/KEY]` with the [settings](../operations/settings.md) that can change at run time.",
+            "--settings"),
     TRUSTED_NETWORKS("trustedNetworks", new Form.Texts(""),
             "IP addresses and CIDR blocks of clients that may run transactions without a token. All other operations"
                     + " still require the token.",

@@ -38,6 +38,7 @@ public final class ServerOperations {
             .with(HANDSHAKE, POST, GRPC, "Hello")
             .with(LISTING, GET, REST, "transactions", "branches")
             .with(LISTING, POST, GRPC, "List")
+            .with(MONITORING, GET, REST, "settings")
             .with(MONITORING, Set.of(GET, HEAD), "/", "metrics")
             .with(LISTING, Set.of(GET, HEAD), "/", "openapi.json")
             .with(OPERATOR, POST, REST, "operator/:action", "transactions/:gid/operator/:action")

@@ -17,6 +17,7 @@ public final class LiveSettings {
     private final boolean isConfigured;
     private final List<Consumer<Settings>> listeners = new CopyOnWriteArrayList<>();
     private volatile Settings current;
+    private volatile SourceStatus status = SourceStatus.NONE;
 
     public LiveSettings(Settings initial) {
         this(initial, true);
@@ -29,6 +30,14 @@ public final class LiveSettings {
 
     public Settings current() {
         return current;
+    }
+
+    public SourceStatus status() {
+        return status;
+    }
+
+    void report(SourceStatus latest) {
+        status = latest;
     }
 
     /** Whether the server has a settings source. Constant while it runs. */

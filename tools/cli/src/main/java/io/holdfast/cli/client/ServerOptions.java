@@ -27,9 +27,14 @@ public final class ServerOptions extends AccessOptions {
      * @throws ClientException if the token cannot be read or is none; the message does not contain it
      */
     public ServerClient open() throws ClientException {
+        return open(server);
+    }
+
+    /** Creates a client for another node of the cluster, with the same token and the same checks. */
+    public ServerClient open(String url) throws ClientException {
         ServerAddress address;
         try {
-            address = ServerAddress.parse(server);
+            address = ServerAddress.parse(url);
         } catch (IllegalArgumentException e) {
             throw usage("--server: " + e.getMessage() + "; allowed: scheme, host and port, for example "
                     + DEFAULT_SERVER);

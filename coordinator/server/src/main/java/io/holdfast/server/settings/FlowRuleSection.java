@@ -1,0 +1,95 @@
+package io.holdfast.server.settings;
+
+import io.holdfast.api.internal.TenantNames;
+import io.holdfast.config.Principal;
+import io.holdfast.server.settings.FlowRule.ControlBehavior;
+import io.holdfast.server.settings.FlowRule.Grade;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Reads {@code flow-rules}, with Sentinel's defaults. */
+record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnostics diagnostics) {
+
+    private static final int DEFAULT_WARM_UP_SECONDS = 10;
+    private static final int DEFAULT_QUEUEING_MILLIS = 500;
+    /** One per nanosecond, the resolution of the clock. */
+    private static final int MAX_COUNT = 1_000_000_000;
+    private static final int MAX_WARM_UP_SECONDS = 86_400;
+    /** Below the server's request timeout. */
+    private static final int MAX_QUEUEING_MILLIS = 30_000;
+
+    List<FlowRule> read(List<Field> entries) {
+        Map<String, FlowRule> rules = new LinkedHashMap<>();
+        for (Field entry : entries) {
+            FlowRule rule = rule(entry);
+            if (rules.put(rule.name(), rule) != null) {
+                throw entry.error("the rule " + rule.name() + " is defined twice; allowed: one per resource, limitApp and grade");
+            }
+            warnIfIneffective(entry, rule);
+        }
+        return List.copyOf(rules.values());
+    }
+
+    private FlowRule rule(Field entry) {
+        diagnostics.checkFields(entry, "resource", "limitApp", "grade", "count", "controlBehavior", "warmUpPeriodSec",
+                "maxQueueingTimeMs", "strategy", "clusterMode");
+        requireOneOf(entry, "strategy", "0", "DIRECT");
+        // The leader always counts for the whole cluster.
+        requireOneOf(entry, "clusterMode", "false", "true");
+        Grade grade = entry.optional("grade").map(field -> constant(field, Grade.values())).orElse(Grade.QPS);
+        ControlBehavior behavior = entry.optional("controlBehavior").map(field -> constant(field, ControlBehavior.values()))
+                .orElse(ControlBehavior.DEFAULT);
+        if (grade == Grade.THREAD && behavior != ControlBehavior.DEFAULT) {
+            diagnostics.warn(entry, "controlBehavior has no effect on a THREAD rule");
+            behavior = ControlBehavior.DEFAULT;
+        }
+        int minWarmUp = behavior.warmsUp() ? 1 : 0;
+        Field count = entry.required("count");
+        return new FlowRule(entry.required("resource").name(TokenSection.IS_NAME.or(FlowRule.ANY_RESOURCE::equals), "a token name or \"*\""),
+                entry.optional("limitApp").map(field -> field.name(TenantNames::isValid, "a tenant, default or other")).orElse(FlowRule.DEFAULT_APP),
+                grade, grade == Grade.THREAD ? count.integer(0, MAX_COUNT) : count.number(0, MAX_COUNT), behavior,
+                entry.optional("warmUpPeriodSec").map(field -> field.integer(minWarmUp, MAX_WARM_UP_SECONDS)).orElse(DEFAULT_WARM_UP_SECONDS),
+                entry.optional("maxQueueingTimeMs").map(field -> field.integer(0, MAX_QUEUEING_MILLIS)).orElse(DEFAULT_QUEUEING_MILLIS));
+    }
+
+    private void warnIfIneffective(Field entry, FlowRule rule) {
+        ControlBehavior behavior = rule.controlBehavior();
+        if (entry.optional("warmUpPeriodSec").isPresent() && !behavior.warmsUp()) {
+            diagnostics.warn(entry, "warmUpPeriodSec has no effect here; "
+                    + (rule.grade() == Grade.THREAD ? "remove it" : behavior.queues() ? "write WARM_UP_RATE_LIMITER" : "write WARM_UP"));
+        }
+        if (entry.optional("maxQueueingTimeMs").isPresent() && !behavior.queues()) {
+            diagnostics.warn(entry, "maxQueueingTimeMs has no effect here; it requires RATE_LIMITER or WARM_UP_RATE_LIMITER");
+        }
+        String resource = rule.resource();
+        if (!resource.equals(FlowRule.ANY_RESOURCE) && !Principal.RESERVED_NAMES.contains(resource) && !isCaller.test(resource)) {
+            diagnostics.warn(entry.required("resource"), "no token is named " + resource + ", so the rule has no effect");
+        }
+        if (!Set.of(FlowRule.DEFAULT_APP, FlowRule.OTHER_APP).contains(rule.limitApp()) && !tenants.contains(rule.limitApp())) {
+            diagnostics.warn(entry.required("limitApp"), "no tenant is named " + rule.limitApp() + ", so the rule has no effect");
+        }
+    }
+
+    private static void requireOneOf(Field entry, String name, String... allowed) {
+        Field field = entry.optional(name).orElse(null);
+        if (field != null && Arrays.stream(allowed).noneMatch(field.text()::equalsIgnoreCase)) {
+            throw field.invalid(String.join(", ", allowed));
+        }
+    }
+
+    private static <E extends Enum<E>> E constant(Field field, E[] byCode) {
+        List<String> allowed = new ArrayList<>();
+        for (int code = 0; code < byCode.length; code++) {
+            if (field.text().equalsIgnoreCase(byCode[code].name()) || field.text().equals(Integer.toString(code))) {
+                return byCode[code];
+            }
+            allowed.add(byCode[code] + " (" + code + ")");
+        }
+        throw field.invalid(String.join(", ", allowed));
+    }
+}

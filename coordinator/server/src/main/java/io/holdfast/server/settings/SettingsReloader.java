@@ -1,0 +1,200 @@
+package io.holdfast.server.settings;
+
+import io.holdfast.config.ConfigException;
+import io.holdfast.files.DurableFiles;
+import io.holdfast.files.TextFile;
+import io.holdfast.server.audit.AuditEvent;
+import io.holdfast.server.audit.AuditLog;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies each valid document of a source, and keeps the last one on disk. Thread-safe. */
+public final class SettingsReloader implements AutoCloseable {
+
+    static final String COPY = "settings.last-good.yaml";
+
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsReloader.class);
+    /** Covers the first connection to etcd, without letting an unresponsive source prevent the start. */
+    private static final long FIRST_READ_SECONDS = 10;
+
+    private final String name;
+    private final Path copy;
+    private final boolean hasToken;
+    private final InstantSource clock;
+    private final AuditLog audit;
+    private final LiveSettings live;
+    private final CountDownLatch firstRead = new CountDownLatch(1);
+    private SettingsSource.@Nullable Feed feed;
+    private @Nullable SettingsDocument document;
+    private @Nullable String lastText;
+    private @Nullable String unsavedText;
+    private @Nullable String refusal;
+    private @Nullable String failure;
+    private Instant readAt;
+    private boolean isClosed;
+
+    /** The server cannot start with its settings. */
+    public static final class InvalidSettingsException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private InvalidSettingsException(String message) {
+            super(message);
+        }
+    }
+
+    private SettingsReloader(@Nullable SettingsSource source, Path data, boolean hasToken, InstantSource clock) {
+        this.name = String.valueOf(source);
+        this.copy = data.resolve(COPY);
+        this.hasToken = hasToken;
+        this.clock = clock;
+        audit = new AuditLog(clock);
+        live = source == null ? LiveSettings.NONE : new LiveSettings(Settings.EMPTY);
+        readAt = clock.instant();
+    }
+
+    /**
+     * Loads the first settings, from the source or else from the copy.
+     *
+     * @param source null for a server without settings
+     * @throws InvalidSettingsException if the document is invalid and there is no usable copy
+     */
+    public static SettingsReloader start(@Nullable SettingsSource source, Path data, boolean hasToken, InstantSource clock)
+            throws InterruptedException {
+        SettingsReloader reloader = new SettingsReloader(source, data, hasToken, clock);
+        if (source != null) {
+            try {
+                reloader.follow(source);
+                if (!reloader.firstRead.await(FIRST_READ_SECONDS, TimeUnit.SECONDS)) {
+                    reloader.failed(source + " did not respond within " + FIRST_READ_SECONDS + " s");
+                }
+                reloader.fallBackToCopy();
+            } catch (InterruptedException | RuntimeException e) {
+                reloader.close();
+                throw e;
+            }
+        }
+        return reloader;
+    }
+
+    public LiveSettings live() {
+        return live;
+    }
+
+    /** Requests an additional read, without waiting for it. */
+    public synchronized void refresh() {
+        if (feed != null) {
+            feed.refresh();
+        }
+    }
+
+    private synchronized void follow(SettingsSource source) {
+        feed = source.follow(this::received, this::failed);
+    }
+
+    private synchronized void fallBackToCopy() {
+        if (document != null) {
+            return;
+        }
+        try {
+            apply(copy.toString(), TextFile.read(copy));
+            LOG.atWarn().addKeyValue("file", copy).log("starting with the last valid settings");
+        } catch (IOException | ConfigException e) {
+            if (refusal != null) {
+                throw new InvalidSettingsException(refusal);
+            }
+            LOG.atError().addKeyValue("file", copy).addKeyValue("why", e.getMessage())
+                    .log("starting without settings, because there is no usable copy: named tokens are refused");
+        }
+        publish();
+    }
+
+    private synchronized void received(String text) {
+        if (isClosed) {
+            return;
+        }
+        if (failure != null) {
+            LOG.info("the settings source is readable again");
+        }
+        failure = null;
+        readAt = clock.instant();
+        if (!text.equals(lastText)) {
+            lastText = text;
+            try {
+                apply(name, text);
+                refusal = null;
+                unsavedText = text;
+            } catch (RuntimeException e) {
+                refusal = e instanceof ConfigException ? String.valueOf(e.getMessage()) : name + " cannot be parsed: " + e;
+                LOG.atError().addKeyValue("why", refusal).log("the settings document is refused: keeping the previous settings");
+                audit.refused(event(name, ""), refusal);
+            }
+        }
+        save();
+        publish();
+    }
+
+    private synchronized void failed(String why) {
+        if (isClosed) {
+            return;
+        }
+        if (failure == null) {
+            LOG.atWarn().addKeyValue("why", why).log("cannot read the settings: keeping the previous settings");
+        }
+        failure = why;
+        save();
+        publish();
+    }
+
+    private void apply(String origin, String text) {
+        SettingsDocument next = SettingsParser.parse(origin, text, hasToken);
+        if (document == null || !document.sha256().equals(next.sha256())) {
+            String changes = SettingsChanges.between(live.current(), next.settings());
+            live.update(next.settings());
+            audit.finished(event(origin, "sha256 " + next.sha256() + ": " + changes), "applied");
+            next.warnings().forEach(LOG::warn);
+        }
+        document = next;
+    }
+
+    /** A full disk must not prevent a revocation, so the copy is written afterwards, and retried. */
+    private void save() {
+        if (unsavedText == null) {
+            return;
+        }
+        try {
+            DurableFiles.replace(copy, unsavedText.getBytes(StandardCharsets.UTF_8));
+            unsavedText = null;
+        } catch (IOException e) {
+            if (!live.status().isUnsaved()) {
+                LOG.atError().addKeyValue("why", e.toString())
+                        .log("cannot save the settings: a restart without the source would use an outdated copy");
+            }
+        }
+    }
+
+    private void publish() {
+        live.report(new SourceStatus(document, refusal, failure, readAt, unsavedText != null));
+        firstRead.countDown();
+    }
+
+    private static AuditEvent event(String origin, String reason) {
+        return new AuditEvent(origin, null, null, "settings", List.of(), reason);
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        if (feed != null) {
+            feed.close();
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.holdfast.cli.operator;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.cli.client.Json;
+import io.holdfast.cli.client.TerminalText;
+import io.holdfast.server.settings.Settings;
+import io.holdfast.server.settings.SettingsDocument;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The output of {@code doctor}. Findings fail the command; warnings do not. */
+final class DoctorReport {
+
+    private final List<String> findings = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private final Map<String, Boolean> nodes = new TreeMap<>();
+    private @Nullable SettingsDocument document;
+
+    void describe(SettingsDocument valid) {
+        document = valid;
+        warnings.addAll(valid.warnings());
+    }
+
+    void refuse(String why) {
+        document = null;
+        find(why);
+    }
+
+    void find(String finding) {
+        findings.add(finding);
+    }
+
+    void warn(String warning) {
+        warnings.add(warning);
+    }
+
+    void node(String name, boolean hasDocument) {
+        nodes.put(name, hasDocument);
+    }
+
+    boolean hasFindings() {
+        return !findings.isEmpty();
+    }
+
+    void print(PrintWriter out, boolean asJson) {
+        if (asJson) {
+            ObjectNode json = Json.object().put("valid", document != null).put("sha256", document == null ? null : document.sha256());
+            findings.forEach(json.putArray("findings")::add);
+            warnings.forEach(json.putArray("warnings")::add);
+            nodes.forEach(json.putObject("nodes")::put);
+            out.println(Words.json(json));
+        } else {
+            out.println(document == null ? "The document is invalid." : summary(document.settings()));
+            nodes.forEach((name, has) -> out.println(TerminalText.oneLine(name) + (has ? " has this document" : " does not have this document yet")));
+            warnings.forEach(warning -> out.println("warning: " + TerminalText.oneLine(warning)));
+            findings.forEach(finding -> out.println("finding: " + TerminalText.oneLine(finding)));
+        }
+        out.flush();
+    }
+
+    private static String summary(Settings settings) {
+        return "The document is valid. Tenants: " + settings.tenants().size() + ", tokens: " + settings.tokens().size() + ", flow rules: "
+                + settings.flowRules().size() + ", participant limits: " + settings.participantLimits().size() + ", schedule entries: "
+                + settings.schedule().size() + ".";
+    }
+}
