@@ -256,6 +256,8 @@ class TakeoverIT {
         dtm.post("/api/dtmsvr/submit", Map.of("gid", "early-workflow", "trans_type", "workflow", "req_extra",
                 Map.of("status", "succeed", "result", "NDI=")));
 
+        // dtm reports its time in whole seconds, so these count as recent for up to one second.
+        Eventually.pass(1_000);
         assertThat(new Cli(directory).start(directory.resolve("out"), directory.resolve("err"), "migrate", "switch",
                 "--quiet=0s", "--gid-expiry=1d",
                 "--from", dtm.url(), "--to", holdfast.url()).waitFor()).isZero();
