@@ -5,7 +5,7 @@ metadata:
   labels:
     app.kubernetes.io/name: holdfast-worker
 spec:
-  # Scale with the load: watch holdfast_calls_waiting and holdfast_workers_slots.
+  # Remove this line if scaledobject.yaml controls the number.
   replicas: 2
   strategy:
     type: RollingUpdate
@@ -21,8 +21,9 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # On shutdown, a worker returns the calls it has not started and finishes the others within 20 seconds.
-      terminationGracePeriodSeconds: 40
+      # On shutdown, a worker returns the calls it has not started and finishes the others.
+      # Keep this above the longest call timeout.
+      terminationGracePeriodSeconds: 120
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001

@@ -224,7 +224,7 @@ public final class ServerCommand implements Callable<Integer> {
             Thread.ofPlatform().name("holdfast-start").start(starting);
             try (HttpServer server = open(settings, metrics, guard, workers, tracing, live, starting);
                     RunningEngine running = await(starting);
-                    Autoscaler scaling = LocalScaling.of(settings, server.url(), running, workers, main);
+                    Autoscaler scaling = ScalingSetup.of(settings, server.url(), running, workers, main, live, metrics.registry());
                     Watch watch = new Watch(new Watch.Sources(running::figures, metrics::refused, server::crowded,
                             server::leads, server::hasLeader,
                             running::silentMillis))) {

@@ -5,6 +5,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,18 +20,21 @@ public final class Autoscaler implements AutoCloseable {
 
     private final WorkerPool pool;
     private final Supplier<OptionalInt> waiting;
-    private final ScalingRule rule;
+    private final IntSupplier scheduled;
+private final ScalingRule rule;
     private final WorkerProvider provider;
     private final ScheduledExecutorService looks = Executors
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("holdfast-scaling").factory());
 
     /**
      * @param waiting  how many calls wait for a free slot; empty if unknown
+     * @param scheduled the minimum that the schedule currently requires
      * @param provider starts and stops the workers; closed with this object
      */
-    public Autoscaler(WorkerPool pool, Supplier<OptionalInt> waiting, ScalingBounds bounds, WorkerProvider provider) {
+    public Autoscaler(WorkerPool pool, Supplier<OptionalInt> waiting, IntSupplier scheduled, ScalingBounds bounds, WorkerProvider provider) {
         this.pool = pool;
         this.waiting = waiting;
+this.scheduled = scheduled;
         this.rule = new ScalingRule(bounds);
         this.provider = provider;
     }
@@ -41,17 +45,20 @@ public final class Autoscaler implements AutoCloseable {
 
     private void look() {
         try {
-            int before = rule.wanted();
+            long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+provider.inherited().ifPresent(workers -> rule.adopt(now, workers));
+int before = rule.wanted();
+rule.schedule(now, scheduled.getAsInt());
             OptionalInt seen = waiting.get();
             if (seen.isEmpty()) {
                 // Without a figure the number stays the same; dead workers are still replaced.
-                provider.provide(before);
+                provider.provide(rule.wanted());
                 return;
             }
             int waits = seen.getAsInt();
             double load = pool.workers().stream().mapToDouble(WorkerFigures::cpuLoad).filter(known -> known >= 0)
                     .average().orElse(-1);
-            rule.see(new ScalingRule.Sample(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()), waits, load));
+            rule.see(new ScalingRule.Sample(now, waits, load));
             if (rule.wanted() != before) {
                 LOG.atInfo().addKeyValue("workers", rule.wanted()).addKeyValue("before", before)
                         .addKeyValue("waitingCalls", waits).addKeyValue("cpuLoad", load)

@@ -64,7 +64,9 @@ final class NodeLink implements AutoCloseable {
     private final ArrayDeque<WorkerResult> unsent = new ArrayDeque<>();
     private volatile @Nullable Stream stream;
     private final AtomicInteger underWay = new AtomicInteger();
-    private boolean draining;
+    /** When the last of the calls that have begun times out. */
+private volatile long busyUntilNanos = System.nanoTime();
+private boolean draining;
     private boolean flushIsDue;
     private long retryMillis = FIRST_RETRY_MILLIS;
     private String lastProblem = "";
@@ -104,7 +106,12 @@ final class NodeLink implements AutoCloseable {
         return now != null && now.welcomed;
     }
 
-    int underWay() {
+    /** Whether a call is in progress and may still be within its timeout. */
+boolean isBusy() {
+return underWay.get() > 0 && System.nanoTime() - busyUntilNanos < 0;
+}
+
+int underWay() {
         return underWay.get();
     }
 
@@ -195,6 +202,10 @@ final class NodeLink implements AutoCloseable {
             return;
         }
         underWay.incrementAndGet();
+long timesOutNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(call.timeoutMillis());
+if (timesOutNanos - busyUntilNanos > 0) {
+busyUntilNanos = timesOutNanos;
+}
         participants.call(call, result -> onLoop(() -> {
             underWay.decrementAndGet();
             done(from, id, result);

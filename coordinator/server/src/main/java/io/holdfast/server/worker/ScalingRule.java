@@ -24,6 +24,7 @@ public final class ScalingRule {
     private long shrankAtMillis = Long.MIN_VALUE;
     private long holdMillis;
     private int wanted;
+private int minimum;
 
     /**
      * One observation.
@@ -37,6 +38,7 @@ public final class ScalingRule {
     public ScalingRule(ScalingBounds bounds) {
         this.bounds = bounds;
         this.wanted = bounds.least();
+this.minimum = bounds.least();
         this.holdMillis = bounds.firstHold().toMillis();
         this.keptMillis = Math.max(Math.max(millis(bounds.busyFor()), millis(bounds.busyCpuFor())),
                 Math.max(millis(bounds.idleFor()), millis(bounds.idleCpuFor())));
@@ -51,7 +53,20 @@ public final class ScalingRule {
         return wanted;
     }
 
-    /** Adds a sample. Samples come in order, at least one per second. */
+    /** Sets the scheduled minimum, within the bounds. A higher one applies immediately; after a lower one the number shrinks as usual. */
+public void schedule(long atMillis, int workers) {
+minimum = Math.clamp(workers, bounds.least(), bounds.most());
+if (wanted < minimum) {
+change(atMillis, minimum);
+}
+}
+
+/** Continues from a number that another node has chosen. */
+public void adopt(long atMillis, int workers) {
+change(atMillis, Math.clamp(workers, minimum, bounds.most()));
+}
+
+/** Adds a sample. Samples come in order, at least one per second. */
     public void see(Sample sample) {
         if (!samples.isEmpty() && sample.atMillis - samples.getLast().atMillis > PAUSE_MILLIS) {
             samples.clear();
@@ -97,8 +112,8 @@ public final class ScalingRule {
     }
 
     private void shrink(long now) {
-        if (wanted > bounds.least() && (grewAtMillis == Long.MIN_VALUE || now - grewAtMillis >= holdMillis)) {
-            change(now, Math.max(bounds.least(), wanted - (wanted + 3) / 4));
+        if (wanted > minimum && (grewAtMillis == Long.MIN_VALUE || now - grewAtMillis >= holdMillis)) {
+            change(now, Math.max(minimum, wanted - (wanted + 3) / 4));
             shrankAtMillis = now;
         }
     }

@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Worker implements AutoCloseable {
 
-    private final List<NodeLink> links;
+    private static final long POLL_MILLIS = 100;
+
+private final List<NodeLink> links;
 
     /**
      * @param name         for people
@@ -46,15 +48,19 @@ public final class Worker implements AutoCloseable {
     }
 
     /**
-     * Accepts no more calls and waits for those in progress. Blocks.
+     * Accepts no more calls and waits for those in progress until they time out. Blocks.
      *
+     * @param graceMillis the additional time for reporting the results
      * @return how many calls did not finish in time
      */
-    public int drain(long atMostMillis) throws InterruptedException {
+    public int drain(long graceMillis) throws InterruptedException {
         CompletableFuture<Void> done = CompletableFuture
                 .allOf(links.stream().map(NodeLink::drain).toArray(CompletableFuture[]::new));
         try {
-            done.get(atMostMillis, TimeUnit.MILLISECONDS);
+            do {
+done.copy().completeOnTimeout(null, POLL_MILLIS, TimeUnit.MILLISECONDS).get();
+} while (links.stream().anyMatch(NodeLink::isBusy));
+done.get(graceMillis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             return links.stream().mapToInt(NodeLink::underWay).sum();
         } catch (ExecutionException e) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class WorkerPool implements Participants {
 
     /** Each call compares all of them. */
-    private static final int MOST_WORKERS = 256;
+    private static final int MOST_WORKERS = 2_048;
     private static final Result PAUSED = new Result.Unknown(Trouble.NOT_ALLOWED,
             "participant calls are suspended, because the server was started with --paused");
 

@@ -1,5 +1,7 @@
 package io.holdfast.server.worker;
 
+import java.util.OptionalInt;
+
 /** Port: starts and stops workers, for example processes on this machine. For one thread. */
 public interface WorkerProvider extends AutoCloseable {
 
@@ -10,7 +12,12 @@ public interface WorkerProvider extends AutoCloseable {
      */
     void provide(int workers);
 
-    /** Stops all workers. */
+    /** The number of running workers while this node does not control them; otherwise empty. Called before each {@link #provide}. */
+default OptionalInt inherited() {
+return OptionalInt.empty();
+}
+
+/** Stops all workers. */
     @Override
     void close();
 }

@@ -42,7 +42,7 @@ class ConfigLoaderTest {
             "min: 2, least: 2, most: 8, max: 8"})
     void workerLimitsAcceptPrimaryKeysAndAliases(String keys) throws IOException {
         assertThat(load("workers.local: {" + keys + "}", Map.of()).workers())
-                .isEqualTo(new WorkersConfig(false, 2, 8, WorkersConfig.DEFAULT_SLOTS, false));
+                .isEqualTo(new WorkersConfig(false, 2, 8, WorkersConfig.DEFAULT_SLOTS, false, 1, 0));
     }
 
     @ParameterizedTest

@@ -113,7 +113,7 @@ public final class TestServer implements AutoCloseable {
 
     /** A ready server that is configured with {@code --paused}. */
     public static TestServer paused() {
-        return serving(new TestServer(null, DRAIN_MILLIS, new WorkersConfig(false, 0, 0, 1, true)));
+        return serving(new TestServer(null, DRAIN_MILLIS, new WorkersConfig(false, 0, 0, 1, true, 1, 0)));
     }
 
     /** A ready server with a real core that requires {@link #TOKEN}, except from the network. */

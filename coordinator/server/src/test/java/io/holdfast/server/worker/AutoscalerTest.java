@@ -20,7 +20,7 @@ class AutoscalerTest {
     private final AtomicReference<OptionalInt> waiting = new AtomicReference<>(OptionalInt.of(0));
 
     private Autoscaler between(int least, int most) {
-        return new Autoscaler(pool, () -> waiting.get(), ScalingBounds.between(least, most), new WorkerProvider() {
+        return new Autoscaler(pool, () -> waiting.get(), () -> 0, ScalingBounds.between(least, most), new WorkerProvider() {
             @Override
             public void provide(int workers) {
                 provided.add(workers);

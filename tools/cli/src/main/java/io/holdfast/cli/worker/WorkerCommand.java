@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "worker", description = "Runs a worker that calls participants on behalf of the coordinator.", mixinStandardHelpOptions = true)
 public final class WorkerCommand implements Callable<Integer> {
 
-    /** How long a stopping worker waits for its calls in progress. */
+    /** How long a stopping worker waits to report its results after its calls have ended or timed out. */
     public static final int DRAIN_MILLIS = 20_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(WorkerCommand.class);

@@ -7,10 +7,15 @@ import io.holdfast.server.cluster.ClusterPart;
 import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.config.WorkersConfig;
 import io.holdfast.server.http.Leadership;
+import io.holdfast.server.settings.LiveSettings;
 import io.holdfast.server.worker.Autoscaler;
+import io.holdfast.server.worker.ExternalWorkers;
 import io.holdfast.server.worker.LocalWorkers;
 import io.holdfast.server.worker.ScalingBounds;
+import io.holdfast.server.worker.ScalingSchedule;
 import io.holdfast.server.worker.WorkerPool;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,19 +26,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Workers that the server starts itself, as configured. */
-final class LocalScaling {
+/** Creates the autoscaler for local or external workers, as configured. */
+final class ScalingSetup {
 
     private static final long FIGURES_MILLIS = 500;
 
-    private LocalScaling() {
+    private ScalingSetup() {
     }
 
-    /** Null if the configuration asks for no local workers. */
+    /** Null if the configuration asks for no scaling of workers. */
     static @Nullable Autoscaler of(ServerConfig settings, String url, RunningEngine running, WorkerPool pool,
-            Class<?> main) {
+            Class<?> main, LiveSettings live, MeterRegistry registry) {
         WorkersConfig workers = settings.workers();
-        if (!workers.startsLocal()) {
+        ScalingSchedule schedule = new ScalingSchedule(live, InstantSource.system());
+schedule.monitor(registry, Math.max(workers.mostLocal(), workers.maxExternal()));
+if (workers.maxExternal() > 0) {
+return new Autoscaler(pool, () -> waiting(running), schedule::workers, ScalingBounds.between(workers.minExternal(), workers.maxExternal()),
+new ExternalWorkers(() -> isLeader(running), () -> pool.workers().size(), registry));
+}
+if (!workers.startsLocal()) {
             return null;
         }
         List<String> arguments = new ArrayList<>(
@@ -47,7 +58,7 @@ final class LocalScaling {
             arguments.addAll(discovery.arguments());
         }
         return new Autoscaler(pool, () -> waiting(running),
-                ScalingBounds.between(workers.leastLocal(), workers.mostLocal()),
+                schedule::workers, ScalingBounds.between(workers.leastLocal(), workers.mostLocal()),
                 new LocalWorkers(main, arguments,
                         () -> environment(settings.token(), discovery)));
     }
@@ -60,9 +71,13 @@ final class LocalScaling {
         return variables;
     }
 
-    private static OptionalInt waiting(RunningEngine running) {
-        ClusterPart cluster = running.cluster();
-        if (cluster != null && !(cluster.leadership().place() instanceof Leadership.Place.Here)) {
+    private static boolean isLeader(RunningEngine running) {
+ClusterPart cluster = running.cluster();
+return cluster == null || cluster.leadership().place() instanceof Leadership.Place.Here;
+}
+
+private static OptionalInt waiting(RunningEngine running) {
+if (!isLeader(running)) {
             return OptionalInt.of(0);
         }
         try {
