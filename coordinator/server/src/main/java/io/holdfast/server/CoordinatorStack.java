@@ -3,6 +3,7 @@ package io.holdfast.server;
 import io.holdfast.config.Principal;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.server.access.AuthorizedCoordinator;
+import io.holdfast.server.flow.FlowControl;
 import io.holdfast.server.tenant.Tenants;
 
 /**
@@ -14,15 +15,18 @@ final class CoordinatorStack {
 
     private final boolean hasSettings;
     private final Tenants tenants;
+    private final FlowControl flow;
 
-    CoordinatorStack(boolean hasSettings, Tenants tenants) {
+    CoordinatorStack(boolean hasSettings, Tenants tenants, FlowControl flow) {
         this.hasSettings = hasSettings;
         this.tenants = tenants;
+        this.flow = flow;
     }
 
     Coordinator build(Coordinator engine, Principal principal) {
         Coordinator stack = engine;
         // Flow rules come last, so that a denied request is not charged.
+        stack = flow.limit(stack, principal);
 
         stack = tenants.viewFor(stack, principal.tenant());
 

@@ -30,6 +30,8 @@ import io.holdfast.server.dtm.DtmEndpoints;
 import io.holdfast.server.dtm.DtmGidCase;
 import io.holdfast.server.dtm.DtmWorkflowRefusals;
 import io.holdfast.server.dtm.MigrationEndpoints;
+import io.holdfast.server.flow.FlowClock;
+import io.holdfast.server.flow.FlowControl;
 import io.holdfast.server.http.AccessFilter;
 import io.holdfast.server.http.AuditFilter;
 import io.holdfast.server.http.Connections;
@@ -119,6 +121,7 @@ public final class HttpServer implements AutoCloseable {
     private final HelloReplies hellos;
     private final Server server;
     private final Tenants tenants;
+    private final FlowControl flow;
     private @Nullable ServerCertificate certificate;
 
     /**
@@ -170,7 +173,9 @@ public final class HttpServer implements AutoCloseable {
         new OpsEndpoints(lifecycle, metrics).bind(builder);
         RequestBodies bodies = new RequestBodies(RequestBodies.boundFor(config.maxRequestBytes()), BODY_MILLIS);
         tenants = new Tenants(settings, metrics.registry());
-        CoordinatorStack stack = new CoordinatorStack(settings.isConfigured(), tenants);
+        flow = new FlowControl(settings, tenants.unfinished(), metrics.registry(), FlowClock.SYSTEM,
+                config.token() != null);
+        CoordinatorStack stack = new CoordinatorStack(settings.isConfigured(), tenants, flow);
         Entrance entrance = new Entrance(lifecycle, traffic, bodies, metrics, errors,
                 new DirectEndpoints(), tracing);
         DtmCallOrder callOrder = new DtmCallOrder(config.dtmCalls().order());
@@ -264,6 +269,7 @@ public final class HttpServer implements AutoCloseable {
         if (part != null) {
             cluster.begin(part);
             members.begin(part);
+            flow.follow(part.leadership());
             lifecycle.follow(part.leadership(), part.view()::serves);
             workers.belongTo(() -> part.group().get().isKnown() ? part.group().get().value().toString() : "");
             hellos.joinedClusterAs(part.config().node());

@@ -29,7 +29,7 @@ final class LinkRequests {
         return new Beginning(WIRE, transaction.gid(), "", mode, transaction.deadline().toMillis(), labels,
                 headers(transaction.trace()),
                 Beginning.PolicyRequest.DEFAULT, transaction.isSaga(), branches(transaction.branches(), mode),
-                transaction.trace().traceparent());
+                transaction.trace().traceparent(), transaction.parentGid());
     }
 
     private static List<Attributes.Header> headers(TraceContext trace) {

@@ -20,10 +20,22 @@ public final class ApiProblem extends RuntimeException {
     private final String said;
     private final @Nullable String allowed;
     private final transient @Nullable Transaction transaction;
+    private final transient @Nullable FlowRefusal flowRefusal;
 
     /** @param transaction the transaction that causes the refusal; null if there is none */
     public ApiProblem(ErrorCode code, String message, @Nullable String allowed, @Nullable Transaction transaction) {
+        this(code, message, allowed, transaction, null);
+    }
+
+    /** Uses the code {@code overloaded}, because released clients treat an unknown code as an unknown outcome. */
+    public ApiProblem(FlowRefusal refusal, String message) {
+        this(ErrorCode.OVERLOADED, message, null, null, refusal);
+    }
+
+    private ApiProblem(ErrorCode code, String message, @Nullable String allowed, @Nullable Transaction transaction,
+            @Nullable FlowRefusal flowRefusal) {
         super(message, null, false, false);
+        this.flowRefusal = flowRefusal;
         this.code = code;
         this.said = message;
         this.allowed = allowed;
@@ -99,6 +111,11 @@ public final class ApiProblem extends RuntimeException {
     /** The message. */
     public String said() {
         return said;
+    }
+
+    /** Null unless a flow rule caused the error. */
+    public @Nullable FlowRefusal flowRefusal() {
+        return flowRefusal;
     }
 
     public @Nullable String allowed() {

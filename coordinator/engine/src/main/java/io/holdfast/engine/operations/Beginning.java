@@ -25,10 +25,14 @@ import org.jspecify.annotations.Nullable;
  * @param deadlineMillis null for the default
  * @param graph          Saga: whether {@link NewBranch#after} defines the order of the actions
  * @param traceparent    empty for none
+ * @param parentGid      the transaction that needs this one; empty for none
  */
 public record Beginning(String wire, String gid, String businessKey, Mode mode, @Nullable Long deadlineMillis,
         List<Label> labels, List<Header> headers, PolicyRequest policy, boolean graph, List<NewBranch> branches,
-        String traceparent) {
+        String traceparent, String parentGid) {
+
+    /** The label that stores {@link #parentGid}. It does not count towards the caller's labels. */
+    public static final String PARENT_LABEL = "holdfast.parent";
 
     /**
      * Converts the request to a command.
@@ -40,7 +44,7 @@ public record Beginning(String wire, String gid, String businessKey, Mode mode, 
     Command.Begin command(String newGid, int maxBranches) {
         String id = gid.isEmpty() ? newGid : Bounds.newGid(gid);
         Attributes attributes = new Attributes(wire, traceparent, Bounds.businessKey(businessKey), "",
-                Bounds.headers(headers), false, Bounds.labels(labels));
+                Bounds.headers(headers), false, withParent(Bounds.labels(labels)));
         Bounds.count("branches", branches.size(), maxBranches);
         if (mode == Mode.SAGA && branches.isEmpty()) {
             throw ApiProblem.field("branches", "empty",
@@ -48,6 +52,16 @@ public record Beginning(String wire, String gid, String businessKey, Mode mode, 
         }
         return new Command.Begin(id, mode, deadline(), policy.policy(mode), order(), attributes,
                 NewBranch.specs(branches)).as(kindTerms());
+    }
+
+    private List<Label> withParent(List<Label> given) {
+        if (parentGid.isEmpty()) {
+            return given;
+        }
+        List<Label> all = new ArrayList<>(given);
+        all.removeIf(label -> label.name().equals(PARENT_LABEL));
+        all.add(new Label(PARENT_LABEL, parentGid));
+        return all;
     }
 
     /** The Java SDK cannot declare a kind, because earlier servers reject unknown fields. Its messages start with the commit check. */

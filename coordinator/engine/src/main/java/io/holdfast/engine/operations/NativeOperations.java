@@ -3,12 +3,17 @@ package io.holdfast.engine.operations;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
+import io.holdfast.api.State;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
+import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command;
 import io.holdfast.core.Command.OperatorAction;
+import io.holdfast.core.Imported;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
+import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.ListQuery;
@@ -34,6 +39,9 @@ public final class NativeOperations {
 
     /** Identifies a request between two services by the sequence numbers of the requests that led to it. */
     private static final Pattern CALL_PATH = Pattern.compile("\\d{1,6}(\\.\\d{1,6}){0,15}");
+
+    /** The migration controller recognizes a blocked gid by this stored text. */
+    private static final String BLOCKED_REASON = "nobody began it in time";
 
     private final AddressCheck addresses;
     private final int maxBranches;
@@ -111,6 +119,29 @@ public final class NativeOperations {
             boolean mayBeRepeated = reply instanceof Reply.Refused refused
                     && refused.code() == ErrorCode.BRANCH_CONFLICT && !bound.equals(register);
             return mayBeRepeated ? submit(coordinator, register) : CompletableFuture.completedFuture(done(reply));
+        });
+    }
+
+    /**
+     * Atomically records an unused gid as a cancelled TCC, so that a delayed begin runs nothing. An existing transaction is never changed,
+     * and is a conflict unless it is cancelled.
+     */
+    public CompletableFuture<Reply.Done> block(Coordinator coordinator, String gid) {
+        Command.Begin cancelled = new Command.Begin(Bounds.newGid(gid), Mode.TCC, Bounds.DEFAULT_DEADLINE_MILLIS,
+                CallPolicy.NATIVE, SagaOrder.SEQUENTIAL, Attributes.NONE, List.of())
+                .continuing(new Imported(0, Decision.CANCEL, BLOCKED_REASON, 0, List.of()));
+        if (coordinator.activeVersion() < cancelled.neededVersion()) {
+            throw new ApiProblem(ErrorCode.UNSUPPORTED, "a gid cannot be blocked until every node of the cluster"
+                    + " supports it: upgrade all nodes, and start those that are down", null, null);
+        }
+        return coordinator.submit(cancelled).thenApply(reply -> {
+            Transaction ofOtherKind = reply instanceof Reply.Refused refused ? refused.transaction() : null;
+            Reply.Done done = ofOtherKind == null ? done(reply) : new Reply.Done(ofOtherKind, false);
+            if (done.transaction().state() != State.CANCELLED) {
+                throw new ApiProblem(ErrorCode.WRONG_STATE, "gid " + gid + " cannot be blocked: its transaction is "
+                        + done.transaction().state(), null, done.transaction());
+            }
+            return done;
         });
     }
 

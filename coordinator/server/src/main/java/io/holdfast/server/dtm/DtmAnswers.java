@@ -176,6 +176,6 @@ final class DtmAnswers {
         return problem == null
                 ? new DtmResult.Refused(HttpStatus.INTERNAL_SERVER_ERROR.code(), "internal",
                         ErrorAnswers.logged(path, cause), null)
-                : new DtmResult.Refused(problem.code(), problem.said(), problem.allowed());
+                : new DtmResult.Refused(problem);
     }
 }

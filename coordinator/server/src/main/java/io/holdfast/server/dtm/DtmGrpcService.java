@@ -27,6 +27,7 @@ import io.holdfast.rpc.dtm.DtmProto.DtmTopicRequest;
 import io.holdfast.rpc.dtm.DtmProto.DtmTransaction;
 import io.holdfast.server.access.Session;
 import io.holdfast.server.http.Endpoints;
+import io.holdfast.server.http.FlowRefusals;
 import io.holdfast.server.trace.Tracing;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -179,6 +180,6 @@ final class DtmGrpcService extends DtmImplBase {
         Status status = refused.status() == HttpStatus.CONFLICT.code()
                 ? Status.ABORTED
                 : GrpcCodes.of(refused.code()).toStatus();
-        return status.withDescription(refused.message()).asException(metadata);
+        return status.withDescription(refused.message()).asException(FlowRefusals.grpc(metadata, refused.flowRefusal()));
     }
 }

@@ -5,6 +5,7 @@ import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.protocol.Answers;
+import io.holdfast.server.http.FlowRefusals;
 
 /** Encodes results as dtm's HTTP responses. */
 final class DtmHttp {
@@ -25,8 +26,8 @@ final class DtmHttp {
                 Answers.json(TOO_EARLY, body("ONGOING").put("message", ongoing.message()));
             case DtmResult.Fault fault ->
                 Answers.json(HttpStatus.INTERNAL_SERVER_ERROR, Answers.object().put("message", fault.message()));
-            case DtmResult.Refused refused -> Answers.error(HttpStatus.valueOf(refused.status()), refused.code(),
-                    refused.message(), refused.allowed());
+            case DtmResult.Refused refused -> FlowRefusals.rest(Answers.error(HttpStatus.valueOf(refused.status()), refused.code(),
+                    refused.message(), refused.allowed()), refused.flowRefusal());
         };
     }
 

@@ -10,6 +10,7 @@ import io.holdfast.protocol.dtm.DtmErrors;
 import io.holdfast.protocol.dtm.DtmIds;
 import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.http.Endpoints;
+import io.holdfast.server.http.FlowRefusals;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -87,8 +88,8 @@ final class DtmJsonRpc {
             case DtmResult.NominalFailure nominal -> response(id, nominal.rejection());
             case DtmResult.Ongoing ongoing -> DtmHttp.ok(DtmErrors.jsonRpcError(id, ERROR, ongoing.message()));
             case DtmResult.Fault fault -> DtmHttp.ok(DtmErrors.jsonRpcError(id, ERROR, fault.message()));
-            case DtmResult.Refused refused -> DtmErrors.jsonRpcRefusal(id, HttpStatus.valueOf(refused.status()),
-                    refused.code(), refused.message(), refused.allowed());
+            case DtmResult.Refused refused -> FlowRefusals.jsonRpc(DtmErrors.jsonRpcRefusal(id, HttpStatus.valueOf(refused.status()),
+                    refused.code(), refused.message(), refused.allowed()), refused.flowRefusal());
             case DtmResult.Progress progress -> throw new IllegalStateException("JSON-RPC has no prepareWorkflow");
         };
     }

@@ -2,6 +2,8 @@ package io.holdfast.server.dtm;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.engine.Coordinator.TransactionView;
+import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.engine.operations.FlowRefusal;
 import io.holdfast.protocol.dtm.DtmProblem;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,15 @@ sealed interface DtmResult {
     record Fault(String message) implements DtmResult {}
 
     /** An error with one of Holdfast's codes, which {@code status} accompanies over HTTP. */
-    record Refused(int status, String code, String message, @Nullable String allowed) implements DtmResult {
+    record Refused(int status, String code, String message, @Nullable String allowed, @Nullable FlowRefusal flowRefusal) implements DtmResult {
+
+        Refused(int status, String code, String message, @Nullable String allowed) {
+            this(status, code, message, allowed, null);
+        }
+
+        Refused(ApiProblem problem) {
+            this(problem.code().httpStatus(), problem.code().wireName(), problem.said(), problem.allowed(), problem.flowRefusal());
+        }
         Refused(DtmProblem problem) {
             this(problem.code(), String.valueOf(problem.getMessage()), problem.allowed());
         }

@@ -30,7 +30,7 @@ public final class ServerOperations {
     public static final OperationTable TABLE = DtmOperationClasses.TABLE
             .with(HEALTH, Set.of(GET, HEAD, OPTIONS), "/health/", "live", "ready")
             .with(TRANSACTION, POST, REST, "gids", "transactions", "sagas", "heartbeats", "transactions/:gid/branches",
-                    "transactions/:gid/decision")
+                    "transactions/:gid/decision", "transactions/:gid/block")
             .with(QUERY, GET, REST, "transactions/:gid", "transactions/:gid/wait", "transactions/:gid/events")
             .with(TRANSACTION, POST, GRPC, "NewGids", "Begin", "Register", "Bind", "Decide", 
                     "Heartbeat", "Try", "VerifyContext", "Connect")

@@ -1,7 +1,6 @@
 package io.holdfast.server.tenant;
 
 import io.holdfast.engine.Coordinator;
-import io.holdfast.server.settings.FlowRule;
 import io.holdfast.server.settings.LiveSettings;
 import io.holdfast.server.settings.Settings;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -9,7 +8,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the declared tenants to a node. Nothing is counted until the settings have a tenant or a quota. Thread-safe. */
+/** Applies the declared tenants to a node. Nothing is counted until the settings have a tenant or a flow rule. Thread-safe. */
 public final class Tenants {
 
     private final LiveSettings settings;
@@ -52,7 +51,7 @@ public final class Tenants {
 
     private static boolean needsCounts(Settings settings) {
         return !settings.tenants().isEmpty()
-                || settings.flowRules().stream().anyMatch(rule -> rule.grade() == FlowRule.Grade.THREAD);
+                || !settings.flowRules().isEmpty();
     }
 
     /**

@@ -4,8 +4,10 @@ import io.holdfast.api.internal.TenantNames;
 import io.holdfast.config.Principal;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.UnfinishedListener;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,7 +16,16 @@ import org.jspecify.annotations.Nullable;
 /** Counts unfinished transactions by token name and tenant. A begin is counted before its reply is sent. Thread-safe. */
 public final class UnfinishedCounts {
 
+    private static final long NEVER = Long.MIN_VALUE;
+
     private volatile Table table = new Table();
+    private volatile long lastBeginNanos = NEVER;
+
+    /** Returns the time since this node last applied a begin, as leader or follower; empty if it has applied none. */
+    public Optional<Duration> sinceLastBegin() {
+        long last = lastBeginNanos;
+        return last == NEVER ? Optional.empty() : Optional.of(Duration.ofNanos(System.nanoTime() - last));
+    }
 
     /**
      * @param service the name of the token that began the transactions, or null for all. Unlabeled ones count as the root token's
@@ -37,6 +48,7 @@ public final class UnfinishedCounts {
 
             @Override
             public void began(Transaction transaction) {
+                lastBeginNanos = System.nanoTime();
                 table.add(transaction, tenants, 1);
             }
 

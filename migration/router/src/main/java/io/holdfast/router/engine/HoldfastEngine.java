@@ -65,6 +65,16 @@ final class HoldfastEngine implements Engine {
 
     @Override
     public boolean forbid(String gid, Mode mode) throws EngineException {
+        int status = http.post(TRANSACTIONS + "/~/block?gid=" + Http.encoded(gid), Map.of()).status();
+        return switch (status) {
+            case 201 -> true;
+            case 200, 409 -> false;
+            default -> beginAndCancel(gid);
+        };
+    }
+
+    /** For servers without the block operation, and for clusters that are being upgraded. Flow rules may refuse the begin. */
+    private boolean beginAndCancel(String gid) throws EngineException {
         Http.Answer begun = http.post(TRANSACTIONS, Map.of("gid", gid, "deadlineMillis", 1_000, "branches", List.of()));
         if (begun.status() != 201) {
             return false;

@@ -6,9 +6,11 @@ import io.grpc.StatusException;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.engine.operations.FlowRefusal;
 import io.holdfast.protocol.GrpcCodes;
 import io.holdfast.protocol.GrpcRefusal;
 import io.holdfast.rpc.v1.Error;
+import io.holdfast.server.http.FlowRefusals;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,7 +74,7 @@ final class GrpcErrors {
         }
         return new StatusException(
                 GrpcCodes.of(problem.code()).toStatus().withDescription(problem.said()),
-                metadata(problem.code().wireName(), problem.allowed(), problem.transaction()));
+                FlowRefusals.grpc(metadata(problem.code().wireName(), problem.allowed(), problem.transaction()), problem.flowRefusal()));
     }
 
     private static Metadata metadata(String code, @Nullable String allowed, @Nullable Transaction transaction) {
@@ -95,6 +97,10 @@ final class GrpcErrors {
             return Error.newBuilder().setCode("internal").setMessage("internal error; see the server log").build();
         }
         Error.Builder error = Error.newBuilder().setCode(problem.code().wireName()).setMessage(problem.said());
+        FlowRefusal refusal = problem.flowRefusal();
+        if (refusal != null) {
+            error.setRule(refusal.rule()).setRetryAfterMillis(refusal.retryAfterMillis());
+        }
         String allowed = problem.allowed();
         if (allowed != null) {
             error.setAllowed(allowed);

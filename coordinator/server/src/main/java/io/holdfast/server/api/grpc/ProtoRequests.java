@@ -63,7 +63,7 @@ final class ProtoRequests {
         return new Beginning(WIRE, from.getGid(), from.getBusinessKey(), ProtoNames.mode(from.getMode()),
                 from.hasDeadlineMillis() ? from.getDeadlineMillis() : null, labels, trace.addedTo(headers),
                 from.hasPolicy() ? policy(from.getPolicy()) : PolicyRequest.DEFAULT, from.getGraph(),
-                branches(from.getBranchesList()), trace.traceparentOrNew());
+                branches(from.getBranchesList()), trace.traceparentOrNew(), from.getParentGid());
     }
 
     private static PolicyRequest policy(CallPolicy from) {

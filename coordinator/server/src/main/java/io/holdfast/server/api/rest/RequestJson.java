@@ -32,9 +32,9 @@ final class RequestJson {
     static final String WIRE = "native-http";
 
     static final Set<String> SAGA = Set.of("gid", "businessKey", "deadlineMillis", "labels", "headers", "policy",
-            "order", "branches");
+            "order", "branches", "parentGid");
     static final Set<String> BEGIN = Set.of("gid", "businessKey", "mode", "deadlineMillis", "labels", "headers",
-            "policy", "order", "branches");
+            "policy", "order", "branches", "parentGid");
     static final Set<String> POLICY = Set.of("callTimeoutMillis", "retryBaseMillis", "retryCapMillis", "ongoingMillis",
             "retryLimit");
     static final Set<String> BRANCH = Set.of("branchId", "confirm", "cancel", "action", "compensate", "payload",
@@ -59,11 +59,15 @@ final class RequestJson {
         if (order != null && decided == Mode.TCC) {
             throw ApiProblem.field("order", "given", "only in a Saga");
         }
-        TraceContext trace = TraceContext.of(headers);
+        String parentGid = optional(body, "parentGid");
+        if (!parentGid.isEmpty()) {
+            Bounds.knownGid("parentGid", parentGid);
+        }
+        TraceContext trace = TraceContext.of(headers).nestedIn(parentGid);
         return new Beginning(WIRE, gid(body), optional(body, "businessKey"), decided,
                 body.number("deadlineMillis", 0, Bounds.MAX_DEADLINE_MILLIS), labels(body),
                 trace.addedTo(headers(body)),
-                policy(body), order == Order.GRAPH, branches(body, decided), trace.traceparentOrNew());
+                policy(body), order == Order.GRAPH, branches(body, decided), trace.traceparentOrNew(), parentGid);
     }
 
     private static String gid(JsonBody body) {

@@ -7,6 +7,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.protocol.Answers;
+import io.holdfast.server.http.FlowRefusals;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ final class RestAnswers {
             return null;
         }
         Transaction inTheWay = problem.transaction();
-        return Answers.error(problem.code(), problem.said(), problem.allowed(),
-                inTheWay == null ? null : TransactionJson.status(inTheWay));
+        return FlowRefusals.rest(Answers.error(problem.code(), problem.said(), problem.allowed(),
+                inTheWay == null ? null : TransactionJson.status(inTheWay)), problem.flowRefusal());
     }
 }

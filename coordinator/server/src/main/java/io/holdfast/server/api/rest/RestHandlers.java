@@ -59,9 +59,11 @@ final class RestHandlers {
     private CompletableFuture<AggregatedHttpResponse> begin(RestRequest request, @Nullable Mode mode) {
         request.requireNoQuery();
         Beginning beginning = RequestJson.beginning(request.body(), request.headers(), mode);
-        return answer(request, api.operations().begin(request.coordinator(), beginning), done -> done.changed()
-                ? RestAnswers.created(done.transaction(), status(done))
-                : RestAnswers.ok(status(done)));
+        return answer(request, api.operations().begin(request.coordinator(), beginning), RestHandlers::begun);
+    }
+
+    private static AggregatedHttpResponse begun(Reply.Done done) {
+        return done.changed() ? RestAnswers.created(done.transaction(), status(done)) : RestAnswers.ok(status(done));
     }
 
     CompletableFuture<AggregatedHttpResponse> register(RestRequest request) {
@@ -79,6 +81,11 @@ final class RestHandlers {
         return answer(request,
                 api.operations().decide(request.coordinator(), RequestJson.decision(request.gid(), request.body())),
                 done -> RestAnswers.state(done.transaction(), status(done)));
+    }
+
+    CompletableFuture<AggregatedHttpResponse> block(RestRequest request) {
+        request.requireNoQuery();
+        return answer(request, api.operations().block(request.coordinator(), request.gid()), RestHandlers::begun);
     }
 
     CompletableFuture<AggregatedHttpResponse> heartbeat(RestRequest request) {

@@ -1,0 +1,36 @@
+package io.holdfast.server.flow;
+
+import io.holdfast.core.Command;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The admitted begins that a query cannot find yet. Refusing a retry of one of them would report that a transaction does not exist just
+ * before it runs. Thread-safe.
+ */
+final class PendingBegins {
+
+    private static final CompletableFuture<?> NONE = CompletableFuture.allOf();
+
+    private final Map<String, CompletableFuture<?>> byGid = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<?>> byBusinessKey = new ConcurrentHashMap<>();
+
+    void add(Command.Begin begin, CompletableFuture<?> reply) {
+        var unused = byGid.putIfAbsent(begin.gid(), reply);
+        if (!begin.attributes().businessKey().isEmpty()) {
+            unused = byBusinessKey.putIfAbsent(begin.attributes().businessKey(), reply);
+        }
+    }
+
+    void remove(Command.Begin begin, CompletableFuture<?> reply) {
+        byGid.remove(begin.gid(), reply);
+        byBusinessKey.remove(begin.attributes().businessKey(), reply);
+    }
+
+    /** Completes when the earlier attempts of this begin have their replies. Fails if the outcome of one is unknown. */
+    CompletableFuture<Void> earlierAttempts(Command.Begin begin) {
+        return CompletableFuture.allOf(byGid.getOrDefault(begin.gid(), NONE),
+                byBusinessKey.getOrDefault(begin.attributes().businessKey(), NONE));
+    }
+}

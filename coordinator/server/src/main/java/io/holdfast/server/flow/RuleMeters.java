@@ -1,0 +1,25 @@
+package io.holdfast.server.flow;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+
+/** The counters of one rule. */
+record RuleMeters(Counter passed, Counter waited, Counter refused) {
+
+    /** Returns the existing counters if the rule is already registered. */
+    static RuleMeters register(MeterRegistry registry, String rule) {
+        return new RuleMeters(counter(registry, rule, "passed"), counter(registry, rule, "waited"),
+                counter(registry, rule, "refused"));
+    }
+
+    private static Counter counter(MeterRegistry registry, String rule, String result) {
+        return Counter.builder("holdfast.rule.begins").description("Begins by flow rule and result").tag("rule", rule)
+                .tag("result", result).register(registry);
+    }
+
+    void removeFrom(MeterRegistry registry) {
+        registry.remove(passed);
+        registry.remove(waited);
+        registry.remove(refused);
+    }
+}

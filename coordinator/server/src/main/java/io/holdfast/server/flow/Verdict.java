@@ -1,0 +1,36 @@
+package io.holdfast.server.flow;
+
+import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.engine.operations.FlowRefusal;
+import io.holdfast.server.settings.FlowRule;
+import java.math.BigDecimal;
+import java.util.List;
+
+/** The joint result of the rules that match a begin. */
+sealed interface Verdict {
+
+    /** The limits have been charged. With a positive delay, the begin also holds a place in the queue. */
+    record Admitted(List<Limit> limits, long delayNanos) implements Verdict {}
+
+    /** Nothing has been charged. */
+    record Refused(Limit limit, long retryAfterNanos, boolean isQueueFull) implements Verdict {
+
+        ApiProblem problem() {
+            FlowRefusal refusal = new FlowRefusal(limit.rule().name(), Math.ceilDiv(retryAfterNanos, 1_000_000));
+            return new ApiProblem(refusal, "flow rule " + refusal.rule() + " refused the transaction: " + reason()
+                    + "; retry in " + refusal.retryAfterMillis() + " ms");
+        }
+
+        private String reason() {
+            if (isQueueFull) {
+                return FlowControl.MAX_WAITING + " begins are already waiting";
+            }
+            FlowRule rule = limit.rule();
+            return "the limit is " + BigDecimal.valueOf(rule.count()).stripTrailingZeros().toPlainString()
+                    + switch (rule.grade()) {
+                        case THREAD -> " unfinished transactions";
+                        case QPS -> rule.controlBehavior().warmsUp() ? " per second after warm-up" : " per second";
+                    };
+        }
+    }
+}
