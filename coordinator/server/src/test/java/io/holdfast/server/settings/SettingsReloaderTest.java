@@ -1,0 +1,81 @@
+package io.holdfast.server.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.files.DurableFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SettingsReloaderTest {
+
+    @TempDir
+    Path data;
+
+    private volatile Instant now = Instant.EPOCH;
+
+    private Path file() {
+        return data.resolve("settings.yaml");
+    }
+
+    private SettingsReloader start() throws InterruptedException {
+        return SettingsReloader.start(new FileSource(file()), data, true, () -> now);
+    }
+
+    private static void await(SettingsReloader reloader, Predicate<SourceStatus> condition) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        reloader.refresh();
+        while (!condition.test(reloader.live().status())) {
+            assertThat(deadline - System.nanoTime()).isPositive();
+            LockSupport.parkNanos(1_000_000);
+        }
+    }
+
+    @Test
+    void lastValidDocumentSurvivesDamageAndRestart() throws Exception {
+        Files.writeString(file(), "tenants: [a]\nversion: 1");
+        try (SettingsReloader reloader = start()) {
+            Files.delete(file());
+            await(reloader, status -> status.failure() != null);
+            now = now.plusSeconds(300);
+            assertThat(reloader.live().status().ageSeconds(now)).isEqualTo(300);
+            Files.writeString(file(), "tenants: [b]");
+            await(reloader, status -> status.refusal() != null && status.ageSeconds(now) == 0);
+            assertThat(reloader.live().current().tenants()).containsExactly("a");
+        }
+        try (SettingsReloader reloader = start()) {
+            assertThat(reloader.live().current().tenants()).containsExactly("a");
+            Files.writeString(file(), "tenants: [b]\nversion: 1");
+            await(reloader, status -> status.refusal() == null);
+            assertThat(reloader.live().current().tenants()).containsExactly("b");
+        }
+    }
+
+    @Test
+    void firstStartToleratesAMissingDocumentButNotAnInvalidOne() throws Exception {
+        try (SettingsReloader reloader = start()) {
+            assertThat(reloader.live().current()).isEqualTo(Settings.EMPTY);
+        }
+        Files.writeString(file(), "tenants: [a]");
+        assertThatThrownBy(this::start).hasMessageContaining("version is missing");
+    }
+
+    @Test
+    void unwritableCopyDelaysNoChangeAndIsRetried() throws Exception {
+        Path obstacle = Files.createDirectory(data.resolve(SettingsReloader.COPY + DurableFiles.NEXT));
+        Files.writeString(file(), "tenants: [a]\nversion: 1");
+        try (SettingsReloader reloader = start()) {
+            assertThat(reloader.live().current().tenants()).containsExactly("a");
+            assertThat(reloader.live().status().isUnsaved()).isTrue();
+            Files.delete(obstacle);
+            await(reloader, status -> !status.isUnsaved());
+            assertThat(data.resolve(SettingsReloader.COPY)).hasSameTextualContentAs(file());
+        }
+    }
+}
