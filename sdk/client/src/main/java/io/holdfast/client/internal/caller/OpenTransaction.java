@@ -588,8 +588,10 @@ public final class OpenTransaction {
                 throw misuse;
             }
             if (terms.isNamed() && cause instanceof UnavailableException unavailable
-&& (unavailable.rule() == null || Scope.current() instanceof BranchScope)) {
-                return new Outcomes.Pending<>(gid, (unavailable.rule() == null ? "the coordinator is unreachable" : unavailable.getMessage()) + ", and an earlier attempt may have been made");
+                    && (unavailable.rule() == null || Scope.current() instanceof BranchScope)) {
+                return new Outcomes.Pending<>(gid,
+                        (unavailable.rule() == null ? "the coordinator is unreachable" : unavailable.getMessage())
+                                + ", and an earlier attempt may have been made");
             }
             if (terms.isNamed() && cause != null && client.mayKnow(gid)) {
                 return new Outcomes.Pending<>(gid, "this attempt failed, but an earlier attempt may have been"

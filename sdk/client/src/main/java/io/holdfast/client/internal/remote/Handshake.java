@@ -157,8 +157,9 @@ final class Handshake implements Identity {
 
         @Override
         public void onNext(HelloReply reply) {
-            complete(List.copyOf(reply.getFeaturesList()), new Grant(reply.getTenant(), new ContextKeys(reply.getTenant(),
-                    reply.getContextKeysList().stream().map(ByteString::toByteArray).toList())));
+            complete(List.copyOf(reply.getFeaturesList()),
+                    new Grant(reply.getTenant(), new ContextKeys(reply.getTenant(),
+                            reply.getContextKeysList().stream().map(ByteString::toByteArray).toList())));
         }
 
         @Override

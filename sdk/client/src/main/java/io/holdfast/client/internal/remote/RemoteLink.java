@@ -202,7 +202,8 @@ public final class RemoteLink implements Link {
         return code == null
                 ? null
                 : new RefusedException(code, error.getMessage(),
-                        error.hasTransaction() ? status(error.getTransaction()) : null, error.getRule(), error.getRetryAfterMillis());
+                        error.hasTransaction() ? status(error.getTransaction()) : null, error.getRule(),
+                        error.getRetryAfterMillis());
     }
 
     /** Null if it says that the outcome is unknown, or is not known to this version. */
@@ -332,7 +333,8 @@ public final class RemoteLink implements Link {
     private static RuntimeException problem(StatusRuntimeException failure) {
         ErrorCode code = code(code(failure));
         if (code != null) {
-            return new RefusedException(code, reason(failure), transaction(failure), trailer(failure, RULE), retryAfterMillis(failure));
+            return new RefusedException(code, reason(failure), transaction(failure), trailer(failure, RULE),
+                    retryAfterMillis(failure));
         }
         if (failure.getStatus().getCode() == Status.Code.UNAUTHENTICATED) {
             return new RefusedException(ErrorCode.UNAUTHENTICATED,

@@ -64,7 +64,8 @@ class TokenRotationTest {
     void aHeaderIsAcceptedIfAnyTokenOfTheCoordinatorHasSignedIt() throws IOException {
         with(coordinator(null), client -> {
             assertThat(JoinHeader.verified(HEADER.text(OLD), null, client)).isEqualTo(HEADER);
-            assertThatIllegalArgumentException().isThrownBy(() -> JoinHeader.verified(HEADER.text("other"), null, client));
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> JoinHeader.verified(HEADER.text("other"), null, client));
             assertThatIllegalArgumentException().isThrownBy(() -> JoinHeader.verified(HEADER.text(null), null, client));
         });
     }

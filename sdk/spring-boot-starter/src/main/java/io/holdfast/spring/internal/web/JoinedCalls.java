@@ -30,7 +30,8 @@ public final class JoinedCalls implements ServerInterceptor {
         }
         IncomingRequest incoming;
         try {
-            incoming = IncomingRequest.of(client.get(), header, headers.get(OutgoingCalls.SIGNATURE), call.getMethodDescriptor().getFullMethodName());
+            incoming = IncomingRequest.of(client.get(), header, headers.get(OutgoingCalls.SIGNATURE),
+                    call.getMethodDescriptor().getFullMethodName());
         } catch (IllegalArgumentException | UnavailableException e) {
             Status status = e instanceof UnavailableException ? Status.UNAVAILABLE : Status.INVALID_ARGUMENT;
             call.close(status.withDescription(e.getMessage()), new Metadata());
