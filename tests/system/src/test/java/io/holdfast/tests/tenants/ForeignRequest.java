@@ -54,7 +54,7 @@ record ForeignRequest(String expected, Call call) {
                 post("status=403", dtm + "submit",
                         "{'gid':'GID','trans_type':'msg','steps':[{'action':'" + participant + "/a'}],'payloads':['{}']}"),
                 post("status=403", dtm + "prepareWorkflow",
-                        "{'gid':'GID','trans_type':'workflow','query_prepared':'" + participant + "/w'}"),
+                        "{'gid':'GID','trans_type':'workflow','custom_data':'{\\'name\\':\\'w\\'}','query_prepared':'" + participant + "/w'}"),
                 post("no trans", dtm + "submit", tcc),
                 post("no Trans", dtm + "abort", tcc),
                 post("no trans", dtm + "registerBranch", "{'gid':'GID','trans_type':'tcc','branch_id':'09'," + urls + "}"),
