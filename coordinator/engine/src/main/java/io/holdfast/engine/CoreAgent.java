@@ -339,7 +339,9 @@ final class CoreAgent implements Agent {
     public long idleNanos() {
         boolean maySnapshot = asked != null && !store.isSnapshotUnderWay();
         boolean mayApply = logAgent.hasDurable() && !store.isBehind();
-        return mayApply || !tasks.isEmpty() || !unfinished.isIdle() || !queries.isIdle(core.sequence()) || maySnapshot ? 0 : Long.MAX_VALUE;
+        return mayApply || !tasks.isEmpty() || !unfinished.isIdle() || !queries.isIdle(core.sequence()) || maySnapshot
+                ? 0
+                : Long.MAX_VALUE;
     }
 
     /** Fails everything that waits, because its outcome is unknown. Called by the agent's thread. */

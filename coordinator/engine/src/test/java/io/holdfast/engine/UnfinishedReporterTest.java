@@ -41,7 +41,8 @@ class UnfinishedReporterTest {
         rig.begin("new", Mode.TCC);
         rig.run(60_000);
 
-        assertThat(events).containsExactly("reset [recovered]", "began new", "reply", "finished recovered", "finished new");
+        assertThat(events).containsExactly("reset [recovered]", "began new", "reply", "finished recovered",
+                "finished new");
     }
 
     @Test

@@ -63,7 +63,8 @@ public final class DtmEndpoints {
                 context.blockingTaskExecutor()));
         get(endpoints, "resetCronTime", (coordinator, context) -> {
             requireOwnSite(context.request().headers());
-            return new DtmBulkRetry(Session.of(context), coordinator, context.queryParams(), context.blockingTaskExecutor()).run();
+            return new DtmBulkRetry(Session.of(context), coordinator, context.queryParams(),
+                    context.blockingTaskExecutor()).run();
         });
         topic(endpoints, HttpMethod.GET, "subscribe", "subscribe", handlers::subscribe);
         topic(endpoints, HttpMethod.GET, "unsubscribe", "unsubscribe", handlers::unsubscribe);
@@ -79,7 +80,7 @@ public final class DtmEndpoints {
         post(endpoints, "resetNextCronTime", operations::resetNextCronTime);
         DtmJsonRpc jsonRpc = new DtmJsonRpc(handlers);
         endpoints.post(DtmJsonRpc.PATH, "json_rpc", request -> jsonRpc.answer(request));
-        return new DtmGrpcService( handlers, entrance.tracing());
+        return new DtmGrpcService(handlers, entrance.tracing());
     }
 
     private static CompletableFuture<AggregatedHttpResponse> now(AggregatedHttpResponse answer) {
@@ -98,13 +99,15 @@ public final class DtmEndpoints {
                 .thenApply(DtmHttp::response));
     }
 
-    private void topic(Endpoints endpoints, HttpMethod method, String path, String command, DtmHandlers.Handler handler) {
+    private void topic(Endpoints endpoints, HttpMethod method, String path, String command,
+            DtmHandlers.Handler handler) {
         endpoints.bind(method, PREFIX + path, path.replaceAll("/.*", ""), (context, request) -> {
             Coordinator coordinator = Session.of(context).coordinator();
             return coordinator == null
                     ? Answers.starting().toHttpResponse()
-                    : HttpResponse.of(endpoints.answer(received -> topic(new TopicChange(Session.of(context), command, handler), received),
-                            Endpoints.Request.routed(coordinator, context, request.headers(), new byte[0]))
+                    : HttpResponse.of(endpoints
+                            .answer(received -> topic(new TopicChange(Session.of(context), command, handler), received),
+                                    Endpoints.Request.routed(coordinator, context, request.headers(), new byte[0]))
                             .thenApply(AggregatedHttpResponse::toHttpResponse));
         });
     }

@@ -48,7 +48,7 @@ final class DtmGrpcService extends DtmImplBase {
 
     private final DtmHandlers handlers;
 
-    DtmGrpcService( DtmHandlers handlers, Tracing tracing) {
+    DtmGrpcService(DtmHandlers handlers, Tracing tracing) {
         this.tracing = tracing;
         this.handlers = handlers;
     }
@@ -180,6 +180,7 @@ final class DtmGrpcService extends DtmImplBase {
         Status status = refused.status() == HttpStatus.CONFLICT.code()
                 ? Status.ABORTED
                 : GrpcCodes.of(refused.code()).toStatus();
-        return status.withDescription(refused.message()).asException(FlowRefusals.grpc(metadata, refused.flowRefusal()));
+        return status.withDescription(refused.message())
+                .asException(FlowRefusals.grpc(metadata, refused.flowRefusal()));
     }
 }

@@ -25,7 +25,8 @@ record TopicChange(Session session, String command, DtmHandlers.Handler next) im
     public CompletableFuture<DtmResult> answer(DtmRequest request) throws DtmProblem {
         String topic = DtmIds.topic(request.body());
         String url = PRIVATE_URL_PARTS.matcher(request.body().text("url", DtmBranches.MAX_URL_CHARS)).replaceAll("");
-        AuditEvent event = session.event(command, List.of(), null, "topic " + topic + (url.isEmpty() ? "" : ", subscriber " + url));
+        AuditEvent event = session.event(command, List.of(), null,
+                "topic " + topic + (url.isEmpty() ? "" : ", subscriber " + url));
         String denial = denial(session.principal(), topic);
         if (!denial.isEmpty()) {
             session.recordDenial(event, ErrorCode.FORBIDDEN, denial);

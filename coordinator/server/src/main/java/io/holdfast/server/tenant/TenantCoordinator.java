@@ -42,7 +42,8 @@ final class TenantCoordinator implements Coordinator {
     public CompletableFuture<Reply> submit(Command command) {
         return switch (command) {
             case Command.Begin begin -> begin(begin);
-            case Command.Register register when owns(register.gid()) -> submitWithBranches(register, register.branches());
+            case Command.Register register when owns(register.gid()) ->
+                submitWithBranches(register, register.branches());
             case Command.OfKind change -> submitIfOwned(change.gid(), command);
             case Command.Operate operate -> submitIfOwned(operate.gid(), command);
             case Command.Heartbeat heartbeat -> heartbeat(heartbeat);

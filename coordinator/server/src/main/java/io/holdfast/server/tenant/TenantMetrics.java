@@ -73,10 +73,13 @@ final class TenantMetrics {
         return new ForwardingCoordinator(coordinator) {
             @Override
             public CompletableFuture<Reply> submit(Command command) {
-                Meters meters = command instanceof Command.Begin begin ? byTenant.get(TenantNames.of(begin.gid())) : null;
+                Meters meters = command instanceof Command.Begin begin
+                        ? byTenant.get(TenantNames.of(begin.gid()))
+                        : null;
                 return meters == null
                         ? next.submit(command)
-                        : next.submit(command).whenComplete((reply, failure) -> meters.counterFor(reply, failure).increment());
+                        : next.submit(command)
+                                .whenComplete((reply, failure) -> meters.counterFor(reply, failure).increment());
             }
         };
     }

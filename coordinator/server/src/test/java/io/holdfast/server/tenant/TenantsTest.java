@@ -45,8 +45,9 @@ class TenantsTest {
 
     @BeforeEach
     void start(@TempDir Path data) throws Exception {
-        engine = Nodes.start(ConfigLoader.load(null, Map.of(Setting.DATA, List.of(data.toString()))), (call, whenDone) -> {
-        });
+        engine = Nodes.start(ConfigLoader.load(null, Map.of(Setting.DATA, List.of(data.toString()))),
+                (call, whenDone) -> {
+                });
         tenants.start(engine.coordinator());
         all = tenants.viewFor(engine.coordinator(), null);
         acme = tenants.viewFor(engine.coordinator(), "acme");

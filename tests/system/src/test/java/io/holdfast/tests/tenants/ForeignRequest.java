@@ -52,14 +52,18 @@ record ForeignRequest(String expected, Call call) {
                 post("status=403", dtm + "prepare", tcc),
                 post("status=403", dtm + "prepare", "{'gid':'GID','trans_type':'xa'}"),
                 post("status=403", dtm + "submit",
-                        "{'gid':'GID','trans_type':'msg','steps':[{'action':'" + participant + "/a'}],'payloads':['{}']}"),
+                        "{'gid':'GID','trans_type':'msg','steps':[{'action':'" + participant
+                                + "/a'}],'payloads':['{}']}"),
                 post("status=403", dtm + "prepareWorkflow",
-                        "{'gid':'GID','trans_type':'workflow','custom_data':'{\\'name\\':\\'w\\'}','query_prepared':'" + participant + "/w'}"),
+                        "{'gid':'GID','trans_type':'workflow','custom_data':'{\\'name\\':\\'w\\'}','query_prepared':'"
+                                + participant + "/w'}"),
                 post("no trans", dtm + "submit", tcc),
                 post("no Trans", dtm + "abort", tcc),
-                post("no trans", dtm + "registerBranch", "{'gid':'GID','trans_type':'tcc','branch_id':'09'," + urls + "}"),
+                post("no trans", dtm + "registerBranch",
+                        "{'gid':'GID','trans_type':'tcc','branch_id':'09'," + urls + "}"),
                 post("no Trans", dtm + "forceStop", tcc),
-                post("does not belong", "/api/json-rpc", "{'jsonrpc':'2.0','id':'1','method':'prepare','params':" + tcc + "}"),
+                post("does not belong", "/api/json-rpc",
+                        "{'jsonrpc':'2.0','id':'1','method':'prepare','params':" + tcc + "}"),
                 post("no trans", "/api/json-rpc", "{'jsonrpc':'2.0','id':'1','method':'submit','params':" + tcc + "}"),
                 new ForeignRequest("PERMISSION_DENIED", (client, gid) -> client.dtm().prepare(dtmTcc(gid))),
                 new ForeignRequest("no trans", (client, gid) -> client.dtm().submit(dtmTcc(gid))),
@@ -74,8 +78,10 @@ record ForeignRequest(String expected, Call call) {
                         .setAddress("branch:stock").setTimeoutMillis(100).build())),
                 notFound((client, gid) -> client.grpc().operate(OperateRequest.newBuilder().setGid(gid)
                         .setAction(OperatorAction.OPERATOR_ACTION_PAUSE).setActor("ann").setReason("test").build())),
-                new ForeignRequest("forbidden", (client, gid) -> client.stream(StreamRequest.newBuilder().setBegin(begin(gid)))),
-                new ForeignRequest("not_found", (client, gid) -> client.stream(StreamRequest.newBuilder().setDecide(cancel(gid)))));
+                new ForeignRequest("forbidden",
+                        (client, gid) -> client.stream(StreamRequest.newBuilder().setBegin(begin(gid)))),
+                new ForeignRequest("not_found",
+                        (client, gid) -> client.stream(StreamRequest.newBuilder().setDecide(cancel(gid)))));
     }
 
     private static ForeignRequest get(String expected, String path) {
@@ -83,7 +89,8 @@ record ForeignRequest(String expected, Call call) {
     }
 
     private static ForeignRequest post(String expected, String path, String json) {
-        return new ForeignRequest(expected, (client, gid) -> client.post(path.replace("GID", gid), json.replace("GID", gid)));
+        return new ForeignRequest(expected,
+                (client, gid) -> client.post(path.replace("GID", gid), json.replace("GID", gid)));
     }
 
     private static ForeignRequest notFound(Call call) {

@@ -79,9 +79,10 @@ class TenantsIT {
     @Test
     void tenThousandForeignRequestsFindAndChangeNothing() throws Exception {
         for (String tenant : TENANTS) {
-            Response begun = client(tenant).post(TRANSACTIONS, ("{'gid':'GID','businessKey':'GID','deadlineMillis':3600000,"
-                    + "'branches':[{'branchId':'b','confirm':'branch:stock','cancel':'branch:stock'}]}")
-                    .replace("GID", tenant + ":order-1"));
+            Response begun = client(tenant).post(TRANSACTIONS,
+                    ("{'gid':'GID','businessKey':'GID','deadlineMillis':3600000,"
+                            + "'branches':[{'branchId':'b','confirm':'branch:stock','cancel':'branch:stock'}]}")
+                            .replace("GID", tenant + ":order-1"));
             assertThat(begun.status()).as(begun.body()).isEqualTo(201);
         }
         JsonNode before = root.get(TRANSACTIONS + "?limit=1000").json();
@@ -97,7 +98,8 @@ class TenantsIT {
         for (int i = 0; i < 10_000; i++) {
             ForeignRequest request = requests.get(i % requests.size());
             String other = TENANTS.get((i + 1 + i / TENANTS.size()) % TENANTS.size());
-            assertThat(request.response(client(TENANTS.get(i % TENANTS.size())), other + ":order-1")).contains(request.expected());
+            assertThat(request.response(client(TENANTS.get(i % TENANTS.size())), other + ":order-1"))
+                    .contains(request.expected());
         }
 
         assertThat(root.get(TRANSACTIONS + "?limit=1000").json()).isEqualTo(before);
@@ -114,7 +116,8 @@ class TenantsIT {
         server.startAgain();
         server.awaitListening();
         Eventually.holds("the counts are restored", LIMIT, () -> root.get("/metrics").body().lines()
-                .filter(line -> line.startsWith("holdfast_tenant_unfinished{") && line.endsWith(" 1.0")).count() == TENANTS.size());
+                .filter(line -> line.startsWith("holdfast_tenant_unfinished{") && line.endsWith(" 1.0"))
+                .count() == TENANTS.size());
     }
 
     @Test
@@ -136,7 +139,8 @@ class TenantsIT {
             }
         }
         Eventually.holds("all orders have run", LIMIT,
-                () -> root.get("/metrics").body().contains("holdfast_transactions_unfinished 0.0") && gidsByPath.size() == gids.size());
+                () -> root.get("/metrics").body().contains("holdfast_transactions_unfinished 0.0")
+                        && gidsByPath.size() == gids.size());
         assertThat(gidsByPath.values()).allSatisfy(ofOneOrder -> assertThat(ofOneOrder).hasSize(1));
         assertThat(server.saidInThisLife()).contains("new tenant guest can access stored transactions");
         System.out.println(gids.size() + " orders were sent twice");
@@ -164,7 +168,8 @@ class TenantsIT {
         long startNanos = System.nanoTime();
         declare("Brand.128");
         Eventually.holds("the order is accepted", LIMIT, () -> added.post("/api/v1/sagas", order).status() == 201);
-        assertThat(added.get(TRANSACTIONS + "/Brand.128:order-1/wait").json().path("state").asText()).isEqualTo("CONFIRMED");
+        assertThat(added.get(TRANSACTIONS + "/Brand.128:order-1/wait").json().path("state").asText())
+                .isEqualTo("CONFIRMED");
         Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
         System.out.println("the first order was confirmed after " + elapsed.toMillis() + " ms");
         assertThat(elapsed).isLessThan(Duration.ofSeconds(5));
@@ -184,14 +189,17 @@ class TenantsIT {
         }
         TenantClient operator = client("Brand.2");
         for (String query : List.of("scanKV", "queryKV")) {
-            assertThat(operator.get(DTM + query).json().findValuesAsText("k")).containsExactly("Brand.2:orders.paid", "Brand.2:salaries");
+            assertThat(operator.get(DTM + query).json().findValuesAsText("k")).containsExactly("Brand.2:orders.paid",
+                    "Brand.2:salaries");
         }
         String message = "{'gid':'GID','trans_type':'msg','wait_result':true,'payloads':['{}'],'steps':[{'action':'topic://TOPIC'}]}";
-        assertThat(service.post(DTM + "submit", message.replace("GID", "Brand.2:a").replace("TOPIC", "Brand.3:orders")).body())
+        assertThat(service.post(DTM + "submit", message.replace("GID", "Brand.2:a").replace("TOPIC", "Brand.3:orders"))
+                .body())
                 .contains("topic not found");
         String own = message.replace("TOPIC", "Brand.2:salaries");
         assertThat(service.post(DTM + "submit", own.replace("GID", "Brand.2:b")).status()).isEqualTo(200);
-        assertThat(service.post(DTM + "submit", own.replace("GID", "Brand.2:B")).body()).contains("differs only in case");
+        assertThat(service.post(DTM + "submit", own.replace("GID", "Brand.2:B")).body())
+                .contains("differs only in case");
         assertThat(gidsByPath).isEqualTo(Map.of("/event", Set.of("Brand.2:b")));
 
         assertThat(service.send("DELETE", DTM + "topic/Brand.2:orders.paid", "").status()).isEqualTo(403);
@@ -209,7 +217,8 @@ class TenantsIT {
     }
 
     private int subscribe(TenantClient client, String topic) throws Exception {
-        return client.get(DTM + "subscribe?topic=" + topic + "&url=" + participant.url() + "/event%3Fkey%3Ds3cret").status();
+        return client.get(DTM + "subscribe?topic=" + topic + "&url=" + participant.url() + "/event%3Fkey%3Ds3cret")
+                .status();
     }
 
     private String branches(String path) {
@@ -237,6 +246,7 @@ class TenantsIT {
     }
 
     private static String sha256(String text) throws Exception {
-        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+        return HexFormat.of()
+                .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
     }
 }
