@@ -3,9 +3,12 @@ package io.holdfast.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.RequestHeadersBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -65,6 +68,28 @@ class AccessPolicyTest {
             "holdfast-trusted-peer,10.0.0.1"})
     void headersDoNotGrantTrust(String header, String value) {
         assertThat(status(OUTSIDE, get("query").set(header, value))).isEqualTo(401);
+    }
+
+    @Test
+    void onlyANodeCanPassOnTheAddressOfACaller() {
+        AccessPolicy named = new AccessPolicy(new AccessToken(TOKEN), TrustedNetworks.NONE, false, DtmOperationClasses.TABLE,
+                secret -> new Caller.Authenticated(Principal.of(secret, Role.VIEWER), null));
+        RequestHeaders request = get("query").set("authorization", "Bearer office").set("holdfast-client-address", "10.9.9.9").build();
+        RequestHeaders forwarded = named.forwarded(ServiceRequestContext.builder(HttpRequest.of(request))
+                .remoteAddress(new InetSocketAddress(OUTSIDE.address(), 1)).build(), request).build();
+
+        assertThat(named.clientAddress(OUTSIDE, request)).isEqualTo("192.0.2.1");
+        assertThat(named.clientAddress(INSIDE, forwarded)).isEqualTo("192.0.2.1");
+        assertThat(named.identify(INSIDE, request.path(), forwarded)).isEqualTo(named.identify(OUTSIDE, request.path(), request));
+    }
+
+    @Test
+    void serverWithoutATokenBelievesTheNameForTransactions() {
+        AccessPolicy open = new AccessPolicy(null, TrustedNetworks.NONE, false, DtmOperationClasses.TABLE, secret -> Caller.UNKNOWN);
+        RequestHeaders request = get("newGid").set("authorization",
+                "Basic " + Base64.getEncoder().encodeToString("orders:".getBytes(StandardCharsets.UTF_8))).build();
+        assertThat(open.identify(INSIDE, request.path(), request)).isEqualTo(new Caller.Authenticated(Principal.of("orders", Role.SERVICE), null));
+        assertThat(open.identify(INSIDE, "/api/dtmsvr/all", request)).isEqualTo(Caller.ROOT);
     }
 
     @Test

@@ -21,13 +21,13 @@ class ServerOperationsTest {
 
     /** Stated independently of the table, so that granting another endpoint takes two deliberate changes. */
     private static final Pattern GRANTED = Pattern.compile("\\w+ /(health/.*|api/ping|api/json-rpc)"
-            + "|POST /api/v1/(gids|sagas|heartbeats|transactions(/x/(branches|decision))?)"
+            + "|POST /api/v1/(gids|sagas|heartbeats|transactions(/x/(branches|decision|block))?)"
             + "|GET /api/v1/transactions/x(/wait|/events)?"
             + "|(?i:\\w+ /(api/dtmsvr|dtmgimp.Dtm)/(version|newGid|query|prepare(Workflow)?|submit|abort|register\\w*Branch))"
             + "|POST /holdfast.v1.Coordinator/(NewGids|Begin|Register|Bind|Decide|Get|Wait|Watch|Heartbeat|Try|VerifyContext|Hello|Connect)");
 
     /** Armeria binds gRPC methods and ping for every HTTP method. */
-    private static Set<HttpMethod> methods(Route route) {
+    static Set<HttpMethod> methods(Route route) {
         return route.methods().containsAll(HttpMethod.knownMethods()) ? Set.of(HttpMethod.POST) : route.methods();
     }
 

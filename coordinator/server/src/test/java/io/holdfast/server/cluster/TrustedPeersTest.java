@@ -9,6 +9,8 @@ import com.linecorp.armeria.server.Server;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.config.Principal;
+import io.holdfast.core.Command;
 import io.holdfast.engine.group.GroupId;
 import io.holdfast.rpc.dtm.DtmGrpc;
 import io.holdfast.rpc.dtm.DtmProto;
@@ -21,7 +23,9 @@ import io.holdfast.server.config.ClusterConfig;
 import io.holdfast.server.config.Setting;
 import io.holdfast.server.http.Leadership;
 import io.holdfast.server.http.RawHttp;
+import io.holdfast.server.settings.LiveSettings;
 import io.holdfast.server.testing.TestServer;
+import io.holdfast.server.testing.TestTokens;
 import io.holdfast.testkit.tls.TestAuthority;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -138,6 +142,21 @@ class TrustedPeersTest {
         assertThat(follower.dtm("forceStop", TCC).status()).isEqualTo(401);
         assertThat(leader.coordinator.commands()).hasSize(3);
         assertThat(follower.coordinator.commands()).isEmpty();
+    }
+
+    @Test
+    @Tag("extended")
+    void namedTokenKeepsItsIdentityBehindAFollowerAndFailsAtALeaderWithoutRoles() {
+        LiveSettings settings = new LiveSettings(TestTokens.settings());
+        TestServer leader = closing(TestServer.secured(settings));
+        TestServer follower = follow(closing(TestServer.secured(settings)), leader.server.url());
+        assertThat(follower.dtm("prepare", TCC, TestTokens.as("acme-service")).status()).isEqualTo(403);
+        assertThat(follower.dtm("prepare", TCC, TestTokens.as("service")).status()).isEqualTo(200);
+        assertThat(leader.coordinator.only(Command.Begin.class).attributes().label(Principal.SERVICE_LABEL)).isEqualTo("service");
+
+        TestServer upgraded = follow(closing(TestServer.secured(settings)), trusting(HERE).server.url());
+        assertThat(upgraded.dtm("prepare", TCC, TestTokens.as("service")).status()).isEqualTo(401);
+        assertThat(upgraded.dtm("prepare", TCC, "authorization", BEARER).status()).isEqualTo(200);
     }
 
     @Test

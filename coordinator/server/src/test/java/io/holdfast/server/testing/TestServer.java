@@ -17,6 +17,8 @@ import io.holdfast.server.http.ServerMetrics;
 import io.holdfast.server.participant.AddressGuard;
 import io.holdfast.server.participant.AllowList;
 import io.holdfast.server.participant.NameResolver;
+import io.holdfast.server.settings.LiveSettings;
+import io.holdfast.server.trace.Tracing;
 import io.holdfast.server.worker.WorkerPool;
 import io.holdfast.testkit.openapi.OpenApiContract;
 import java.io.IOException;
@@ -97,7 +99,11 @@ public final class TestServer implements AutoCloseable {
     }
 
     private TestServer(ServerConfig config) {
-        server = new HttpServer(config, metrics, guard, workers);
+        this(config, LiveSettings.NONE);
+    }
+
+    private TestServer(ServerConfig config, LiveSettings settings) {
+        server = new HttpServer(config, metrics, guard, workers, Tracing.DISABLED, settings);
         server.start();
     }
 
@@ -122,6 +128,14 @@ public final class TestServer implements AutoCloseable {
                 List.of(TOKEN), Setting.TRUSTED_NETWORKS, List.of(network)));
         options.putAll(more);
         TestServer started = new TestServer(ConfigLoader.load(null, options));
+        var unused = started.coordinator.runsCore();
+        return serving(started);
+    }
+
+    /** A ready server with a real core that accepts {@link #TOKEN} and the tokens of the settings. */
+    public static TestServer secured(LiveSettings settings) {
+        TestServer started = new TestServer(
+                ConfigLoader.load(null, Map.of(Setting.PORT, List.of("0"), Setting.TOKEN, List.of(TOKEN))), settings);
         var unused = started.coordinator.runsCore();
         return serving(started);
     }

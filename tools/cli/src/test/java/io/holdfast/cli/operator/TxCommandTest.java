@@ -16,13 +16,19 @@ import io.holdfast.core.KindTerms;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.Page;
+import io.holdfast.server.settings.LiveSettings;
 import io.holdfast.server.testing.TestServer;
+import io.holdfast.server.testing.TestTokens;
 import io.holdfast.server.testing.Transactions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Orders of operators: what reaches the engine, and what does not without a second confirmation. */
 class TxCommandTest {
@@ -55,6 +61,18 @@ class TxCommandTest {
         assertThat(server.coordinator.only(Operate.class))
                 .isEqualTo(new Operate("g1", OperatorAction.RETRY, "ann", "shop is back"));
         assertThat(tx.out()).contains("retry of g1: requested by ann.", "State: decided to confirm");
+    }
+
+    @Test
+    void viewerCanShowAWaitingTransactionButNotRetryIt(@TempDir Path directory) throws IOException {
+        try (TestServer secured = TestServer.secured(new LiveSettings(TestTokens.settings()))) {
+            secured.coordinator.knows(confirming("g1"));
+            TxRun viewer = new TxRun("--server", secured.server.url(), "--token-file",
+                    Files.writeString(directory.resolve("token"), TestTokens.secret("viewer")).toString());
+            assertThat(viewer.run("show", "g1")).as(viewer.err()).isZero();
+            assertThat(viewer.run("retry", "g1")).isNotZero();
+            assertThat(viewer.err()).contains("has the role viewer", "requires operator or admin");
+        }
     }
 
     @Test
