@@ -103,7 +103,8 @@ public final class AccessPolicy {
         }
         return operation.isServerWide() && principal.tenant() != null
                 ? new Denial(ErrorCode.FORBIDDEN, "token " + principal.name() + " is limited to the tenant "
-                        + principal.tenant() + ", but this operation concerns the whole server", "a token without a tenant")
+                        + principal.tenant() + ", but this operation concerns the whole server",
+                        "a token without a tenant")
                 : null;
     }
 

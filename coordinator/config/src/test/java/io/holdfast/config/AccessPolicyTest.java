@@ -72,23 +72,28 @@ class AccessPolicyTest {
 
     @Test
     void onlyANodeCanPassOnTheAddressOfACaller() {
-        AccessPolicy named = new AccessPolicy(new AccessToken(TOKEN), TrustedNetworks.NONE, false, DtmOperationClasses.TABLE,
+        AccessPolicy named = new AccessPolicy(new AccessToken(TOKEN), TrustedNetworks.NONE, false,
+                DtmOperationClasses.TABLE,
                 secret -> new Caller.Authenticated(Principal.of(secret, Role.VIEWER), null));
-        RequestHeaders request = get("query").set("authorization", "Bearer office").set("holdfast-client-address", "10.9.9.9").build();
+        RequestHeaders request = get("query").set("authorization", "Bearer office")
+                .set("holdfast-client-address", "10.9.9.9").build();
         RequestHeaders forwarded = named.forwarded(ServiceRequestContext.builder(HttpRequest.of(request))
                 .remoteAddress(new InetSocketAddress(OUTSIDE.address(), 1)).build(), request).build();
 
         assertThat(named.clientAddress(OUTSIDE, request)).isEqualTo("192.0.2.1");
         assertThat(named.clientAddress(INSIDE, forwarded)).isEqualTo("192.0.2.1");
-        assertThat(named.identify(INSIDE, request.path(), forwarded)).isEqualTo(named.identify(OUTSIDE, request.path(), request));
+        assertThat(named.identify(INSIDE, request.path(), forwarded))
+                .isEqualTo(named.identify(OUTSIDE, request.path(), request));
     }
 
     @Test
     void serverWithoutATokenBelievesTheNameForTransactions() {
-        AccessPolicy open = new AccessPolicy(null, TrustedNetworks.NONE, false, DtmOperationClasses.TABLE, secret -> Caller.UNKNOWN);
+        AccessPolicy open = new AccessPolicy(null, TrustedNetworks.NONE, false, DtmOperationClasses.TABLE,
+                secret -> Caller.UNKNOWN);
         RequestHeaders request = get("newGid").set("authorization",
                 "Basic " + Base64.getEncoder().encodeToString("orders:".getBytes(StandardCharsets.UTF_8))).build();
-        assertThat(open.identify(INSIDE, request.path(), request)).isEqualTo(new Caller.Authenticated(Principal.of("orders", Role.SERVICE), null));
+        assertThat(open.identify(INSIDE, request.path(), request))
+                .isEqualTo(new Caller.Authenticated(Principal.of("orders", Role.SERVICE), null));
         assertThat(open.identify(INSIDE, "/api/dtmsvr/all", request)).isEqualTo(Caller.ROOT);
     }
 

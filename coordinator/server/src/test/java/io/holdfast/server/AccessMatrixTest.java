@@ -33,7 +33,8 @@ class AccessMatrixTest {
     /** @param callers the tokens that are admitted besides {@code admin}; {@code tenants} admits their variants with a tenant too */
     private record Row(String callers, String endpoints) {
         boolean admits(Role role, boolean hasTenant) {
-            return (role == Role.ADMIN || callers.contains(role.wireName())) && (!hasTenant || callers.contains("tenants"));
+            return (role == Role.ADMIN || callers.contains(role.wireName()))
+                    && (!hasTenant || callers.contains("tenants"));
         }
     }
 
@@ -108,7 +109,8 @@ class AccessMatrixTest {
         for (Role role : Role.values()) {
             for (boolean hasTenant : List.of(false, true)) {
                 String token = (hasTenant ? "acme-" : "") + role.wireName();
-                AggregatedHttpResponse response = send(method, hasTenant ? path.replaceAll("(?<=transactions|topic)/x", "/acme:x") : path, token, "");
+                AggregatedHttpResponse response = send(method,
+                        hasTenant ? path.replaceAll("(?<=transactions|topic)/x", "/acme:x") : path, token, "");
                 assertThat(access(response)).as("%s %s as %s: %s", method, path, token, response.contentUtf8())
                         .isEqualTo(rows.getFirst().admits(role, hasTenant) ? 200 : 403);
             }
@@ -117,13 +119,16 @@ class AccessMatrixTest {
 
     @Test
     void noRoleReachesTheTransactionOfAnotherTenant() throws IOException {
-        assertThat(send(HttpMethod.POST, "/api/v1/transactions", "service", "{\"gid\":\"zeta:1\",\"businessKey\":\"zeta:private\"}")
+        assertThat(send(HttpMethod.POST, "/api/v1/transactions", "service",
+                "{\"gid\":\"zeta:1\",\"businessKey\":\"zeta:private\"}")
                 .status().code()).isEqualTo(201);
         for (String line : FOREIGN_REQUESTS.lines().toList()) {
             String[] parts = (line + " ").split(" ", 3);
             for (Role role : Role.values()) {
-                AggregatedHttpResponse response = send(HttpMethod.valueOf(parts[0]), parts[1], "acme-" + role.wireName(), parts[2]);
-                assertThat(response.headers() + " " + response.contentUtf8() + response.trailers()).as("%s as %s", line, role)
+                AggregatedHttpResponse response = send(HttpMethod.valueOf(parts[0]), parts[1],
+                        "acme-" + role.wireName(), parts[2]);
+                assertThat(response.headers() + " " + response.contentUtf8() + response.trailers())
+                        .as("%s as %s", line, role)
                         .doesNotContain("zeta:private", "create_time", "invalid", "holdfast-transaction-bin");
             }
         }
@@ -132,14 +137,16 @@ class AccessMatrixTest {
 
     /** 401 or 403 for a denial, and 200 for any response of the endpoint itself. */
     private static int access(AggregatedHttpResponse response) {
-        return switch (response.headers().get("grpc-status", response.trailers().get("grpc-status", response.status().codeAsText()))) {
+        return switch (response.headers().get("grpc-status",
+                response.trailers().get("grpc-status", response.status().codeAsText()))) {
             case "16", "401" -> 401;
             case "7", "403" -> 403;
             default -> 200;
         };
     }
 
-    private AggregatedHttpResponse send(HttpMethod method, String path, @Nullable String token, String body) throws IOException {
+    private AggregatedHttpResponse send(HttpMethod method, String path, @Nullable String token, String body)
+            throws IOException {
         RequestHeadersBuilder headers = RequestHeaders.builder(method, path);
         if (token != null) {
             headers.set("authorization", "Bearer " + TestTokens.secret(token));
@@ -153,7 +160,9 @@ class AccessMatrixTest {
     }
 
     private static byte[] protobuf(String path, String text) throws IOException {
-        MethodDescriptor method = (path.startsWith("/dtm") ? DtmProto.getDescriptor() : BeginRequest.getDescriptor().getFile())
+        MethodDescriptor method = (path.startsWith("/dtm")
+                ? DtmProto.getDescriptor()
+                : BeginRequest.getDescriptor().getFile())
                 .getServices().getFirst().findMethodByName(path.substring(path.lastIndexOf('/') + 1));
         DynamicMessage.Builder message = DynamicMessage.newBuilder(method.getInputType());
         TextFormat.merge(text, message);

@@ -85,7 +85,8 @@ final class AuditedCoordinator extends ForwardingCoordinator {
         return switch (command) {
             case Command.Operate operate ->
                 session.event(name(operate.action()), List.of(operate.gid()), operate.actor(), operate.reason());
-            case Command.Decide decide -> session.event(name(decide.decision()), List.of(decide.gid()), null, decide.reason());
+            case Command.Decide decide ->
+                session.event(name(decide.decision()), List.of(decide.gid()), null, decide.reason());
             case Command.Resolve resolve ->
                 session.event(name(resolve.decision()), List.of(resolve.gid()), null, resolve.reason());
             case Command.Begin begin -> session.event("begin", List.of(begin.gid()), null, "");

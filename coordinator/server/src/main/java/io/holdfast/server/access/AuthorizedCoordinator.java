@@ -46,9 +46,10 @@ public final class AuthorizedCoordinator extends ForwardingCoordinator {
         return switch (command) {
             case Command.Begin begin -> submitCalling(labelled(begin), begin.branches());
             case Command.Register register -> submitCalling(register, register.branches());
-            case Command.Operate operate when !isRoot -> next.submit(new Command.Operate(operate.gid(), operate.action(),
-                    principal.name() + "/" + Objects.requireNonNullElse(principal.actor(), operate.actor()),
-                    operate.reason()));
+            case Command.Operate operate when !isRoot ->
+                next.submit(new Command.Operate(operate.gid(), operate.action(),
+                        principal.name() + "/" + Objects.requireNonNullElse(principal.actor(), operate.actor()),
+                        operate.reason()));
             default -> next.submit(command);
         };
     }

@@ -35,7 +35,8 @@ final class RedactingCoordinator extends ForwardingCoordinator {
     @Override
     public CompletableFuture<@Nullable Transaction> whenFinished(String gid) {
         CompletableFuture<@Nullable Transaction> end = next.whenFinished(gid);
-        CompletableFuture<@Nullable Transaction> redacted = end.thenApply(found -> found == null ? null : redact(found));
+        CompletableFuture<@Nullable Transaction> redacted = end
+                .thenApply(found -> found == null ? null : redact(found));
         // A caller that stops waiting must release its place in the engine.
         var unused = redacted.whenComplete((found, failure) -> end.cancel(false));
         return redacted;
@@ -44,7 +45,8 @@ final class RedactingCoordinator extends ForwardingCoordinator {
     @Override
     public CompletableFuture<Page> list(ListQuery query) {
         return next.list(query).thenApply(page -> new Page(
-                page.transactions().stream().map(RedactingCoordinator::redact).toList(), page.nextCursor(), page.calls(),
+                page.transactions().stream().map(RedactingCoordinator::redact).toList(), page.nextCursor(),
+                page.calls(),
                 page.ordinals()));
     }
 

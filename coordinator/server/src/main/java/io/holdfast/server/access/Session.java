@@ -136,7 +136,8 @@ public final class Session {
     public AuditEvent event(String command, List<String> gids, @Nullable String claimedActor, String reason) {
         if (caller instanceof Caller.Authenticated known) {
             String subject = known.principal().actor();
-            return new AuditEvent(address(), known.principal().name(), subject == null ? claimedActor : subject, command,
+            return new AuditEvent(address(), known.principal().name(), subject == null ? claimedActor : subject,
+                    command,
                     gids, reason);
         }
         return new AuditEvent(address(), null, null, command, gids, reason);

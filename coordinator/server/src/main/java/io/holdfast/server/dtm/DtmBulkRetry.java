@@ -41,7 +41,8 @@ final class DtmBulkRetry {
 
     private record Candidate(String gid, long waitedMillis) {}
 
-    DtmBulkRetry(Session session, Coordinator coordinator, QueryParams parameters, Executor executor) throws DtmProblem {
+    DtmBulkRetry(Session session, Coordinator coordinator, QueryParams parameters, Executor executor)
+            throws DtmProblem {
         this.session = session;
         this.coordinator = coordinator;
         this.executor = executor;

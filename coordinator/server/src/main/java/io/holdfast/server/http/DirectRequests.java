@@ -114,7 +114,8 @@ public final class DirectRequests {
         }
         Session session = Objects.requireNonNull(connection.attr(Session.KEY).getAndSet(null),
                 "the request has not passed access control");
-        return new Endpoints.Request(session, Objects.requireNonNull(session.coordinator()), null, parameter, headers, ByteBufUtil.getBytes(body), loop, readers);
+        return new Endpoints.Request(session, Objects.requireNonNull(session.coordinator()), null, parameter, headers,
+                ByteBufUtil.getBytes(body), loop, readers);
     }
 
     private static RequestHeaders headers(HttpRequest request) {

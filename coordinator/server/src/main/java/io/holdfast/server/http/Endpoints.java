@@ -131,12 +131,14 @@ public final class Endpoints {
      * @param loop      builds small answers: the engine completes its futures on the thread of the core
      * @param readers   builds large answers, which would block the connections of an event loop
      */
-    public record Request(Session session, Coordinator coordinator, @Nullable ServiceRequestContext route, @Nullable String parameter,
+    public record Request(Session session, Coordinator coordinator, @Nullable ServiceRequestContext route,
+            @Nullable String parameter,
             RequestHeaders headers, byte[] body, Executor loop, Executor readers) {
 
         private Request tracedBy(Tracing tracing) {
             return tracing.isEnabled()
-                    ? new Request(session, tracing.forRequest(coordinator, headers), route, parameter, headers, body, loop,
+                    ? new Request(session, tracing.forRequest(coordinator, headers), route, parameter, headers, body,
+                            loop,
                             readers)
                     : this;
         }

@@ -62,10 +62,12 @@ class CommandAuditTest {
         begin("g1");
         for (int i = 0; i < 200; i++) {
             long nextNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(100);
-            assertThat(server.post(PAUSE, BY_ANN, as(i % 2 == 0 ? "operator" : "viewer")).status()).isEqualTo(i % 2 == 0 ? 200 : 403);
+            assertThat(server.post(PAUSE, BY_ANN, as(i % 2 == 0 ? "operator" : "viewer")).status())
+                    .isEqualTo(i % 2 == 0 ? 200 : 403);
             TestServer.eventually(() -> System.nanoTime() - nextNanos >= 0);
         }
-        assertThat(audit.lines.stream().collect(Collectors.groupingBy(line -> line.get("token") + " " + line.get("result"), Collectors.counting())))
+        assertThat(audit.lines.stream().collect(
+                Collectors.groupingBy(line -> line.get("token") + " " + line.get("result"), Collectors.counting())))
                 .isEqualTo(Map.of("operator started", 100L, "operator ok", 100L, "viewer refused", 100L));
         assertThat(audit.lines.toString()).doesNotContainPattern("[0-9a-f]{64}").doesNotContain(TestServer.TOKEN);
     }
@@ -73,10 +75,12 @@ class CommandAuditTest {
     @Test
     void batchIsOneCommandAndTheTrailNamesTokenAndActor() {
         server.coordinator.lists(new Page(List.of(begin("g1"), begin("g2")), ""));
-        server.post("/api/v1/operator/pause", BY_ANN.replace("}", ",\"dryRun\":false,\"filter\":{\"states\":[\"TRYING\"]}}"), as("operator"));
+        server.post("/api/v1/operator/pause",
+                BY_ANN.replace("}", ",\"dryRun\":false,\"filter\":{\"states\":[\"TRYING\"]}}"), as("operator"));
 
         assertThat(audit.lines).hasSize(2).allSatisfy(line -> {
-            assertThat(line).containsAllEntriesOf(Map.of("token", "operator", "actor", "ann", "command", "pause", "reason", "incident", "address", "127.0.0.1"));
+            assertThat(line).containsAllEntriesOf(Map.of("token", "operator", "actor", "ann", "command", "pause",
+                    "reason", "incident", "address", "127.0.0.1"));
             assertThat(line.get("gids")).contains("g1", "g2");
         });
         assertThat(trailActor()).isEqualTo("operator/ann");
@@ -93,24 +97,30 @@ class CommandAuditTest {
         server.post("/api/v1/migration/gid-case", "{\"ignored\":true}", as("operator"));
 
         TestServer.eventually(() -> audit.lines.size() >= 6);
-        assertThat(audit.lines).map(line -> line.get("command") + " " + line.get("result")).containsExactly("cancel started", "cancel ok",
-                "begin refused", "GET /api/dtmsvr/all refused", "POST /api/v1/migration/gid-case started", "POST /api/v1/migration/gid-case ok");
-        assertThat(server.get("/metrics", as("viewer")).text()).contains("holdfast_access_denied_total{code=\"forbidden\"} 1.0",
+        assertThat(audit.lines).map(line -> line.get("command") + " " + line.get("result")).containsExactly(
+                "cancel started", "cancel ok",
+                "begin refused", "GET /api/dtmsvr/all refused", "POST /api/v1/migration/gid-case started",
+                "POST /api/v1/migration/gid-case ok");
+        assertThat(server.get("/metrics", as("viewer")).text()).contains(
+                "holdfast_access_denied_total{code=\"forbidden\"} 1.0",
                 "holdfast_access_denied_total{code=\"unauthenticated\"} 1.0");
     }
 
     @Test
     void subjectOfAJwtReplacesTheClaimedActor() throws Exception {
         ECKey key = new ECKeyGenerator(Curve.P_256).generate();
-        SignedJWT jwt = new SignedJWT(new JWSHeader(JWSAlgorithm.ES256), JWTClaimsSet.parse(Map.of("iss", "idp", "aud", "holdfast",
-                "sub", "bob", "role", "ops", "exp", Instant.now().getEpochSecond() + 600)));
+        SignedJWT jwt = new SignedJWT(new JWSHeader(JWSAlgorithm.ES256),
+                JWTClaimsSet.parse(Map.of("iss", "idp", "aud", "holdfast",
+                        "sub", "bob", "role", "ops", "exp", Instant.now().getEpochSecond() + 600)));
         jwt.sign(new ECDSASigner(key));
         String[] bearer = {"authorization", "Bearer " + jwt.serialize()};
         try (Server provider = Server.builder().http(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0))
                 .service("/keys", (context, request) -> HttpResponse.of(new JWKSet(key).toString())).build()) {
             provider.start().join();
-            settings.update(new Settings(settings.current().tenants(), settings.current().tokens(), List.of(), Map.of(), List.of(),
-                    new JwtSettings("idp", "holdfast", URI.create("http://127.0.0.1:" + provider.activeLocalPort() + "/keys"), "role", null,
+            settings.update(new Settings(settings.current().tenants(), settings.current().tokens(), List.of(), Map.of(),
+                    List.of(),
+                    new JwtSettings("idp", "holdfast",
+                            URI.create("http://127.0.0.1:" + provider.activeLocalPort() + "/keys"), "role", null,
                             Map.of("ops", Role.OPERATOR))));
             begin("g1");
             TestServer.eventually(() -> server.post(PAUSE, BY_ANN, bearer).status() == 200);

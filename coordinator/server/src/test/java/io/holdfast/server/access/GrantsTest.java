@@ -47,7 +47,8 @@ class GrantsTest {
         assertThat(post("/api/v1/transactions", "{}", "viewer").status()).isEqualTo(403);
         post("/api/dtmsvr/prepare", "{'gid':'g','trans_type':'tcc'}", "operator");
 
-        assertThat(server.coordinator.commands()).map(command -> ((Command.Begin) command).attributes().label(Principal.SERVICE_LABEL))
+        assertThat(server.coordinator.commands())
+                .map(command -> ((Command.Begin) command).attributes().label(Principal.SERVICE_LABEL))
                 .containsExactly("service", "orders", "operator");
     }
 
@@ -69,16 +70,24 @@ class GrantsTest {
     @Test
     void viewerSeesNeitherPayloadsNorWorkflowInputsAndResults() {
         String secret = "card4111";
-        accept("submit", "{'gid':'s','trans_type':'saga','payloads':['card4111'],'steps':[{'action':'http://127.0.0.1/a','compensate':''}]}", "service");
-        accept("prepareWorkflow", "{'gid':'w','trans_type':'workflow','query_prepared':'http://127.0.0.1/resume','custom_data':'{\\'name\\':\\'n\\',\\'data\\':\\'card4111\\'}'}", "service");
-        accept("submit", "{'gid':'w','trans_type':'workflow','req_extra':{'status':'succeed','result':'card4111'}}", "service");
+        accept("submit",
+                "{'gid':'s','trans_type':'saga','payloads':['card4111'],'steps':[{'action':'http://127.0.0.1/a','compensate':''}]}",
+                "service");
+        accept("prepareWorkflow",
+                "{'gid':'w','trans_type':'workflow','query_prepared':'http://127.0.0.1/resume','custom_data':'{\\'name\\':\\'n\\',\\'data\\':\\'card4111\\'}'}",
+                "service");
+        accept("submit", "{'gid':'w','trans_type':'workflow','req_extra':{'status':'succeed','result':'card4111'}}",
+                "service");
         Transaction saga = Objects.requireNonNull(server.coordinator.peek("s").join());
-        server.coordinator.knows(new TransactionView(saga, List.of(), List.of(secret.getBytes(StandardCharsets.UTF_8)), 0));
+        server.coordinator
+                .knows(new TransactionView(saga, List.of(), List.of(secret.getBytes(StandardCharsets.UTF_8)), 0));
         server.coordinator.lists(new Page(List.of(Objects.requireNonNull(server.coordinator.peek("w").join())), ""));
 
-        for (String path : List.of("dtmsvr/query?gid=s", "dtmsvr/query?gid=w", "dtmsvr/all", "dtmsvr/all?gid=w", "v1/transactions/w")) {
+        for (String path : List.of("dtmsvr/query?gid=s", "dtmsvr/query?gid=w", "dtmsvr/all", "dtmsvr/all?gid=w",
+                "v1/transactions/w")) {
             assertThat(server.get("/api/" + path, as("operator")).text()).as(path).contains(secret);
-            assertThat(server.get("/api/" + path, as("viewer")).text()).as(path).contains("\"gid\"").doesNotContain(secret, "bin_data");
+            assertThat(server.get("/api/" + path, as("viewer")).text()).as(path).contains("\"gid\"")
+                    .doesNotContain(secret, "bin_data");
         }
     }
 

@@ -41,12 +41,15 @@ import org.junit.jupiter.api.Test;
 class RevocationTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(2);
-    private static final StreamRequest BEGIN = StreamRequest.newBuilder().setBegin(BeginRequest.newBuilder().setMode(Mode.MODE_TCC)).build();
+    private static final StreamRequest BEGIN = StreamRequest.newBuilder()
+            .setBegin(BeginRequest.newBuilder().setMode(Mode.MODE_TCC)).build();
 
-    private final LiveSettings settings = new LiveSettings(TestTokens.settings(TestTokens.token("orders", Role.SERVICE, null, null)));
+    private final LiveSettings settings = new LiveSettings(
+            TestTokens.settings(TestTokens.token("orders", Role.SERVICE, null, null)));
     @AutoClose
     private final TestServer server = TestServer.secured(settings);
-    private final ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.server.port()).usePlaintext().build();
+    private final ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.server.port())
+            .usePlaintext().build();
 
     private static final class Received<T> implements StreamObserver<T> {
         final BlockingQueue<T> messages = new LinkedBlockingQueue<>();

@@ -152,7 +152,8 @@ class TrustedPeersTest {
         TestServer follower = follow(closing(TestServer.secured(settings)), leader.server.url());
         assertThat(follower.dtm("prepare", TCC, TestTokens.as("acme-service")).status()).isEqualTo(403);
         assertThat(follower.dtm("prepare", TCC, TestTokens.as("service")).status()).isEqualTo(200);
-        assertThat(leader.coordinator.only(Command.Begin.class).attributes().label(Principal.SERVICE_LABEL)).isEqualTo("service");
+        assertThat(leader.coordinator.only(Command.Begin.class).attributes().label(Principal.SERVICE_LABEL))
+                .isEqualTo("service");
 
         TestServer upgraded = follow(closing(TestServer.secured(settings)), trusting(HERE).server.url());
         assertThat(upgraded.dtm("prepare", TCC, TestTokens.as("service")).status()).isEqualTo(401);

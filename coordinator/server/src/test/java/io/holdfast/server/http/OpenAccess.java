@@ -16,8 +16,10 @@ final class OpenAccess {
     /** A pipeline that admits every local caller, and then applies the filters. */
     static RequestPipeline pipeline(Entrance entrance, RequestFilter... filters) {
         List<RequestFilter> all = new ArrayList<>(List.of(filters));
-        all.addFirst(new AccessFilter(new AccessControl(new AccessPolicy(null, TrustedNetworks.NONE, false, OperationTable.EMPTY),
-                entrance.lifecycle()::coordinator, (engine, principal) -> engine, null, entrance.metrics().registry())));
+        all.addFirst(new AccessFilter(
+                new AccessControl(new AccessPolicy(null, TrustedNetworks.NONE, false, OperationTable.EMPTY),
+                        entrance.lifecycle()::coordinator, (engine, principal) -> engine, null,
+                        entrance.metrics().registry())));
         return new RequestPipeline(all);
     }
 }

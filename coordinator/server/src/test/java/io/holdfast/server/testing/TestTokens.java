@@ -27,7 +27,8 @@ public final class TestTokens {
     }
 
     public static NamedToken token(String name, Role role, @Nullable String tenant, @Nullable Set<String> calls) {
-        return new NamedToken(name, role, tenant, Set.of(SettingsCredentials.sha256(secret(name))), Set.of(), calls, List.of(""));
+        return new NamedToken(name, role, tenant, Set.of(SettingsCredentials.sha256(secret(name))), Set.of(), calls,
+                List.of(""));
     }
 
     /** For each role, the tokens {@code ROLE} and {@code acme-ROLE}, which belongs to that tenant. */
@@ -37,7 +38,8 @@ public final class TestTokens {
             tokens.add(token(role.wireName(), role, null, null));
             tokens.add(token("acme-" + role.wireName(), role, "acme", null));
         }
-        return new Settings(Set.of("acme", "zeta"), tokens.stream().collect(Collectors.toMap(NamedToken::name, token -> token)),
+        return new Settings(Set.of("acme", "zeta"),
+                tokens.stream().collect(Collectors.toMap(NamedToken::name, token -> token)),
                 List.of(), Map.of(), List.of(), null);
     }
 }

@@ -63,16 +63,20 @@ class NamedTokensIT {
 
     private Path save(Map<String, String> tokens) throws IOException {
         StringBuilder yaml = new StringBuilder("tokens:\n");
-        tokens.forEach((name, token) -> yaml.append("  %s: {role: service, sha256: %s}%n".formatted(name, SettingsCredentials.sha256(token))));
+        tokens.forEach((name, token) -> yaml
+                .append("  %s: {role: service, sha256: %s}%n".formatted(name, SettingsCredentials.sha256(token))));
         return Files.writeString(directory.resolve("settings.yaml"), yaml.append("version: 1\n"));
     }
 
     private HttpRequest.Builder request(String path, String token) {
-        return HttpRequest.newBuilder(URI.create(server.url() + "/api/v1/transactions" + path)).timeout(TIMEOUT).header("Authorization", "Bearer " + token);
+        return HttpRequest.newBuilder(URI.create(server.url() + "/api/v1/transactions" + path)).timeout(TIMEOUT)
+                .header("Authorization", "Bearer " + token);
     }
 
     private int begin(String token, String body) {
-        return http.sendAsync(request("", token).POST(HttpRequest.BodyPublishers.ofString(body)).build(), BodyHandlers.discarding())
+        return http
+                .sendAsync(request("", token).POST(HttpRequest.BodyPublishers.ofString(body)).build(),
+                        BodyHandlers.discarding())
                 .handle((response, failure) -> failure == null ? response.statusCode() : 0).join();
     }
 
@@ -81,7 +85,8 @@ class NamedTokensIT {
         assertThat(begin(ORDERS, "{\"gid\":\"g1\",\"deadlineMillis\":600000}")).isEqualTo(201);
         Queue<Integer> others = new ConcurrentLinkedQueue<>();
         try (ExecutorService load = Executors.newVirtualThreadPerTaskExecutor();
-                Stream<String> events = http.send(request("/g1/events", ORDERS).build(), BodyHandlers.ofLines()).body()) {
+                Stream<String> events = http.send(request("/g1/events", ORDERS).build(), BodyHandlers.ofLines())
+                        .body()) {
             for (int i = 0; i < 8; i++) {
                 load.execute(() -> {
                     while (!load.isShutdown()) {
@@ -111,19 +116,22 @@ class NamedTokensIT {
         ClientProgram program = new ClientProgram(directory);
         program.copy("caller.py", "caller.py");
         Queue<String> accessLog = new ConcurrentLinkedQueue<>();
-        HttpServer shop = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0, "/", exchange -> {
-            try (exchange) {
-                String uri = exchange.getRequestURI().toString();
-                accessLog.add(uri + exchange.getRequestHeaders().entrySet() + new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-                exchange.sendResponseHeaders(uri.matches("/refused.*op=(try|action).*") ? 409 : 200, -1);
-            }
-        });
+        HttpServer shop = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0, "/",
+                exchange -> {
+                    try (exchange) {
+                        String uri = exchange.getRequestURI().toString();
+                        accessLog.add(uri + exchange.getRequestHeaders().entrySet()
+                                + new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+                        exchange.sendResponseHeaders(uri.matches("/refused.*op=(try|action).*") ? 409 : 200, -1);
+                    }
+                });
         shop.start();
         try {
             ProcessBuilder caller = python.process("caller.py", server.url().replace("//", "//orders:" + ORDERS + "@"),
                     "http://127.0.0.1:" + shop.getAddress().getPort());
             Python.addPath(caller.environment(), program.install(python));
-            assertThat(program.run(caller)).filteredOn(line -> line.matches("(tcc|saga) .*")).map(line -> line.replaceAll(" .* ", " "))
+            assertThat(program.run(caller)).filteredOn(line -> line.matches("(tcc|saga) .*"))
+                    .map(line -> line.replaceAll(" .* ", " "))
                     .containsExactly("tcc confirmed", "saga succeeded", "tcc aborted", "saga failed");
             Eventually.holds("a Confirm has arrived", TIMEOUT, () -> accessLog.toString().contains("op=confirm"));
             assertThat(accessLog.toString()).doesNotContain(ORDERS).doesNotContainIgnoringCase("authorization");

@@ -120,7 +120,8 @@ final class ConnectStream implements StreamObserver<ClientFrame> {
     }
 
     private void requestFrame() {
-        if (!over && !clientIsDone && !serverStops && !isRevoked && !frameRequested && underWay.size() < ENOUGH_UNDER_WAY) {
+        if (!over && !clientIsDone && !serverStops && !isRevoked && !frameRequested
+                && underWay.size() < ENOUGH_UNDER_WAY) {
             frameRequested = true;
             to.request(1);
         }
@@ -143,7 +144,8 @@ final class ConnectStream implements StreamObserver<ClientFrame> {
             if (!over) {
                 over = true;
                 to.onError(Status.UNAVAILABLE
-                        .withDescription("the token was revoked; the outcome of pending requests is unknown").asException());
+                        .withDescription("the token was revoked; the outcome of pending requests is unknown")
+                        .asException());
             }
         }, REVOCATION_GRACE_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -74,7 +74,8 @@ final class CoordinatorService extends CoordinatorImplBase {
     private final @Nullable AccessToken token;
     private final HelloReplies hellos;
 
-    CoordinatorService(Lifecycle lifecycle, NativeApi api, WorkerPool workers, @Nullable AccessToken token, HelloReplies hellos,
+    CoordinatorService(Lifecycle lifecycle, NativeApi api, WorkerPool workers, @Nullable AccessToken token,
+            HelloReplies hellos,
             Tracing tracing) {
         this.token = token;
         this.hellos = hellos;
@@ -86,7 +87,8 @@ final class CoordinatorService extends CoordinatorImplBase {
 
     @Override
     public void hello(HelloRequest request, StreamObserver<HelloReply> observer) {
-        answer(observer, coordinator -> CompletableFuture.completedFuture(hellos.to(Session.of(context()).principal())));
+        answer(observer,
+                coordinator -> CompletableFuture.completedFuture(hellos.to(Session.of(context()).principal())));
     }
 
     @Override

@@ -74,7 +74,8 @@ final class GrpcErrors {
         }
         return new StatusException(
                 GrpcCodes.of(problem.code()).toStatus().withDescription(problem.said()),
-                FlowRefusals.grpc(metadata(problem.code().wireName(), problem.allowed(), problem.transaction()), problem.flowRefusal()));
+                FlowRefusals.grpc(metadata(problem.code().wireName(), problem.allowed(), problem.transaction()),
+                        problem.flowRefusal()));
     }
 
     private static Metadata metadata(String code, @Nullable String allowed, @Nullable Transaction transaction) {

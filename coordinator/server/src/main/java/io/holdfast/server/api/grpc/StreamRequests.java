@@ -26,7 +26,8 @@ final class StreamRequests implements ConnectStream.Handler {
     private Coordinator coordinator;
 
     /** @param metadata of the stream. Only its trace applies, to begins without their own: baggage belongs to one transaction */
-    StreamRequests(ProtoOperations operations, Lifecycle lifecycle, Session session, Coordinator coordinator, Executor executor,
+    StreamRequests(ProtoOperations operations, Lifecycle lifecycle, Session session, Coordinator coordinator,
+            Executor executor,
             TraceContext metadata) {
         this.metadata = metadata.traceparent().isEmpty() && metadata.requestId().isEmpty()
                 ? TraceContext.NONE
