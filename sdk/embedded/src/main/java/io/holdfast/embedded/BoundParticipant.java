@@ -51,7 +51,7 @@ final class BoundParticipant implements Participant {
                             + "): start the application with the original database, or settle by hand");
         }
         return delegate.call(new BranchRequest(request.gid(), request.branchId(), request.operation(),
-                address.toString(), request.payload(), request.timeout(), request.trace()));
+                address.toString(), request.payload(), request.timeout(), request.trace(), request.isMessage()));
     }
 
     @Override

@@ -2,12 +2,14 @@ package io.holdfast.embedded;
 
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.api.internal.KindHeader;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.HttpCalls;
 import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.link.TraceContext;
 import io.holdfast.core.Attributes;
+import io.holdfast.core.Attributes.Header;
 import io.holdfast.engine.Participants;
 import io.holdfast.engine.PhaseOneSlots;
 import java.time.Duration;
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Dispatches calls to the participants of this application on an executor. Public only for the test library. Thread-safe. */
 public class BranchCalls implements Participants {
+
+    private static final Header MESSAGE = new Header(KindHeader.NAME, KindHeader.MESSAGE);
 
     /** Does the branches of other languages. */
     private static final Participant ELSEWHERE = new Participant() {
@@ -169,7 +173,7 @@ public class BranchCalls implements Participants {
             try {
                 result = result(call.operation(), job.participant.call(new BranchRequest(call.gid(), call.branchId(),
                         call.operation(), call.url(), call.body().bytes(), Duration.ofMillis(call.timeoutMillis()),
-                        trace(call))));
+                        trace(call), call.headers().contains(MESSAGE))));
             } finally {
                 Job next = job.isAction() ? nextAction() : null;
                 if (next == null) {

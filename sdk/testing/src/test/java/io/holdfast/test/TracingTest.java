@@ -23,6 +23,7 @@ import io.holdfast.fence.Fence;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.baggage.Baggage;
+import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
@@ -238,6 +239,9 @@ class TracingTest {
         }
         assertThat(paths()).containsOnly("message transaction", "message transaction > action holdfast-commit",
                 "message transaction > action order");
+        assertThat(exporter.getFinishedSpanItems())
+                .extracting(span -> span.getAttributes().get(AttributeKey.stringKey("txn.type")))
+                .containsOnly("message");
     }
 
     @Test

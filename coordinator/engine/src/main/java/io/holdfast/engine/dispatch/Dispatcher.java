@@ -441,7 +441,7 @@ public final class Dispatcher {
         CallPolicy policy = task.transaction.terms().policy();
         participants.callFor(task.transaction,
                 new Participants.Call(task.gid(), task.transaction.mode(), task.branchId(), task.operation,
-                        task.url(), body, task.transaction.terms().callHeaders(), policy.requestTimeoutMillis(),
+                        task.url(), body, CallHeaders.of(task.transaction), policy.requestTimeoutMillis(),
                         attributes.traceparent(), attributes.wire(),
                         bootNumber + "." + ++epochSequence),
                 result -> outbox.ended(task, result));

@@ -3,6 +3,7 @@ package io.holdfast.server.api;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
 import io.holdfast.engine.operations.OperatorCommand;
+import io.holdfast.server.participant.LogFields;
 import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,9 +18,9 @@ public final class OrderLog {
 
     /** Logs an order for one transaction; returns {@code done}. */
     public static Reply.Done done(Command.Operate order, Reply.Done done) {
-        LOG.atInfo().addKeyValue("action", order.action().name().toLowerCase(Locale.ROOT))
+        LogFields.about(done.transaction(), LOG.atInfo()).addKeyValue("action", order.action().name().toLowerCase(Locale.ROOT))
                 .addKeyValue("actor", order.actor()).addKeyValue("reason", order.reason())
-                .addKeyValue("gid", order.gid()).addKeyValue("changed", done.changed())
+                .addKeyValue("changed", done.changed())
                 .log("an operator issued a command");
         return done;
     }

@@ -6,6 +6,7 @@ import io.holdfast.core.Branch;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.WorkflowStep;
+import io.holdfast.server.participant.LogFields;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +21,7 @@ final class LateReports {
 
     static void refusedStep(WorkflowStep step, @Nullable Transaction workflow) {
         if (workflow != null && workflow.kind() == TransactionKind.WORKFLOW && contradicts(step, workflow)) {
-            LOG.atWarn().addKeyValue("gid", workflow.gid()).addKeyValue("step", step.name())
+            LogFields.about(workflow, LOG.atWarn()).addKeyValue("step", step.name())
                     .log("needs reconciliation: a concurrent run completed a step that the workflow's outcome does not include");
         }
     }
@@ -36,10 +37,10 @@ final class LateReports {
         Transaction message = refused.transaction();
         if ((refused.code() == ErrorCode.DECISION_CONFLICT || refused.code() == ErrorCode.WRONG_STATE)
                 && message != null) {
-            LOG.atWarn().addKeyValue("gid", message.gid())
+            LogFields.about(message, LOG.atWarn())
                     .log("needs reconciliation: a sender submitted a message that was already discarded or settled");
         } else if (refused.code() == ErrorCode.BRANCH_CONFLICT && message != null && message.isPrepared()) {
-            LOG.atWarn().addKeyValue("gid", message.gid())
+            LogFields.about(message, LOG.atWarn())
                     .log("needs reconciliation: a sender submitted other steps than it prepared, and only the prepared ones can be delivered");
         }
     }

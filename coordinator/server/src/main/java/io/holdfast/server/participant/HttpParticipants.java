@@ -126,7 +126,7 @@ public final class HttpParticipants implements Participants, AutoCloseable {
             timer(call, result).record(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS);
             whenDone.accept(result);
         } catch (RuntimeException e) {
-            LOG.atError().addKeyValue("gid", call.gid()).setCause(e).log("could not report the end of a call");
+            LogFields.about(call, LOG.atError()).setCause(e).log("could not report the end of a call");
         }
     }
 

@@ -15,6 +15,7 @@ import io.holdfast.rpc.v1.PoolWelcome;
 import io.holdfast.rpc.v1.WorkerFrame;
 import io.holdfast.rpc.v1.WorkerHello;
 import io.holdfast.rpc.v1.WorkerResult;
+import io.holdfast.server.participant.LogFields;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
@@ -298,7 +299,7 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
         try {
             told.run();
         } catch (RuntimeException e) {
-            LOG.atError().addKeyValue("gid", leased.call.gid()).setCause(e)
+            LogFields.about(leased.call, LOG.atError()).setCause(e)
                     .log("could not report the result of a call");
         }
     }

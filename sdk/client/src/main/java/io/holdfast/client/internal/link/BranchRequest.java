@@ -10,9 +10,15 @@ import java.time.Duration;
  * @param payload as registered; for Confirm what Try has returned, if it returned anything
  * @param timeout the limit of this call
  * @param trace   the trace context of the sender
+ * @param isMessage whether the coordinator has marked the call as the delivery of a message
  */
 public record BranchRequest(String gid, String branchId, Operation operation, String address, byte[] payload,
-        Duration timeout, TraceContext trace) {
+        Duration timeout, TraceContext trace, boolean isMessage) {
+
+    public BranchRequest(String gid, String branchId, Operation operation, String address, byte[] payload,
+            Duration timeout, TraceContext trace) {
+        this(gid, branchId, operation, address, payload, timeout, trace, false);
+    }
 
     public BranchRequest(String gid, String branchId, Operation operation, String address, byte[] payload,
             Duration timeout) {

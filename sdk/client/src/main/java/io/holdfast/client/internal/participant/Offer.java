@@ -168,10 +168,19 @@ public final class Offer implements Participant {
 
     @Override
     public Answer call(BranchRequest request) {
-        Tracing.Type type = contract.isSaga() ? Tracing.Type.SAGA : Tracing.Type.TCC;
-        try (TraceScope trace = tracing.delivery(isWorkflow() ? Tracing.Type.WORKFLOW : type, branch(), request)) {
+        try (TraceScope trace = tracing.delivery(spanType(request), branch(), request)) {
             return trace.answered(handle(request, trace));
         }
+    }
+
+    private Tracing.Type spanType(BranchRequest request) {
+        if (isWorkflow()) {
+            return Tracing.Type.WORKFLOW;
+        }
+        if (request.isMessage()) {
+            return Tracing.Type.MESSAGE;
+        }
+        return contract.isSaga() ? Tracing.Type.SAGA : Tracing.Type.TCC;
     }
 
     private Answer handle(BranchRequest request, TraceScope trace) {

@@ -5,6 +5,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.api.internal.KindHeader;
 import io.holdfast.api.internal.Lease;
 import io.holdfast.api.internal.Pings;
 import io.holdfast.client.internal.link.Answer;
@@ -217,7 +218,8 @@ final class ParticipantStream {
         }
         return result(participant.call(new BranchRequest(call.getGid(), call.getBranchId(), operation, call.getUrl(),
                 call.getBody().toByteArray(), Duration.ofMillis(Math.max(1, call.getTimeoutMillis())),
-                TraceContext.of(call.getTraceparent(), name -> header(call, name)))));
+                TraceContext.of(call.getTraceparent(), name -> header(call, name)),
+                KindHeader.MESSAGE.equals(header(call, KindHeader.NAME)))));
     }
 
     private static @Nullable String header(WorkerCall call, String name) {

@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.web;
 
 import io.holdfast.api.Operation;
+import io.holdfast.api.internal.KindHeader;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
@@ -83,7 +84,7 @@ public final class HttpParticipants implements Filter {
         }
         answer(response, call.operation(), participant.call(new BranchRequest(call.gid(), call.branchId(),
                 call.operation(), "branch:" + participant.branch(), payload, participant.timeout(),
-                TraceHeaders.of(request))));
+                TraceHeaders.of(request), KindHeader.MESSAGE.equals(request.getHeader(KindHeader.NAME)))));
     }
 
     /** What follows the path of this filter. */
