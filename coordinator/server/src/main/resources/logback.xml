@@ -20,6 +20,7 @@
   <logger name="com.zaxxer.hikari" level="WARN" />
   <!-- Independent of HOLDFAST_LOG_LEVEL. -->
   <logger name="audit" level="INFO"/>
+  <logger name="io.holdfast.server.trace.PhaseLog" level="${HOLDFAST_TRANSACTION_LOG_LEVEL:-INHERITED}"/>
   <root level="${HOLDFAST_LOG_LEVEL:-INFO}">
     <appender-ref ref="STDERR"/>
   </root>

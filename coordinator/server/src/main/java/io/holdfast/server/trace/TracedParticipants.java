@@ -25,11 +25,7 @@ final class TracedParticipants extends ForwardingParticipants {
 
     @Override
     public void callFor(Transaction transaction, Call call, Consumer<Result> whenDone) {
-        // The engine uses TRY only to ask the owner of a prepared transaction.
-        String phase = call.operation() == Operation.TRY
-                ? "callback"
-                : DtmWords.operation(call.wire(), call.operation());
-        CallSpan span = new CallSpan(spans, call, phase, transaction, TraceContext.NONE);
+        CallSpan span = new CallSpan(spans, call, phase(call), transaction, TraceContext.NONE);
         next.call(span.tracedCall(), result -> {
             try {
                 span.end(result);
@@ -37,5 +33,10 @@ final class TracedParticipants extends ForwardingParticipants {
                 whenDone.accept(result);
             }
         });
+    }
+
+    /** The engine uses TRY only to ask the owner of a prepared transaction. */
+    static String phase(Call call) {
+        return call.operation() == Operation.TRY ? "callback" : DtmWords.operation(call.wire(), call.operation());
     }
 }

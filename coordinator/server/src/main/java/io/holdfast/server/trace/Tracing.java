@@ -67,11 +67,13 @@ public final class Tracing implements AutoCloseable {
 
     /** Records the calls of an engine. Pass the result to the engine directly, because other decorators drop the transaction. */
     public Participants around(Participants participants) {
-        return spans == null ? participants : new TracedParticipants(participants, spans);
+        Participants logged = PhaseLog.around(participants);
+        return spans == null ? logged : new TracedParticipants(logged, spans);
     }
 
     /** Starts the span of a relayed Try; returns null if tracing is disabled. */
     public @Nullable CallSpan startTry(Call call, Transaction transaction, TraceContext caller) {
+        PhaseLog.relaying(call);
         return spans == null ? null : new CallSpan(spans, call, Operation.TRY.wireName(), transaction, caller);
     }
 
