@@ -2,6 +2,7 @@ package io.holdfast.examples.coupon;
 
 import io.holdfast.examples.participant.Delivery;
 import io.holdfast.examples.participant.RejectedException;
+import io.holdfast.examples.tenant.Tenant;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -12,29 +13,31 @@ import org.jspecify.annotations.Nullable;
 /** The coupon service's tables: coupons, each good for one order, and a log of every change. */
 public final class CouponTables {
     private static final String SCHEMA = """
-            CREATE SCHEMA coupon;
-            CREATE TABLE coupon.coupon (
+            CREATE TABLE {schema}.coupon (
               coupon_id text PRIMARY KEY, user_id bigint NOT NULL, face_cent bigint NOT NULL,
               state text NOT NULL CHECK (state IN ('UNUSED','LOCKED','USED')), gid text);
-            CREATE TABLE coupon.effect_log (
+            CREATE TABLE {schema}.effect_log (
               id bigserial PRIMARY KEY, gid text NOT NULL, branch_id text NOT NULL, op text NOT NULL,
               engine text NOT NULL, coupon_id text NOT NULL, applied_at timestamptz NOT NULL DEFAULT now());
-            CREATE INDEX ON coupon.effect_log (gid, branch_id, op)""";
+            CREATE INDEX ON {schema}.effect_log (gid, branch_id, op)""";
 
     private CouponTables() {
     }
 
     /** Creates the tables in an empty PostgreSQL database. */
-    public static void create(Connection connection) throws SQLException {
+    public static void create(Connection connection, Tenant tenant) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute(SCHEMA);
+            if (tenant.isNone()) {
+                statement.execute("CREATE SCHEMA " + schema(tenant));
+            }
+            statement.execute(SCHEMA.replace("{schema}", schema(tenant)));
         }
     }
 
     /** Gives a coupon to a user. */
-    public static void issue(Connection connection, String couponId, long userId, long faceCent) throws SQLException {
+    public static void issue(Connection connection, Tenant tenant, String couponId, long userId, long faceCent) throws SQLException {
         try (PreparedStatement insert = connection.prepareStatement(
-                "INSERT INTO coupon.coupon (coupon_id, user_id, face_cent, state) VALUES (?, ?, ?, 'UNUSED')")) {
+                "INSERT INTO " + schema(tenant) + ".coupon (coupon_id, user_id, face_cent, state) VALUES (?, ?, ?, 'UNUSED')")) {
             insert.setString(1, couponId);
             insert.setLong(2, userId);
             insert.setLong(3, faceCent);
@@ -69,7 +72,7 @@ public final class CouponTables {
 
     private static void take(Connection connection, Delivery delivery, String state)
             throws SQLException, RejectedException {
-        try (PreparedStatement update = connection.prepareStatement("UPDATE coupon.coupon SET state = ?, gid = ?"
+        try (PreparedStatement update = connection.prepareStatement("UPDATE " + schema(delivery.tenant()) + ".coupon SET state = ?, gid = ?"
                 + " WHERE coupon_id = ? AND user_id = ? AND state = 'UNUSED'")) {
             update.setString(1, state);
             update.setString(2, delivery.gid());
@@ -85,7 +88,7 @@ public final class CouponTables {
     private static void change(Connection connection, Delivery delivery, String from, String to,
             @Nullable String gid) throws SQLException {
         try (PreparedStatement update = connection.prepareStatement(
-                "UPDATE coupon.coupon SET state = ?, gid = ? WHERE coupon_id = ? AND gid = ? AND state = ?")) {
+                "UPDATE " + schema(delivery.tenant()) + ".coupon SET state = ?, gid = ? WHERE coupon_id = ? AND gid = ? AND state = ?")) {
             update.setString(1, to);
             if (gid == null) {
                 update.setNull(2, Types.VARCHAR);
@@ -105,7 +108,7 @@ public final class CouponTables {
 
     private static void log(Connection connection, Delivery delivery) throws SQLException {
         try (PreparedStatement insert = connection.prepareStatement(
-                "INSERT INTO coupon.effect_log (gid, branch_id, op, engine, coupon_id) VALUES (?, ?, ?, ?, ?)")) {
+                "INSERT INTO " + schema(delivery.tenant()) + ".effect_log (gid, branch_id, op, engine, coupon_id) VALUES (?, ?, ?, ?, ?)")) {
             insert.setString(1, delivery.gid());
             insert.setString(2, delivery.branchId());
             insert.setString(3, delivery.operation().name());
@@ -113,5 +116,10 @@ public final class CouponTables {
             insert.setString(5, delivery.ticket().couponId());
             insert.executeUpdate();
         }
+    }
+
+    /** The schema that holds the tables of a tenant. */
+    private static String schema(Tenant tenant) {
+        return tenant.schemaOr("coupon");
     }
 }

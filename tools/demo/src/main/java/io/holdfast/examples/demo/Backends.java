@@ -4,18 +4,17 @@ import io.holdfast.components.MariaDbServer;
 import io.holdfast.components.MissingProgramException;
 import io.holdfast.components.PostgresServer;
 import io.holdfast.components.RedisServer;
-import io.holdfast.examples.coupon.CouponTables;
 import io.holdfast.examples.market.Market;
 import io.holdfast.examples.market.OpeningStock;
-import io.holdfast.examples.order.OrderTables;
+import io.holdfast.examples.market.Provisioning;
 import io.holdfast.examples.participant.Databases;
 import io.holdfast.examples.participant.MallService;
-import io.holdfast.examples.pay.PayTables;
 import io.holdfast.examples.process.EmbeddedDatabase;
 import io.holdfast.examples.process.MissingMeansException;
 import io.holdfast.examples.process.WorkDirectory;
 import io.holdfast.examples.stock.RedisStock;
-import io.holdfast.examples.stock.StockTables;
+import io.holdfast.examples.tenant.SqlUsers;
+import io.holdfast.examples.tenant.Tenant;
 import io.holdfast.fence.Dialect;
 import java.io.IOException;
 import java.sql.Connection;
@@ -44,14 +43,20 @@ record Backends(Map<MallService, String> urls, @Nullable Integer redisPort) {
      *
      * @throws MissingMeansException if the machine lacks one of them
      */
-    static Backends create(Components components, Market market, WorkDirectory directory)
+    static Backends create(DemoSettings settings, WorkDirectory directory)
             throws MissingMeansException, IOException, SQLException, InterruptedException {
-        Backends backends = switch (components) {
+        Market market = settings.market();
+        Backends backends = switch (settings.components()) {
             case EMBEDDED -> startOne(directory);
             case REAL -> startReal(directory);
         };
-        for (MallService service : MallService.values()) {
-            fill(service, backends.url(service), market);
+        if (settings.tenants() == 0) {
+            Provisioning.withoutTenants(backends.urls, market);
+        } else {
+            try (Connection connection = DriverManager.getConnection(backends.url(MallService.ORDER))) {
+                SqlUsers.createForPools(connection);
+            }
+            Provisioning.addTenants(backends.urls, market, Tenant.first(settings.tenants()));
         }
         if (backends.redisPort != null) {
             try (RedisStock redis = RedisStock.connect(backends.redisPort)) {
@@ -115,26 +120,5 @@ record Backends(Map<MallService, String> urls, @Nullable Integer redisPort) {
             urls.put(service, url);
         }
         return urls;
-    }
-
-    private static void fill(MallService service, String url, Market market) throws SQLException {
-        Dialect dialect = Databases.dialectOf(url);
-        try (Connection connection = DriverManager.getConnection(url)) {
-            switch (service) {
-                case ORDER -> OrderTables.create(connection, dialect);
-                case PAY -> {
-                    PayTables.create(connection, dialect);
-                    OpeningStock.openAccounts(market, connection);
-                }
-                case STOCK -> {
-                    StockTables.create(connection);
-                    OpeningStock.putOnSale(market, connection);
-                }
-                case COUPON -> {
-                    CouponTables.create(connection);
-                    OpeningStock.issueCoupons(market, connection);
-                }
-            }
-        }
     }
 }

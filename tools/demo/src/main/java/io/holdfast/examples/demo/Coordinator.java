@@ -4,15 +4,16 @@ import io.holdfast.components.FreePort;
 import io.holdfast.examples.process.ChildProcess;
 import io.holdfast.examples.process.JavaProcess;
 import io.holdfast.examples.process.WorkDirectory;
-import io.holdfast.examples.rest.CoordinatorNodes;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The Holdfast server, or a group of nodes, as processes that can be killed and restarted with the same data and ports. Only one thread
@@ -23,6 +24,8 @@ final class Coordinator {
             "--sun-misc-unsafe-memory-access=allow", "-Xmx512m",
             // Its lives are short: the second compiler would take the processors from the orders and never pay off.
             "-XX:TieredStopAtLevel=1");
+
+    private static final Duration STOP_WAIT = Duration.ofSeconds(30);
 
     private final WorkDirectory directory;
     private final List<Node> nodes;
@@ -50,14 +53,15 @@ final class Coordinator {
      * @param mainClass   supports {@code server --data DIR --port P --config FILE}
      * @param size        the number of nodes
      * @param withWorkers whether workers make its calls
+     * @param options     further options of the server
      */
-    static Coordinator start(WorkDirectory directory, String mainClass, int size, boolean withWorkers)
+    static Coordinator start(WorkDirectory directory, String mainClass, int size, boolean withWorkers, List<String> options)
             throws IOException {
-        return start(directory, "coordinator", mainClass, size, withWorkers);
+        return start(directory, "coordinator", mainClass, size, withWorkers, options);
     }
 
     /** @param base begins the names of the nodes */
-    static Coordinator start(WorkDirectory directory, String base, String mainClass, int size, boolean withWorkers)
+    static Coordinator start(WorkDirectory directory, String base, String mainClass, int size, boolean withWorkers, List<String> options)
             throws IOException {
         List<Integer> ports = freePorts(2 * size);
         String members = members(size, ports);
@@ -68,8 +72,8 @@ final class Coordinator {
                     (size == 1 ? "" : "cluster:\n  node: n" + (i + 1) + "\n  members:\n" + members)
                             + (withWorkers ? "workers:\n  required: true\n" : ""));
             JavaProcess program = new JavaProcess(name, JVM_FLAGS, mainClass,
-                    List.of("server", "--data", directory.resolve(name + "-data").toString(), "--port",
-                            ports.get(i).toString(), "--config", config.toString()));
+                    Stream.concat(Stream.of("server", "--data", directory.resolve(name + "-data").toString(), "--port",
+                            ports.get(i).toString(), "--config", config.toString()), options.stream()).toList());
             nodes.add(new Node(program, URI.create("http://127.0.0.1:" + ports.get(i)), program.start(directory)));
         }
         return new Coordinator(directory, nodes);
@@ -97,9 +101,11 @@ final class Coordinator {
         return nodes.stream().map(node -> node.url).toList();
     }
 
-    /** The addresses for another client. */
-    CoordinatorNodes addresses() {
-        return new CoordinatorNodes(urls());
+    /** Shuts the nodes down gracefully, so that they export their remaining spans. */
+    void stop() throws InterruptedException {
+        for (Node node : nodes) {
+            node.process.stop(STOP_WAIT);
+        }
     }
 
     /** Throws with the end of its output if a process has ended by itself. */

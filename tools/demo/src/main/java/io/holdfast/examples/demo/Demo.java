@@ -3,6 +3,7 @@ package io.holdfast.examples.demo;
 import io.holdfast.examples.journal.JournalWriter;
 import io.holdfast.examples.judge.Findings;
 import io.holdfast.examples.judge.Judge;
+import io.holdfast.examples.judge.SchemaIsolation;
 import io.holdfast.examples.load.GatewayClient;
 import io.holdfast.examples.load.LoadGenerator;
 import io.holdfast.examples.load.Tally;
@@ -11,7 +12,9 @@ import io.holdfast.examples.market.Market;
 import io.holdfast.examples.participant.MallService;
 import io.holdfast.examples.process.MissingMeansException;
 import io.holdfast.examples.process.WorkDirectory;
+import io.holdfast.examples.rest.CoordinatorNodes;
 import io.holdfast.examples.rest.RestClient;
+import io.holdfast.examples.tenant.Tenant;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -60,7 +63,7 @@ final class Demo {
         Stage stage = Stage.start(settings, directory, coordinatorMainClass);
         try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(CONNECT_WAIT).build()) {
-            RestClient coordinator = new RestClient(http, stage.coordinator().addresses(), ANSWER_WAIT);
+            RestClient coordinator = new RestClient(http, new CoordinatorNodes(stage.coordinator().urls(), stage.administrator()), ANSWER_WAIT);
             awaitReady(coordinator, stage.coordinator());
             say("coordinator " + stage.coordinator().urls().stream().map(URI::toString).collect(Collectors.joining(" "))
                     + ", gateway " + stage.gateway().url());
@@ -68,7 +71,10 @@ final class Demo {
                 say(service.wireName() + " service " + stage.services().get(service) + ", database "
                         + stage.evidence().url(service));
             }
-            if (stage.evidence().redisPort() != null) {
+            if (stage.tokens() != null) {
+say(settings.tenants() + " tenants, settings " + stage.tokens().settingsFile());
+}
+if (stage.evidence().redisPort() != null) {
                 say("hot items in Redis, port " + stage.evidence().redisPort());
             }
             try (JournalWriter journal = new JournalWriter(stage.evidence().journal())) {
@@ -91,7 +97,7 @@ final class Demo {
     private Report play(Stage stage, HttpClient http, RestClient coordinator, JournalWriter journal)
             throws IOException, SQLException, InterruptedException {
         FaultTotals faults = new FaultTotals(http);
-        Market market = new Market(settings.seed(), settings.orders());
+        Market market = settings.market();
         Killer killer;
         try (GatewayClient gateway = new GatewayClient(stage.gateway().url())) {
             new WarmUp(market, gateway).run();
@@ -114,9 +120,13 @@ final class Demo {
             unfinished += move.awaitEnd(SETTLE_WAIT);
             moved = move.result();
         }
-        Findings findings = Judge.judge(stage.evidence());
+        if (System.getenv().keySet().stream().anyMatch(name -> name.startsWith("OTEL_EXPORTER_OTLP_"))) {
+            stage.coordinator().stop();
+        }
+        Findings findings = Judge.judge(stage.evidence(), settings.tenants());
+        SchemaIsolation isolation = settings.tenants() == 0 ? null : SchemaIsolation.measure(stage.evidence(), Tenant.first(settings.tenants()));
         return new Report(new RunResult(settings, findings, tally, faults.totals(), killer.unfinishedAtKills(),
-                killer.gatewayKillCount(), killer.workerKillCount(), recovery.recoveriesMillis(), unfinished, moved));
+                killer.gatewayKillCount(), killer.workerKillCount(), recovery.recoveriesMillis(), unfinished, moved, isolation));
     }
 
     private Killer runLoad(Stage stage, RestClient coordinator, LoadGenerator load, Killer.LastWords lastWords)

@@ -1,6 +1,7 @@
 package io.holdfast.examples.demo;
 
 import io.holdfast.examples.fault.PlantedBug;
+import io.holdfast.examples.market.OrderMode;
 import io.holdfast.examples.process.MissingMeansException;
 import io.holdfast.examples.process.WorkDirectory;
 import io.lettuce.core.RedisException;
@@ -11,9 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -66,6 +69,13 @@ public final class DemoCommand implements Callable<Integer> {
             + " Redis and Python (default: ${DEFAULT-VALUE}).")
     private String components = "embedded";
 
+    @Option(names = "--kinds", defaultValue = "tcc,saga", paramLabel = "LIST", description = "Kinds of orders, separated by commas: tcc, saga, or mixed, a Saga whose stock step is a"
+            + " TCC (default: ${DEFAULT-VALUE}).")
+    private String kinds = "tcc,saga";
+
+    @Option(names = "--tenants", defaultValue = "0", paramLabel = "N", description = "Number of tenants, each with its own token, schema and SQL user (default: ${DEFAULT-VALUE}).")
+    private int tenants;
+
     @Option(names = "--move", description = "Gradually migrates traffic from an old engine during the run. By default, the old engine is a"
             + " second Holdfast server accessed through dtm's API.")
     private boolean move;
@@ -78,6 +88,9 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Option(names = "--report", defaultValue = "./report.json", paramLabel = "FILE", description = "Path of the JSON report (default: ${DEFAULT-VALUE}).")
     private Path report = Path.of("report.json");
+
+    @Option(names = "--keep-logs", description = "Saves the logs and the client journal next to the report, even if the run passes.")
+    private boolean keepLogs;
 
     @Option(names = "--plant", hidden = true, defaultValue = "none", paramLabel = "BUG", description = "Injects a deliberate bug.")
     private String plant = "none";
@@ -120,7 +133,7 @@ public final class DemoCommand implements Callable<Integer> {
             report.print(out);
             report.write(settings.report());
             out.println("report   " + settings.report().toAbsolutePath().normalize());
-            if (!report.isOk()) {
+            if (keepLogs || !report.isOk()) {
                 out.println("evidence " + directory.saveEvidence(evidenceOf(settings.report())));
             }
             out.flush();
@@ -164,10 +177,15 @@ public final class DemoCommand implements Callable<Integer> {
                             ? Components.REAL
                             : Components.EMBEDDED,
                     separate, report, PlantedBug.ofOption(choose("--plant", plant, PlantedBug.optionNames())),
-                    move || old != null, old);
+                    move || old != null, old, kinds(), tenants);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(commandLine(), String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private List<OrderMode> kinds() {
+        return Stream.of(kinds.split(",", -1)).map(kind -> choose("--kinds", kind, "tcc", "saga", "mixed"))
+                .map(kind -> OrderMode.valueOf(kind.toUpperCase(Locale.ROOT))).distinct().sorted().toList();
     }
 
     private String choose(String option, String value, String... allowed) {

@@ -1,9 +1,15 @@
 package io.holdfast.examples.demo;
 
+import io.holdfast.api.Operation;
+import io.holdfast.examples.fault.FaultKind;
 import io.holdfast.examples.fault.PlantedBug;
+import io.holdfast.examples.market.Market;
+import io.holdfast.examples.market.OrderMode;
+import io.holdfast.examples.participant.MallService;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +29,17 @@ import org.jspecify.annotations.Nullable;
  * @param plant      an intentional bug to build in
  * @param move       whether orders move from an old engine to Holdfast meanwhile
  * @param old        the old engine, which speaks dtm's interface; null for a second Holdfast
+ * @param kinds      the kinds of orders, used in turn
+ * @param tenants    the number of tenants, 0 to 1000
  */
 record DemoSettings(int seconds, int rate, long seed, boolean faults, int kills, int nodes, int workers,
-        Components components, boolean separate, Path report, PlantedBug plant, boolean move, @Nullable URI old) {
+        Components components, boolean separate, Path report, PlantedBug plant, boolean move, @Nullable URI old, List<OrderMode> kinds, int tenants) {
     private static final int MOST_SECONDS = 3600;
     private static final int MOST_RATE = 1000;
     private static final int MOST_KILLS = 20;
     private static final int MOST_NODES = 5;
     private static final int MOST_WORKERS = 16;
+    private static final int MAX_TENANTS = 1000;
     /** Bugs in parts that the Redis script and the Python service replace there. */
     private static final Set<PlantedBug> NOT_WITH_REAL_COMPONENTS = EnumSet.of(PlantedBug.STOCK_WITHOUT_CHECK,
             PlantedBug.COUPON_CANCEL_BURNS);
@@ -44,6 +53,13 @@ record DemoSettings(int seconds, int rate, long seed, boolean faults, int kills,
         if (nodes < 1 || nodes > MOST_NODES || nodes % 2 == 0) {
             throw new IllegalArgumentException("--nodes=" + nodes + ", allowed: 1, 3 or 5");
         }
+        requireRange("--tenants", tenants, 0, MAX_TENANTS);
+        if (tenants > 0 && (move || components == Components.REAL)) {
+            throw new IllegalArgumentException("--tenants=" + tenants + ", allowed: 0 with --move or --components real");
+        }
+        if (move && !kinds.equals(Market.DEFAULT_KINDS)) {
+            throw new IllegalArgumentException("--kinds is not allowed with --move, where the engine determines the kind");
+        }
         if (move && nodes != 1) {
             throw new IllegalArgumentException("--nodes=" + nodes + ", allowed: 1 with --move");
         }
@@ -56,6 +72,34 @@ record DemoSettings(int seconds, int rate, long seed, boolean faults, int kills,
     /** How many transactions have to be unfinished at a kill. At the first steps of a move there are few. */
     int wantedUnfinished() {
         return move ? 0 : Killer.WANTED_UNFINISHED;
+    }
+
+    Market market() {
+        return new Market(seed, orders(), kinds, tenants);
+    }
+
+    /** Whether the kinds of orders in this run can trigger a fault. */
+    boolean exercises(FaultKind fault) {
+        return switch (fault) {
+            case LATE_TRY -> kinds.contains(OrderMode.TCC);
+            case BUSINESS_REJECT -> hasSagas();
+            default -> true;
+        };
+    }
+
+    /** Whether an operation regularly takes effect in a service. A nested TCC is normally cancelled only if its Try had no effect. */
+    boolean exercises(String service, Operation operation) {
+        boolean isStock = service.equals(MallService.STOCK.wireName());
+        return switch (operation) {
+            case TRY, CONFIRM -> kinds.contains(OrderMode.TCC) || (isStock && kinds.contains(OrderMode.MIXED));
+            case CANCEL -> kinds.contains(OrderMode.TCC);
+            case ACTION -> isStock ? kinds.contains(OrderMode.SAGA) : hasSagas();
+            case COMPENSATE -> hasSagas();
+        };
+    }
+
+    private boolean hasSagas() {
+        return kinds.contains(OrderMode.SAGA) || kinds.contains(OrderMode.MIXED);
     }
 
     int orders() {

@@ -70,7 +70,7 @@ record Mover(WorkDirectory directory, String mainClass, String journal, URI old,
             throws IOException {
         URI given = settings.old();
         URI old = given == null
-                ? Coordinator.start(directory, "old-engine", mainClass, 1, false).urls().getFirst()
+                ? Coordinator.start(directory, "old-engine", mainClass, 1, false, List.of()).urls().getFirst()
                 : given;
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl(journal);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.examples.fault.FaultCounts;
 import io.holdfast.examples.judge.Findings;
+import io.holdfast.examples.judge.SchemaIsolation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -62,7 +63,10 @@ final class Report {
         if (result.move() != null) {
             report.set("move", JSON.valueToTree(result.move()));
         }
-        details.set("failures", JSON.valueToTree(failures));
+        if (result.isolation() != null) {
+report.set("tenants", JSON.valueToTree(result.isolation()));
+}
+details.set("failures", JSON.valueToTree(failures));
         report.set("details", details);
         return report.put("verdict", isOk() ? "ok" : "failed");
     }
@@ -96,6 +100,11 @@ final class Report {
                             + " old engine %d, new engine %d; mismatches %d",
                     move.step(), move.switches(),
                     move.slowestMillis(), move.back(), move.byOld(), move.byNew(), move.mismatches());
+        }
+        SchemaIsolation isolation = result.isolation();
+        if (isolation != null) {
+            line(out, "tenants  %d schemas per database, each with its own SQL user; rows %d, foreign rows %d, foreign grants %d",
+                    isolation.schemas(), isolation.rows(), isolation.foreignRows(), isolation.foreignGrants());
         }
         failures.forEach(failure -> line(out, "FAILED   %s", failure));
         printConclusion(out, orders);

@@ -4,6 +4,7 @@ import io.holdfast.api.Operation;
 import io.holdfast.examples.fault.FaultCounts;
 import io.holdfast.examples.fault.FaultKind;
 import io.holdfast.examples.judge.Findings;
+import io.holdfast.examples.judge.SchemaIsolation;
 import io.holdfast.examples.load.Tally;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,10 +24,11 @@ import org.jspecify.annotations.Nullable;
  * @param recoveriesMillis  from each kill to the first durable decision after it
  * @param unfinishedAtEnd   transactions that the coordinator has not finished
  * @param move              how the move has ended; null without one
+ * @param isolation         the separation of the tenants; null without tenants
  */
 record RunResult(DemoSettings settings, Findings findings, Tally tally, Map<FaultKind, FaultCounts.Count> faults,
         List<Integer> unfinishedAtKills, int gatewayKills, int workerKills, List<Long> recoveriesMillis,
-        int unfinishedAtEnd, @Nullable MoveResult move) {
+        int unfinishedAtEnd, @Nullable MoveResult move, @Nullable SchemaIsolation isolation) {
     /** With fewer orders it may be chance that a fault did not occur, or that no compensation was needed. */
     private static final int ORDERS_FOR_EVERYTHING = 600;
     /** Of so many orders at least one should succeed, whatever faults occur. */
@@ -62,7 +64,10 @@ record RunResult(DemoSettings settings, Findings findings, Tally tally, Map<Faul
         if (unfinishedAtEnd > 0) {
             failures.add("unfinishedAtEnd=" + unfinishedAtEnd + ", allowed: 0");
         }
-        if (move != null) {
+        if (isolation != null) {
+failures.addAll(isolation.failures(settings.tenants()));
+}
+if (move != null) {
             failures.addAll(move.failures());
         }
         if (unfinishedAtKills.size() < settings.kills()) {
@@ -73,14 +78,14 @@ record RunResult(DemoSettings settings, Findings findings, Tally tally, Map<Faul
         }
         if (settings.faults() && settings.orders() >= ORDERS_FOR_EVERYTHING) {
             faults.forEach((kind, count) -> {
-                if (count.hits() == 0) {
+                if (count.hits() == 0 && settings.exercises(kind)) {
                     failures.add("the fault " + kind.wireName()
                             + " never occurred, so the run does not test it; place more orders");
                 }
             });
             findings.effects().forEach((service, effects) -> requireEveryEffect(service, effects, failures));
-            // If most orders fail because the machine is busy, goods and coupons do not run out.
-            if (2 * orders.confirmed() >= orders.placed()) {
+            // If most orders fail because the machine is busy, or each tenant has few, goods and coupons do not run out.
+            if (2 * orders.confirmed() >= orders.placed() && settings.orders() >= ORDERS_FOR_EVERYTHING * settings.tenants()) {
                 requireEveryReason(orders, failures);
             }
         }
@@ -102,9 +107,9 @@ record RunResult(DemoSettings settings, Findings findings, Tally tally, Map<Faul
         }
     }
 
-    private static void requireEveryEffect(String service, Map<String, Long> effects, List<String> failures) {
+    private void requireEveryEffect(String service, Map<String, Long> effects, List<String> failures) {
         for (Operation operation : Operation.values()) {
-            if (!effects.containsKey(operation.name())) {
+            if (!effects.containsKey(operation.name()) && settings.exercises(service, operation)) {
                 failures.add("no " + operation.name() + " ever took effect in the " + service
                         + " service, so the run does not test this operation; place more orders");
             }

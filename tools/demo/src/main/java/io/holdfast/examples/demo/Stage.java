@@ -4,13 +4,16 @@ import io.holdfast.components.FreePort;
 import io.holdfast.components.MissingProgramException;
 import io.holdfast.examples.coupon.CouponService;
 import io.holdfast.examples.judge.Evidence;
-import io.holdfast.examples.market.Market;
 import io.holdfast.examples.participant.MallService;
 import io.holdfast.examples.process.ChildProcess;
 import io.holdfast.examples.process.JavaProcess;
 import io.holdfast.examples.process.MissingMeansException;
 import io.holdfast.examples.process.PythonProgram;
 import io.holdfast.examples.process.WorkDirectory;
+import io.holdfast.examples.rest.Credentials;
+import io.holdfast.examples.tenant.SqlUsers;
+import io.holdfast.examples.tenant.Tenant;
+import io.holdfast.examples.tenant.TenantTokens;
 import java.io.IOException;
 import java.net.URI;
 import java.sql.SQLException;
@@ -33,9 +36,10 @@ import org.jspecify.annotations.Nullable;
  * @param workers     make the coordinator's calls, if there are any
  * @param evidence    the data that the judge checks
  * @param move        moves the orders from an old engine; null without a move
+ * @param tokens      null without tenants
  */
 record Stage(Map<MallService, URI> services, Gateway gateway, Coordinator coordinator, Workers workers,
-        Evidence evidence, @Nullable Mover move) {
+        Evidence evidence, @Nullable Mover move, @Nullable TenantTokens tokens) {
     private static final Duration START_WAIT = Duration.ofSeconds(60);
     /** The services are not measured: they are small and start quickly. */
     private static final List<String> SERVICE_JVM_FLAGS = List.of("--enable-native-access=ALL-UNNAMED",
@@ -57,28 +61,48 @@ record Stage(Map<MallService, URI> services, Gateway gateway, Coordinator coordi
      */
     static Stage start(DemoSettings settings, WorkDirectory directory, String coordinatorMainClass)
             throws IOException, SQLException, MissingMeansException, InterruptedException {
+        TenantTokens tokens = null;
+        List<String> serverOptions = List.of();
+        List<String> workerOptions = List.of();
+        if (settings.tenants() > 0) {
+            tokens = new TenantTokens(directory.directory());
+            tokens.declare(Tenant.first(settings.tenants()));
+            serverOptions = List.of("--token-file", tokens.adminFile().toString(), "--settings", tokens.settingsFile().toString());
+            workerOptions = List.of("--token-file", tokens.workerFile().toString());
+        }
         Coordinator coordinator = Coordinator.start(directory, coordinatorMainClass, settings.nodes(),
-                settings.workers() > 0);
-        Workers workers = Workers.start(directory, coordinatorMainClass, settings.workers(), coordinator.urls());
-        Backends backends = Backends.create(settings.components(), new Market(settings.seed(), settings.orders()),
-                directory);
-        Map<MallService, URI> services = startServices(settings, backends, directory);
+                settings.workers() > 0, serverOptions);
+        Workers workers = Workers.start(directory, coordinatorMainClass, settings.workers(), coordinator.urls(), workerOptions);
+        Backends backends = Backends.create(settings, directory);
+        List<String> callerArguments = callerArguments(coordinator.urls(), tokens);
+        Map<MallService, URI> services = startServices(settings, backends, callerArguments, directory);
         Mover move = settings.move()
                 ? Mover.start(settings, directory, coordinatorMainClass, backends.url(MallService.ORDER),
                         coordinator.urls().getFirst())
                 : null;
-        List<String> gatewayArguments = gatewayArguments(settings, coordinator.urls(), services);
+        List<String> gatewayArguments = gatewayArguments(settings, callerArguments, services);
         if (move != null) {
             gatewayArguments.addAll(List.of("--journal", move.journal(), "--old", move.old().toString()));
         }
         Gateway gateway = Gateway.start(directory, GATEWAY_JVM_FLAGS, gatewayArguments);
         return new Stage(services, gateway, coordinator, workers, new Evidence(backends.url(MallService.ORDER),
                 backends.url(MallService.PAY), backends.url(MallService.STOCK), backends.url(MallService.COUPON),
-                backends.redisPort(), directory.resolve("journal.jsonl")), move);
+                backends.redisPort(), directory.resolve("journal.jsonl")), move, tokens);
+    }
+
+    /** The credentials with which the demo observes the coordinator. */
+    Credentials administrator() {
+        return tokens == null ? Credentials.NONE : Credentials.bearer(tokens.admin());
+    }
+
+    /** The arguments of the processes that begin transactions. */
+    private static List<String> callerArguments(List<URI> nodes, @Nullable TenantTokens tokens) {
+        String urls = nodes.stream().map(URI::toString).collect(Collectors.joining(","));
+        return tokens == null ? List.of("--coordinator", urls) : List.of("--coordinator", urls, "--tokens", tokens.directory().toString());
     }
 
     /** Starts the services in parallel, and waits for all of them. */
-    private static Map<MallService, URI> startServices(DemoSettings settings, Backends backends,
+    private static Map<MallService, URI> startServices(DemoSettings settings, Backends backends, List<String> callerArguments,
             WorkDirectory directory) throws IOException, MissingMeansException, InterruptedException {
         Map<MallService, URI> urls = new EnumMap<>(MallService.class);
         List<String> together = new ArrayList<>();
@@ -89,6 +113,10 @@ record Stage(Map<MallService, URI> services, Gateway gateway, Coordinator coordi
             List<String> arguments = arguments(settings, service, backends, directory);
             arguments.addAll(List.of("--port", Integer.toString(port)));
             urls.put(service, URI.create("http://127.0.0.1:" + port));
+            if (service == MallService.STOCK) {
+                arguments.addAll(callerArguments);
+                arguments.add("--url=" + urls.get(service));
+            }
             boolean isInPython = settings.components() == Components.REAL && service == MallService.COUPON;
             // Of services in one process only this one watches: another one would end the process before everything is cleared up.
             if (isInPython || settings.separate() || service == MallService.ORDER) {
@@ -119,7 +147,7 @@ record Stage(Map<MallService, URI> services, Gateway gateway, Coordinator coordi
     private static List<String> arguments(DemoSettings settings, MallService service, Backends backends,
             WorkDirectory directory) {
         List<String> arguments = new ArrayList<>(runArguments(settings));
-        arguments.addAll(List.of("--jdbc-url", backends.url(service)));
+        arguments.addAll(settings.tenants() == 0 ? List.of("--jdbc-url", backends.url(service)) : List.of("--per-tenant", "--jdbc-url", SqlUsers.login(backends.url(service), SqlUsers.POOL)));
         if (service == MallService.STOCK && backends.redisPort() != null) {
             arguments.addAll(List.of("--redis-port", backends.redisPort().toString()));
         }
@@ -139,12 +167,11 @@ record Stage(Map<MallService, URI> services, Gateway gateway, Coordinator coordi
         }
     }
 
-    private static List<String> gatewayArguments(DemoSettings settings, List<URI> coordinator,
+    private static List<String> gatewayArguments(DemoSettings settings, List<String> callerArguments,
             Map<MallService, URI> services) {
         List<String> arguments = new ArrayList<>(runArguments(settings));
         arguments.addAll(parent());
-        arguments.addAll(List.of("--coordinator",
-                coordinator.stream().map(URI::toString).collect(Collectors.joining(","))));
+        arguments.addAll(callerArguments);
         services.forEach((service, url) -> arguments.addAll(List.of("--service", service.name() + "=" + url)));
         return arguments;
     }

@@ -8,6 +8,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Workers of the coordinator as processes that are killed in turn. Only one thread kills. */
 final class Workers {
@@ -26,13 +27,13 @@ final class Workers {
     }
 
     /** @param mainClass supports {@code worker --server HOST:PORT,…} */
-    static Workers start(WorkDirectory directory, String mainClass, int count, List<URI> nodes) throws IOException {
+    static Workers start(WorkDirectory directory, String mainClass, int count, List<URI> nodes, List<String> options) throws IOException {
         String servers = nodes.stream().map(URI::getAuthority).collect(Collectors.joining(","));
         List<JavaProcess> programs = new ArrayList<>();
         List<ChildProcess> processes = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             JavaProcess program = new JavaProcess("worker-" + i, JVM_FLAGS, mainClass,
-                    List.of("worker", "--name", "worker-" + i, "--server", servers));
+                    Stream.concat(Stream.of("worker", "--name", "worker-" + i, "--server", servers), options.stream()).toList());
             programs.add(program);
             processes.add(program.start(directory));
         }

@@ -6,7 +6,7 @@ import io.holdfast.examples.rest.Reply;
 import java.util.Optional;
 
 /** Uses one coordinator. The client chooses the kind of transaction. */
-record DirectPlacement(Catalogue catalogue, PatientCoordinator coordinator, OrderFlow tcc, OrderFlow saga)
+record DirectPlacement(Catalogue catalogue, PatientCoordinator coordinator, OrderFlow tcc, OrderFlow saga, OrderFlow mixed)
         implements
             Placement {
 
@@ -15,6 +15,7 @@ record DirectPlacement(Catalogue catalogue, PatientCoordinator coordinator, Orde
         return (switch (request.mode()) {
             case TCC -> tcc;
             case SAGA -> saga;
+            case MIXED -> mixed;
         }).place(gid, catalogue.ticket(request));
     }
 

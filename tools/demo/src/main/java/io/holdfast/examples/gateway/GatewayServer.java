@@ -10,11 +10,13 @@ import io.holdfast.examples.fault.FaultCounts;
 import io.holdfast.examples.market.Catalogue;
 import io.holdfast.examples.market.OrderRequest;
 import io.holdfast.examples.participant.Replies;
+import io.holdfast.examples.tenant.Tenant;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * The gateway's interface.
@@ -36,11 +38,13 @@ final class GatewayServer {
     private final OrderDesk desk;
     private final Catalogue catalogue;
     private final FaultCounts counts;
+    private final Predicate<Tenant> isServed;
 
-    GatewayServer(OrderDesk desk, Catalogue catalogue, FaultCounts counts) {
+    GatewayServer(OrderDesk desk, Catalogue catalogue, FaultCounts counts, Predicate<Tenant> isServed) {
         this.desk = desk;
         this.catalogue = catalogue;
         this.counts = counts;
+        this.isServed = isServed;
     }
 
     /** Listens on the loopback interface; 0 chooses any free port. */
@@ -63,6 +67,7 @@ final class GatewayServer {
         OrderRequest request;
         try {
             request = OrderRequest.fromJson(body);
+            requireTenant(request.requestId());
         } catch (IOException | IllegalArgumentException e) {
             return done(error(HttpStatus.BAD_REQUEST, "invalid", String.valueOf(e.getMessage())));
         }
@@ -72,6 +77,13 @@ final class GatewayServer {
         return desk.place(request).map(outcome -> outcome.thenApply(known -> placed(request.requestId(), known)))
                 .orElseGet(() -> done(error(HttpStatus.SERVICE_UNAVAILABLE, "overloaded",
                         desk.roomSize() + " orders are in progress; this order was not accepted")));
+    }
+
+    private void requireTenant(String requestId) {
+        if (!isServed.test(Tenant.of(requestId))) {
+            throw new IllegalArgumentException("requestId=" + requestId
+                    + ", allowed: the prefix of a declared tenant, or none in a run without tenants");
+        }
     }
 
     private static HttpResponse placed(String requestId, Outcome outcome) {
@@ -86,6 +98,7 @@ final class GatewayServer {
     private CompletableFuture<HttpResponse> lookUp(String requestId) {
         try {
             OrderRequest.requireRequestId(requestId);
+            requireTenant(requestId);
         } catch (IllegalArgumentException e) {
             return done(error(HttpStatus.BAD_REQUEST, "invalid", String.valueOf(e.getMessage())));
         }

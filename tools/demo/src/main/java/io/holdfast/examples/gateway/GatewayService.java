@@ -9,9 +9,13 @@ import io.holdfast.examples.market.Catalogue;
 import io.holdfast.examples.participant.MallService;
 import io.holdfast.examples.process.ParentWatch;
 import io.holdfast.examples.rest.CoordinatorNodes;
+import io.holdfast.examples.rest.Credentials;
 import io.holdfast.examples.rest.RestClient;
+import io.holdfast.examples.tenant.Tenant;
+import io.holdfast.examples.tenant.TenantTokens;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +64,9 @@ public final class GatewayService implements Callable<Integer> {
     @Option(names = "--parent", description = "Parent process ID. The gateway exits when that process exits.")
     private @Nullable Long parentPid;
 
+    @Option(names = "--tokens", description = "Directory with the token of each tenant.")
+    private @Nullable Path tokens;
+
     public static void main(String[] args) {
         System.exit(new CommandLine(new GatewayService()).setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false).execute(args));
@@ -74,11 +81,15 @@ public final class GatewayService implements Callable<Integer> {
         Catalogue catalogue = new Catalogue(seed, plannedOrders);
         try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(CONNECT_WAIT).build()) {
-            Server server = new GatewayServer(desk(http, catalogue, counts), catalogue, counts).start(port);
+            Server server = new GatewayServer(desk(http, catalogue, counts), catalogue, counts, this::serves).start(port);
             System.out.println("listening " + server.activeLocalPort());
             server.whenClosed().join();
         }
         return CommandLine.ExitCode.OK;
+    }
+
+    private boolean serves(Tenant tenant) {
+        return tokens == null ? tenant.isNone() : new TenantTokens(tokens).isDeclared(tenant);
     }
 
     private OrderDesk desk(HttpClient http, Catalogue catalogue, FaultCounts counts) {
@@ -92,11 +103,12 @@ public final class GatewayService implements Callable<Integer> {
     }
 
     private Placement direct(HttpClient http, Catalogue catalogue, FaultCounts counts) {
-        PatientCoordinator patient = patient(http, new CoordinatorNodes(coordinator), counts);
+        PatientCoordinator patient = patient(http, new CoordinatorNodes(coordinator, Credentials.ofTenants(tokens)), counts);
         Services participants = new Services(services);
+        SagaFlow saga = new SagaFlow(patient, patient::await, participants);
         return new DirectPlacement(catalogue, patient,
                 new TccFlow(patient, new TryCaller(http), participants, plant, false),
-                new SagaFlow(patient, patient::await, participants));
+                saga, saga::placeMixed);
     }
 
     private Placement routed(HttpClient http, Catalogue catalogue, FaultCounts counts) {

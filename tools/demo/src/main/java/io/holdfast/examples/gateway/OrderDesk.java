@@ -2,6 +2,7 @@ package io.holdfast.examples.gateway;
 
 import io.holdfast.examples.fault.PlantedBug;
 import io.holdfast.examples.market.OrderRequest;
+import io.holdfast.examples.tenant.Tenant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ final class OrderDesk {
     static final int MOST_WAITING = 500;
     /** Limit for simultaneous queries to the coordinator: after a failure thousands of clients ask, and orders have priority. */
     static final int MOST_ASKING = 20;
-    private static final Logger LOG = LoggerFactory.getLogger(OrderDesk.class);
+    private static final Logger LOG = LoggerFactory.getLogger("mall.gateway");
     private static final String GID_PREFIX = "mall-";
 
     private interface Work {
@@ -46,7 +47,8 @@ final class OrderDesk {
 
     /** The gid for a request: the same for every mode, so that one request cannot become two orders. */
     static String gidOf(String requestId) {
-        return GID_PREFIX + requestId;
+        String tenant = Tenant.of(requestId).prefix();
+        return tenant + GID_PREFIX + requestId.substring(tenant.length());
     }
 
     /** Places an order; empty if there is no room, and then nothing was done. */
@@ -77,6 +79,7 @@ final class OrderDesk {
             Outcome outcome = outcomeOf(() -> placement.place(request, gidOf(request.requestId())));
             underWay.remove(request.requestId());
             room.leave(System.nanoTime() - enteredAtNanos);
+            LOG.info("correlationId={} {} order: {} {}", gidOf(request.requestId()), request.mode(), outcome.told(), outcome.reason());
             mine.complete(outcome);
         });
         return Optional.of(mine);

@@ -1,8 +1,11 @@
 package io.holdfast.examples.gateway;
 
 import io.holdfast.examples.dtm.SagaStep;
+import io.holdfast.examples.market.OrderMode;
+import io.holdfast.examples.participant.MallService;
 import io.holdfast.examples.participant.OrderTicket;
 import io.holdfast.examples.rest.Reply;
+import io.holdfast.examples.stock.NestedTcc;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -31,14 +34,25 @@ final class SagaFlow implements OrderFlow {
 
     @Override
     public Outcome place(String gid, OrderTicket ticket) throws InterruptedException {
-        return coordinator.submitSaga(gid, steps(ticket)) instanceof Reply.State
+        return run(gid, steps(ticket, OrderMode.SAGA));
+    }
+
+    /** Places an order whose stock step runs a nested TCC. */
+    Outcome placeMixed(String gid, OrderTicket ticket) throws InterruptedException {
+        return run(gid, steps(ticket, OrderMode.MIXED));
+    }
+
+    private Outcome run(String gid, List<SagaStep> steps) throws InterruptedException {
+        return coordinator.submitSaga(gid, steps) instanceof Reply.State
                 ? awaitEnd(gid)
                 : Outcome.unknown("no_answer_to_submit");
     }
 
-    private List<SagaStep> steps(OrderTicket ticket) {
+    private List<SagaStep> steps(OrderTicket ticket, OrderMode kind) {
         String payload = ticket.toJson();
-        return Services.route(ticket).stream().map(service -> new SagaStep(services.url(service, service.action()),
+        return Services.route(ticket).stream().map(service -> kind == OrderMode.MIXED && service == MallService.STOCK
+ ? new SagaStep(services.url(service, NestedTcc.ACTION_PATH), services.url(service, NestedTcc.COMPENSATION_PATH), payload)
+ : new SagaStep(services.url(service, service.action()),
                 services.url(service, service.compensation()), payload)).toList();
     }
 

@@ -3,7 +3,9 @@ package io.holdfast.examples.judge;
 import io.holdfast.examples.journal.Journal;
 import io.holdfast.examples.participant.MallService;
 import io.holdfast.examples.participant.OrderTicket;
+import io.holdfast.examples.stock.NestedTcc;
 import io.holdfast.examples.stock.RedisStock;
+import io.holdfast.examples.tenant.Tenant;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -12,6 +14,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -43,27 +46,27 @@ final class Courtroom implements AutoCloseable {
     }
 
     /**
-     * Copies all evidence.
+     * Copies all evidence of a tenant, logged in as its SQL user.
      *
-     * @throws IOException  if the journal is missing or damaged
      * @throws SQLException if a database does not answer
      */
-    static Courtroom gather(Evidence evidence) throws IOException, SQLException {
+    static Courtroom gather(Evidence evidence, Tenant tenant, List<Journal.Entry> journal) throws IOException, SQLException {
         Courtroom room = new Courtroom(DriverManager.getConnection(evidence.stockUrl()));
         try {
             room.connection.setAutoCommit(false);
             try (Statement statement = room.connection.createStatement()) {
                 statement.execute(TABLES);
             }
-            room.loadJournal(Journal.read(evidence.journal()));
+            room.loadJournal(journal);
             for (MallService service : MallService.values()) {
-                room.load(service, evidence.url(service));
+                room.load(service, tenant, tenant.login(evidence.url(service)));
             }
             if (evidence.redisPort() != null) {
                 try (RedisStock redis = RedisStock.connect(evidence.redisPort())) {
                     new HotGoods(room.connection, redis).load();
                 }
             }
+            room.assignNestedEffects();
             return room;
         } catch (Throwable e) {
             room.close();
@@ -104,7 +107,7 @@ final class Courtroom implements AutoCloseable {
         connection.close();
     }
 
-    private void load(MallService service, String url) throws SQLException {
+    private void load(MallService service, Tenant tenant, String url) throws SQLException {
         try (Connection source = DriverManager.getConnection(url)) {
             switch (service) {
                 case ORDER -> {
@@ -119,16 +122,25 @@ final class Courtroom implements AutoCloseable {
                     copy(source, "SELECT gid, branch_id, op, account_id, d_available, d_frozen FROM ledger", "ledger");
                 }
                 case STOCK -> {
-                    copy(source, "SELECT sku_id, hot, initial_qty, available, frozen, sold FROM stock.sku", "sku");
-                    copy(source, "SELECT gid, branch_id, state FROM stock.reservation", "reservation");
+                    copy(source, "SELECT sku_id, hot, initial_qty, available, frozen, sold FROM " + tenant.schemaOr("stock") + ".sku", "sku");
+                    copy(source, "SELECT gid, branch_id, state FROM " + tenant.schemaOr("stock") + ".reservation", "reservation");
                     copy(source,
-                            "SELECT gid, branch_id, op, sku_id, d_available, d_frozen, d_sold FROM stock.effect_log",
+                            "SELECT gid, branch_id, op, sku_id, d_available, d_frozen, d_sold FROM " + tenant.schemaOr("stock") + ".effect_log",
                             "stock_effect");
                 }
                 case COUPON -> {
-                    copy(source, "SELECT coupon_id, user_id, state, gid FROM coupon.coupon", "coupon");
-                    copy(source, "SELECT gid, branch_id, op FROM coupon.effect_log", "coupon_effect");
+                    copy(source, "SELECT coupon_id, user_id, state, gid FROM " + tenant.schemaOr("coupon") + ".coupon", "coupon");
+                    copy(source, "SELECT gid, branch_id, op FROM " + tenant.schemaOr("coupon") + ".effect_log", "coupon_effect");
                 }
+            }
+        }
+    }
+
+    /** The effects of a nested TCC count for the order that began it. Their branch id keeps them distinct. */
+    private void assignNestedEffects() throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            for (String table : List.of("reservation", "stock_effect")) {
+                statement.execute("UPDATE pg_temp." + table + " SET gid = regexp_replace(gid, '" + NestedTcc.GID_SUFFIX + "$', '')");
             }
         }
     }
@@ -151,10 +163,10 @@ final class Courtroom implements AutoCloseable {
         }
     }
 
-    private void loadJournal(Journal journal) throws SQLException {
+    private void loadJournal(List<Journal.Entry> journal) throws SQLException {
         try (PreparedStatement insert = insertInto("journal", 10)) {
             int rows = 0;
-            for (Journal.Entry entry : journal.entries()) {
+            for (Journal.Entry entry : journal) {
                 OrderTicket asked = entry.asked();
                 insert.setString(1, asked.requestId());
                 insert.setString(2, entry.first().name());

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The findings of the judge.
@@ -25,7 +26,12 @@ public record Findings(Orders orders, Safety safety, Details details, Map<String
      * @param unknownResolved  number of these whose outcome was found out later
      */
     public record Orders(long placed, long confirmed, Map<String, Long> rejectedByReason, long unknown,
-            long unknownResolved) {}
+            long unknownResolved) {
+
+Orders plus(Orders other) {
+return new Orders(placed + other.placed, confirmed + other.confirmed, sum(rejectedByReason, other.rejectedByReason), unknown + other.unknown, unknownResolved + other.unknownResolved);
+}
+}
 
     /**
      * The promises of the product: for each, the number of violations.
@@ -40,7 +46,12 @@ public record Findings(Orders orders, Safety safety, Details details, Map<String
      * @param mixedDecisions   transactions that are only partly in effect: order, payment, goods, coupon
      */
     public record Safety(long lost, long duplicated, long phantom, long oversold, long moneyDriftCent,
-            long frozenLeftCent, long reservationsLeft, long mixedDecisions) {}
+            long frozenLeftCent, long reservationsLeft, long mixedDecisions) {
+
+Safety plus(Safety other) {
+return new Safety(lost + other.lost, duplicated + other.duplicated, phantom + other.phantom, oversold + other.oversold, moneyDriftCent + other.moneyDriftCent, frozenLeftCent + other.frozenLeftCent, reservationsLeft + other.reservationsLeft, mixedDecisions + other.mixedDecisions);
+}
+}
 
     /**
      * Detailed figures.
@@ -56,7 +67,12 @@ public record Findings(Orders orders, Safety safety, Details details, Map<String
      * @param wrongCoupons      coupons used for a user who does not own them or did not request them
      */
     public record Details(long doubleEffects, long mispaidCent, long mischargedCent, long ledgerDriftCent,
-            long misdelivered, long stockDrift, long misordered, long wrongMerchantCent, long wrongCoupons) {}
+            long misdelivered, long stockDrift, long misordered, long wrongMerchantCent, long wrongCoupons) {
+
+Details plus(Details other) {
+return new Details(doubleEffects + other.doubleEffects, mispaidCent + other.mispaidCent, mischargedCent + other.mischargedCent, ledgerDriftCent + other.ledgerDriftCent, misdelivered + other.misdelivered, stockDrift + other.stockDrift, misordered + other.misordered, wrongMerchantCent + other.wrongMerchantCent, wrongCoupons + other.wrongCoupons);
+}
+}
 
     /** Every broken promise in words; empty if there is none. */
     public List<String> brokenPromises() {
@@ -86,5 +102,17 @@ public record Findings(Orders orders, Safety safety, Details details, Map<String
             }
         });
         return broken;
+    }
+
+    Findings plus(Findings other) {
+        Map<String, Map<String, Long>> allEffects = new LinkedHashMap<>(effects);
+        other.effects.forEach((service, counts) -> allEffects.merge(service, counts, Findings::sum));
+        return new Findings(orders.plus(other.orders), safety.plus(other.safety), details.plus(other.details), allEffects);
+    }
+
+    private static Map<String, Long> sum(Map<String, Long> first, Map<String, Long> second) {
+        Map<String, Long> sum = new TreeMap<>(first);
+        second.forEach((name, count) -> sum.merge(name, count, Long::sum));
+        return sum;
     }
 }

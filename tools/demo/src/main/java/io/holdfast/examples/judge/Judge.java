@@ -1,13 +1,20 @@
 package io.holdfast.examples.judge;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.examples.journal.Journal;
 import io.holdfast.examples.participant.MallService;
+import io.holdfast.examples.tenant.Tenant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -150,13 +157,16 @@ public final class Judge implements Callable<Integer> {
     @Option(names = "--journal", required = true, description = "The clients' journal.")
     private Path journal = Path.of("");
 
+    @Option(names = "--tenants", description = "Number of tenants in the run.")
+    private int tenants;
+
     public static void main(String[] args) {
         System.exit(new CommandLine(new Judge()).setExpandAtFiles(false).execute(args));
     }
 
     @Override
     public Integer call() throws IOException, SQLException {
-        Findings findings = judge(new Evidence(orderUrl, payUrl, stockUrl, couponUrl, redisPort, journal));
+        Findings findings = judge(new Evidence(orderUrl, payUrl, stockUrl, couponUrl, redisPort, journal), tenants);
         System.out.println(new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(findings));
         return findings.brokenPromises().isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
@@ -168,9 +178,22 @@ public final class Judge implements Callable<Integer> {
      * @throws SQLException if a database does not answer
      */
     public static Findings judge(Evidence evidence) throws IOException, SQLException {
-        try (Courtroom room = Courtroom.gather(evidence)) {
-            return new Findings(told(room), safety(room), details(room), effects(room));
+        return judge(evidence, 0);
+    }
+
+    /** Checks each tenant separately, so that the errors of two cannot cancel out, and adds up the results. */
+    public static Findings judge(Evidence evidence, int tenants) throws IOException, SQLException {
+        Map<Tenant, List<Journal.Entry>> journals = Journal.read(evidence.journal()).entries().stream()
+                .collect(Collectors.groupingBy(entry -> Tenant.of(entry.asked().requestId())));
+        Set<Tenant> all = new LinkedHashSet<>(tenants == 0 ? List.of(Tenant.NONE) : Tenant.first(tenants));
+        all.addAll(journals.keySet());
+        List<Findings> findings = new ArrayList<>();
+        for (Tenant tenant : all) {
+            try (Courtroom room = Courtroom.gather(evidence, tenant, journals.getOrDefault(tenant, List.of()))) {
+                findings.add(new Findings(told(room), safety(room), details(room), effects(room)));
+            }
         }
+        return findings.stream().reduce(Findings::plus).orElseThrow();
     }
 
     private static Findings.Orders told(Courtroom room) throws SQLException {

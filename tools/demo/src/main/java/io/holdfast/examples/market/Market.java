@@ -2,6 +2,8 @@ package io.holdfast.examples.market;
 
 import io.holdfast.examples.fault.FaultPlan;
 import io.holdfast.examples.fault.SeededHash;
+import io.holdfast.examples.tenant.Tenant;
+import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 public final class Market {
     /** Orders that are placed before the clock starts. */
     public static final int HOPELESS_ORDERS = 120;
+    public static final List<OrderMode> DEFAULT_KINDS = List.of(OrderMode.TCC, OrderMode.SAGA);
+
     static final int RICH_USERS = 200;
     static final int POOR_USERS = 12;
     static final long FIRST_POOR = 1_001;
@@ -27,29 +31,38 @@ public final class Market {
     private final long seed;
     private final int orders;
     private final Catalogue catalogue;
+    private final List<OrderMode> kinds;
+    private final List<Tenant> tenants;
 
     /** @param orders how many orders the run will place */
     public Market(long seed, int orders) {
+        this(seed, orders, DEFAULT_KINDS, 0);
+    }
+
+    /** Orders are distributed evenly over the kinds and the tenants, of which there may be none. */
+    public Market(long seed, int orders, List<OrderMode> kinds, int tenants) {
+        this.kinds = List.copyOf(kinds);
+        this.tenants = tenants == 0 ? List.of(Tenant.NONE) : Tenant.first(tenants);
         this.seed = seed;
         this.orders = orders;
-        this.catalogue = new Catalogue(seed, orders);
+        this.catalogue = new Catalogue(seed, orders / this.tenants.size());
     }
 
     public Catalogue catalogue() {
         return catalogue;
     }
 
-    /** The order with this number; every other one is a TCC. */
+    /** The order with this number. All tenants number their orders alike, so only the prefix distinguishes their ids. */
     public OrderRequest order(int index) {
-        String requestId = Long.toUnsignedString(seed, Character.MAX_RADIX) + "-" + index;
-        String couponId = couponOf(index, requestId);
+        String requestId = tenant(index).prefix() + Long.toUnsignedString(seed, Character.MAX_RADIX) + "-" + number(index);
+        String couponId = couponOf(number(index), requestId);
         return new OrderRequest(requestId, buyer(requestId, couponId), sku(requestId), qty(requestId), couponId,
                 mode(index));
     }
 
     /** An order that must be rejected for lack of money, with an id that meets no faults. */
     public OrderRequest hopelessOrder(int index) {
-        return new OrderRequest(FaultPlan.UNDISTURBED + index, penniless(index), Catalogue.HOT_SKUS + 1, 1, null,
+        return new OrderRequest(tenant(index).prefix() + FaultPlan.UNDISTURBED + index, penniless(index), Catalogue.HOT_SKUS + 1, 1, null,
                 mode(index));
     }
 
@@ -63,10 +76,10 @@ public final class Market {
         return FIRST_PENNILESS + index;
     }
 
-    /** Every coupon of the run with its owner. */
-    TreeMap<String, Long> couponOwners() {
+    /** Every coupon of a tenant with its owner. */
+    TreeMap<String, Long> couponOwners(Tenant tenant) {
         TreeMap<String, Long> owners = new TreeMap<>();
-        for (int i = 0; i < orders; i++) {
+        for (int i = tenants.indexOf(tenant); i >= 0 && i < orders; i += tenants.size()) {
             OrderRequest order = order(i);
             String couponId = order.couponId();
             if (couponId != null) {
@@ -76,8 +89,17 @@ public final class Market {
         return owners;
     }
 
-    private static OrderMode mode(int index) {
-        return index % 2 == 0 ? OrderMode.TCC : OrderMode.SAGA;
+    Tenant tenant(int index) {
+        return tenants.get(index % tenants.size());
+    }
+
+    /** The position of an order among those of its tenant. */
+    private int number(int index) {
+        return index / tenants.size();
+    }
+
+    private OrderMode mode(int index) {
+        return kinds.get((number(index) + tenant(index).number()) % kinds.size());
     }
 
     private @Nullable String couponOf(int index, String requestId) {

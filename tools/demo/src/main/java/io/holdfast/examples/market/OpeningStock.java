@@ -5,6 +5,7 @@ import io.holdfast.examples.participant.OrderTicket;
 import io.holdfast.examples.pay.PayTables;
 import io.holdfast.examples.stock.RedisStock;
 import io.holdfast.examples.stock.StockTables;
+import io.holdfast.examples.tenant.Tenant;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
@@ -18,7 +19,7 @@ public final class OpeningStock {
     }
 
     /** Opens all accounts. */
-    public static void openAccounts(Market market, Connection pay) throws SQLException {
+    public static void openAccounts(Market market, Tenant tenant, Connection pay) throws SQLException {
         pay.setAutoCommit(false);
         for (int i = 1; i <= Market.RICH_USERS; i++) {
             PayTables.open(pay, OrderTicket.account(i), "user", RICH_CENT);
@@ -27,7 +28,9 @@ public final class OpeningStock {
             PayTables.open(pay, OrderTicket.account(Market.FIRST_POOR + i), "user", POOR_CENT);
         }
         for (int i = 0; i < Market.HOPELESS_ORDERS; i++) {
-            PayTables.open(pay, OrderTicket.account(Market.penniless(i)), "user", 0);
+            if (market.tenant(i).equals(tenant)) {
+PayTables.open(pay, OrderTicket.account(Market.penniless(i)), "user", 0);
+}
         }
         for (int i = 0; i < Catalogue.MERCHANTS; i++) {
             PayTables.open(pay, market.catalogue().merchant(i), "merchant", 0);
@@ -36,11 +39,11 @@ public final class OpeningStock {
     }
 
     /** Puts all goods on sale. */
-    public static void putOnSale(Market market, Connection stock) throws SQLException {
+    public static void putOnSale(Market market, Tenant tenant, Connection stock) throws SQLException {
         Catalogue catalogue = market.catalogue();
         stock.setAutoCommit(false);
         for (long skuId : catalogue.skus().toArray()) {
-            StockTables.putOnSale(stock, skuId, catalogue.merchant(skuId), catalogue.isHot(skuId),
+            StockTables.putOnSale(stock, tenant, skuId, catalogue.merchant(skuId), catalogue.isHot(skuId),
                     catalogue.initialQty(skuId));
         }
         stock.commit();
@@ -54,10 +57,10 @@ public final class OpeningStock {
     }
 
     /** Issues all coupons. */
-    public static void issueCoupons(Market market, Connection coupon) throws SQLException {
+    public static void issueCoupons(Market market, Tenant tenant, Connection coupon) throws SQLException {
         coupon.setAutoCommit(false);
-        for (Map.Entry<String, Long> owned : market.couponOwners().entrySet()) {
-            CouponTables.issue(coupon, owned.getKey(), owned.getValue(), market.catalogue().faceCent(owned.getKey()));
+        for (Map.Entry<String, Long> owned : market.couponOwners(tenant).entrySet()) {
+            CouponTables.issue(coupon, tenant, owned.getKey(), owned.getValue(), market.catalogue().faceCent(owned.getKey()));
         }
         coupon.commit();
     }

@@ -9,5 +9,8 @@ public enum OrderMode {
     TCC,
     /** The coordinator runs the steps. */
     @JsonProperty("saga")
-    SAGA
+    SAGA,
+    /** A Saga whose stock step runs a nested TCC. */
+    @JsonProperty("mixed")
+    MIXED
 }

@@ -31,7 +31,7 @@ public record OrderRequest(String requestId, long userId, long skuId, int qty, @
         require(userId >= 1, "userId=" + userId + ", allowed: 1 and above");
         require(skuId >= 1, "skuId=" + skuId + ", allowed: 1 and above");
         require(qty >= 1 && qty <= MOST, "qty=" + qty + ", allowed: 1 to " + MOST);
-        require(mode != null, "mode is missing, allowed: tcc, saga");
+        require(mode != null, "mode is missing, allowed: tcc, saga, mixed");
     }
 
     /** @throws IllegalArgumentException if it is not a valid request id */

@@ -63,7 +63,7 @@ final class BranchEndpoint implements HttpService {
                     "op=" + operation + ", allowed at " + route.path() + ": " + route.operation().wireName());
         }
         return new Delivery(require(context, "gid"), require(context, "branch_id"), route.operation(),
-                OrderTicket.fromJson(request.content().array()));
+                OrderTicket.fromJson(request.content().array()), TraceHeaders.of(request.headers()));
     }
 
     private static String require(ServiceRequestContext context, String name) {

@@ -12,25 +12,28 @@ import javax.sql.DataSource;
 /**
  * Runs the business behind Holdfast's fence: the row of the fence, the effect and its log entry share one local transaction. Thread-safe.
  */
-final class BranchFence implements FencedStore {
+public final class BranchFence implements FencedStore {
     private final JdbcFence fence;
     private final DataSource dataSource;
 
-    private BranchFence(DataSource dataSource, Dialect dialect) {
+    /** Uses an existing table. */
+    BranchFence(DataSource dataSource, Dialect dialect) {
         this.fence = JdbcFence.on(dialect);
         this.dataSource = dataSource;
     }
 
     /** Creates the fence and its table in the participant's own database. */
     static BranchFence in(DataSource dataSource, Dialect dialect) throws SQLException {
-        BranchFence created = new BranchFence(dataSource, dialect);
-        created.createTable();
-        return created;
+        try (Connection connection = dataSource.getConnection()) {
+            createTable(connection, dialect);
+        }
+        return new BranchFence(dataSource, dialect);
     }
 
-    private void createTable() throws SQLException {
-        try (Connection connection = dataSource.getConnection(); Statement statement = connection.createStatement()) {
-            for (String sql : fence.createTableSql()) {
+    /** Creates the table of the fence in the connection's current schema. */
+    public static void createTable(Connection connection, Dialect dialect) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            for (String sql : JdbcFence.on(dialect).createTableSql()) {
                 statement.execute(sql);
             }
         }

@@ -8,9 +8,14 @@ import io.holdfast.examples.process.ParentWatch;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The command-line options of all services, and the code that runs a service with them. */
 public final class ServiceOptions {
@@ -42,6 +47,12 @@ public final class ServiceOptions {
     @Option(names = "--clear-up", description = "Working directory to delete if the parent exits unexpectedly.")
     private @Nullable Path clearUp;
 
+    @Option(names = "--per-tenant", description = "Runs each call as the SQL user of its tenant.")
+    private boolean perTenant;
+
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec service;
+
     /** The intentional bug; most services ignore it. */
     public PlantedBug plant() {
         return plant;
@@ -67,12 +78,17 @@ public final class ServiceOptions {
             ParentWatch.start(parentPid, clearUp);
         }
         FaultPlan plan = faults.equals("on") ? new FaultPlan(seed, plannedOrders) : null;
+        Logger log = LoggerFactory.getLogger("mall." + Objects.requireNonNull(service).name());
         try (HikariDataSource pool = openPool();
                 ParticipantServer server = ParticipantServer.start(
-                        store.apply(BranchFence.in(pool, Databases.dialectOf(jdbcUrl))), routes, plan, port)) {
+                        new LoggedStore(log, store.apply(fenced(pool))), routes, plan, port)) {
             System.out.println("listening " + server.port());
             server.awaitClosed();
         }
+    }
+
+    private FencedStore fenced(HikariDataSource pool) throws SQLException {
+        return pool instanceof TenantPool tenants ? tenants.store() : BranchFence.in(pool, Databases.dialectOf(jdbcUrl));
     }
 
     private HikariDataSource openPool() {
@@ -82,6 +98,6 @@ public final class ServiceOptions {
         // The default of PostgreSQL. The default of MariaDB would lock gaps between unrelated orders.
         config.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
         config.setConnectionTimeout(CONNECT_MILLIS);
-        return new HikariDataSource(config);
+        return perTenant ? new TenantPool(config) : new HikariDataSource(config);
     }
 }

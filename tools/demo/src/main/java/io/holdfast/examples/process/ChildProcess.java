@@ -80,6 +80,14 @@ public final class ChildProcess {
         process.destroyForcibly().waitFor();
     }
 
+    /** Sends SIGTERM, and kills the process if it is still running after the timeout. */
+    public void stop(Duration timeout) throws InterruptedException {
+        process.destroy();
+        if (!process.waitFor(timeout)) {
+            kill();
+        }
+    }
+
     private OptionalInt readPort() throws IOException {
         return ownOutput().filter(line -> line.startsWith(LISTENING))
                 .mapToInt(line -> Integer.parseInt(line.substring(LISTENING.length()).trim())).findFirst();

@@ -7,11 +7,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** The nodes of a coordinator, any of which can be asked. Requests go to the same node until it fails. Thread-safe. */
 public final class CoordinatorNodes {
     private final List<URI> nodes;
+    private final Credentials credentials;
     private final AtomicInteger asked = new AtomicInteger();
 
     /** @param nodes at least one, for example {@code http://127.0.0.1:36789} */
     public CoordinatorNodes(List<URI> nodes) {
+        this(nodes, Credentials.NONE);
+    }
+
+    public CoordinatorNodes(List<URI> nodes, Credentials credentials) {
+        this.credentials = credentials;
         this.nodes = nodes.stream().map(node -> node.resolve("/")).toList();
+    }
+
+    public Credentials credentials() {
+        return credentials;
     }
 
     /** The node for the next request. */

@@ -15,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 
 /** A client of the native interface (docs/reference/api.md): one request, one answer, no retries. Thread-safe. */
@@ -34,15 +35,26 @@ public final class RestClient {
     private final HttpClient http;
     private final CoordinatorNodes nodes;
     private final Duration answerWait;
+    private final Map<String, String> headers;
 
     /**
      * @param nodes      the addresses of the coordinator
      * @param answerWait the longest wait for an answer
      */
     public RestClient(HttpClient http, CoordinatorNodes nodes, Duration answerWait) {
+        this(http, nodes, answerWait, Map.of());
+    }
+
+    private RestClient(HttpClient http, CoordinatorNodes nodes, Duration answerWait, Map<String, String> headers) {
+        this.headers = headers;
         this.http = http;
         this.nodes = nodes;
         this.answerWait = answerWait;
+    }
+
+    /** Returns a client that sends these headers with every request. */
+    public RestClient withHeaders(Map<String, String> forwarded) {
+        return new RestClient(http, nodes, answerWait, forwarded);
     }
 
     /** Begins a TCC with all its branches. If it exists already, the answer is its present state. */
@@ -55,29 +67,29 @@ public final class RestClient {
                     .put("cancel", branch.cancel().toString())
                     .putRawValue("payload", new RawValue(branch.payload()));
         }
-        return post("transactions", body);
+        return post(gid, "transactions", body);
     }
 
     /** Decides to confirm. */
     public Reply confirm(String gid) throws InterruptedException {
-        return post("transactions/" + encode(gid) + "/decision", JSON.createObjectNode().put("decision", "confirm"));
+        return post(gid, "transactions/" + encode(gid) + "/decision", JSON.createObjectNode().put("decision", "confirm"));
     }
 
     /** Decides to cancel. */
     public Reply cancel(String gid, String reason) throws InterruptedException {
-        return post("transactions/" + encode(gid) + "/decision",
+        return post(gid, "transactions/" + encode(gid) + "/decision",
                 JSON.createObjectNode().put("decision", "cancel").put("reason", reason));
     }
 
     /** Waits for the end, for a limited time; the answer may be an unfinished state. */
     public Reply await(String gid, Duration atMost) throws InterruptedException {
-        return toReply(request("transactions/" + encode(gid) + "/wait?timeoutMillis=" + atMost.toMillis(),
+        return toReply(request(gid, "transactions/" + encode(gid) + "/wait?timeoutMillis=" + atMost.toMillis(),
                 atMost.plus(answerWait)).GET());
     }
 
     /** Queries the state of a transaction. */
     public Reply get(String gid) throws InterruptedException {
-        return toReply(request("transactions/" + encode(gid), answerWait).GET());
+        return toReply(request(gid, "transactions/" + encode(gid), answerWait).GET());
     }
 
     /** The number of unfinished transactions; empty if the coordinator does not answer. */
@@ -86,7 +98,7 @@ public final class RestClient {
         String cursor = "";
         try {
             do {
-                HttpResponse<String> page = send(request("transactions?limit=1000&" + UNFINISHED
+                HttpResponse<String> page = send(request("", "transactions?limit=1000&" + UNFINISHED
                         + (cursor.isEmpty() ? "" : "&cursor=" + encode(cursor)), answerWait).GET());
                 if (page.statusCode() != OK) {
                     return OptionalInt.empty();
@@ -104,7 +116,7 @@ public final class RestClient {
     /** The index of the node that leads the group; -1 if no node reports a leader. */
     public int leader(List<URI> among) throws InterruptedException {
         try {
-            HttpResponse<String> response = send(request("cluster", answerWait).GET());
+            HttpResponse<String> response = send(request("", "cluster", answerWait).GET());
             JsonNode group = JSON.readTree(response.body());
             String leader = group.path("leader").asText("");
             for (JsonNode member : group.path("members")) {
@@ -136,19 +148,21 @@ public final class RestClient {
     /** Whether the coordinator accepts requests. */
     public boolean isReady() throws InterruptedException {
         try {
-            return send(request("/health/ready", answerWait).GET()).statusCode() == OK;
+            return send(request("", "/health/ready", answerWait).GET()).statusCode() == OK;
         } catch (IOException e) {
             return false;
         }
     }
 
-    private Reply post(String path, ObjectNode body) throws InterruptedException {
-        return toReply(request(path, answerWait).header("Content-Type", "application/json")
+    private Reply post(String gid, String path, ObjectNode body) throws InterruptedException {
+        return toReply(request(gid, path, answerWait).header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(body.toString())));
     }
 
-    private HttpRequest.Builder request(String path, Duration atMost) {
-        return HttpRequest.newBuilder(nodes.current().resolve("/api/v1/").resolve(path)).timeout(atMost);
+    private HttpRequest.Builder request(String gid, String path, Duration atMost) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(nodes.current().resolve("/api/v1/").resolve(path));
+        headers.forEach(request::header);
+        return nodes.credentials().authorize(request, gid).timeout(atMost);
     }
 
     /** After a node has not answered, or has no leader, the next request goes to another one. */

@@ -2,6 +2,7 @@ package io.holdfast.examples.stock;
 
 import io.holdfast.examples.participant.Delivery;
 import io.holdfast.examples.participant.RejectedException;
+import io.holdfast.examples.tenant.Tenant;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -16,20 +17,19 @@ import java.util.TreeSet;
  */
 public final class StockTables {
     private static final String SCHEMA = """
-            CREATE SCHEMA stock;
-            CREATE TABLE stock.sku (
+            CREATE TABLE {schema}.sku (
               sku_id bigint PRIMARY KEY, tenant_id text NOT NULL, hot boolean NOT NULL DEFAULT false,
               initial_qty bigint NOT NULL, available bigint NOT NULL,
               frozen bigint NOT NULL DEFAULT 0, sold bigint NOT NULL DEFAULT 0, version bigint NOT NULL DEFAULT 1);
-            CREATE TABLE stock.reservation (
+            CREATE TABLE {schema}.reservation (
               gid text NOT NULL, branch_id text NOT NULL, order_no text NOT NULL, sku_id bigint NOT NULL,
               qty int NOT NULL, state text NOT NULL CHECK (state IN ('TRIED','CONFIRMED','CANCELLED')),
               engine text NOT NULL, updated_at timestamptz NOT NULL DEFAULT now(), PRIMARY KEY (gid, branch_id));
-            CREATE TABLE stock.effect_log (
+            CREATE TABLE {schema}.effect_log (
               id bigserial PRIMARY KEY, gid text NOT NULL, branch_id text NOT NULL, op text NOT NULL,
               engine text NOT NULL, sku_id bigint NOT NULL, d_available bigint NOT NULL, d_frozen bigint NOT NULL,
               d_sold bigint NOT NULL, applied_at timestamptz NOT NULL DEFAULT now());
-            CREATE INDEX ON stock.effect_log (gid, branch_id, op)""";
+            CREATE INDEX ON {schema}.effect_log (gid, branch_id, op)""";
 
     /**
      * The changes of the three quantities by an operation.
@@ -45,19 +45,22 @@ public final class StockTables {
     }
 
     /** Creates the tables in an empty PostgreSQL database. */
-    public static void create(Connection connection) throws SQLException {
+    public static void create(Connection connection, Tenant tenant) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute(SCHEMA);
+            if (tenant.isNone()) {
+                statement.execute("CREATE SCHEMA " + schema(tenant));
+            }
+            statement.execute(SCHEMA.replace("{schema}", schema(tenant)));
         }
     }
 
     /** Puts goods on sale. */
-    public static void putOnSale(Connection connection, long skuId, String tenantId, boolean isHot, long qty)
+    public static void putOnSale(Connection connection, Tenant tenant, long skuId, String merchantId, boolean isHot, long qty)
             throws SQLException {
         try (PreparedStatement insert = connection.prepareStatement(
-                "INSERT INTO stock.sku (sku_id, tenant_id, hot, initial_qty, available) VALUES (?, ?, ?, ?, ?)")) {
+                "INSERT INTO " + schema(tenant) + ".sku (sku_id, tenant_id, hot, initial_qty, available) VALUES (?, ?, ?, ?, ?)")) {
             insert.setLong(1, skuId);
-            insert.setString(2, tenantId);
+            insert.setString(2, merchantId);
             insert.setBoolean(3, isHot);
             insert.setLong(4, qty);
             insert.setLong(5, qty);
@@ -127,7 +130,7 @@ public final class StockTables {
             throw new RejectedException("insufficient_stock");
         }
         try (PreparedStatement insert = connection.prepareStatement(
-                "INSERT INTO stock.reservation (gid, branch_id, order_no, sku_id, qty, state, engine)"
+                "INSERT INTO " + schema(delivery.tenant()) + ".reservation (gid, branch_id, order_no, sku_id, qty, state, engine)"
                         + " VALUES (?, ?, ?, ?, ?, ?, ?)")) {
             insert.setString(1, delivery.gid());
             insert.setString(2, delivery.branchId());
@@ -145,7 +148,7 @@ public final class StockTables {
             throw new IllegalStateException("sku_id=" + delivery.ticket().skuId() + " does not exist");
         }
         try (PreparedStatement update = connection.prepareStatement(
-                "UPDATE stock.reservation SET state = ?, updated_at = now() WHERE gid = ? AND branch_id = ?")) {
+                "UPDATE " + schema(delivery.tenant()) + ".reservation SET state = ?, updated_at = now() WHERE gid = ? AND branch_id = ?")) {
             update.setString(1, change.state);
             update.setString(2, delivery.gid());
             update.setString(3, delivery.branchId());
@@ -159,7 +162,7 @@ public final class StockTables {
     private static int change(Connection connection, Delivery delivery, Change change, long leastAvailable)
             throws SQLException {
         try (PreparedStatement update = connection.prepareStatement(
-                "UPDATE stock.sku SET available = available + ?, frozen = frozen + ?, sold = sold + ?,"
+                "UPDATE " + schema(delivery.tenant()) + ".sku SET available = available + ?, frozen = frozen + ?, sold = sold + ?,"
                         + " version = version + 1 WHERE sku_id = ? AND available >= ?")) {
             update.setInt(1, change.available);
             update.setInt(2, change.frozen);
@@ -171,7 +174,7 @@ public final class StockTables {
             }
         }
         try (PreparedStatement log = connection.prepareStatement(
-                "INSERT INTO stock.effect_log (gid, branch_id, op, engine, sku_id, d_available, d_frozen, d_sold)"
+                "INSERT INTO " + schema(delivery.tenant()) + ".effect_log (gid, branch_id, op, engine, sku_id, d_available, d_frozen, d_sold)"
                         + " VALUES (?, ?, ?, ?, ?, ?, ?, ?)")) {
             log.setString(1, delivery.gid());
             log.setString(2, delivery.branchId());
@@ -184,5 +187,10 @@ public final class StockTables {
             log.executeUpdate();
         }
         return 1;
+    }
+
+    /** The schema that holds the tables of a tenant. */
+    private static String schema(Tenant tenant) {
+        return tenant.schemaOr("stock");
     }
 }

@@ -7,6 +7,7 @@ import io.holdfast.examples.participant.MallService;
 import io.holdfast.examples.participant.OrderTicket;
 import io.holdfast.examples.participant.ServiceUnderTest;
 import io.holdfast.examples.process.TestDatabase;
+import io.holdfast.examples.tenant.Tenant;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -24,7 +25,7 @@ class CouponServiceIT {
     static void start() throws Exception {
         url = TestDatabase.create("coupon_service");
         try (Connection connection = DriverManager.getConnection(url)) {
-            CouponTables.create(connection);
+            CouponTables.create(connection, Tenant.NONE);
         }
         service = new ServiceUnderTest(url, CouponService.routes(PlantedBug.NONE), null);
     }
@@ -83,7 +84,7 @@ class CouponServiceIT {
 
     private static OrderTicket orderWith(String couponId) throws SQLException {
         try (Connection connection = DriverManager.getConnection(url)) {
-            CouponTables.issue(connection, couponId, OWNER, 100);
+            CouponTables.issue(connection, Tenant.NONE, couponId, OWNER, 100);
         }
         return new OrderTicket("request-" + couponId, OWNER, "merchant", 1, 1, 100, couponId);
     }

@@ -3,6 +3,7 @@ package io.holdfast.examples.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.examples.fault.PlantedBug;
+import io.holdfast.examples.market.Market;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -56,6 +57,6 @@ class KillPlanTest {
     private static DemoSettings settings(long seed, int kills, int workers) {
         return new DemoSettings(60, 60, seed, true, kills, 1, workers, Components.EMBEDDED, false,
                 Path.of("report.json"),
-                PlantedBug.NONE, false, null);
+                PlantedBug.NONE, false, null, Market.DEFAULT_KINDS, 0);
     }
 }

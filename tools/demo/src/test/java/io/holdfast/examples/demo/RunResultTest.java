@@ -8,6 +8,7 @@ import io.holdfast.examples.fault.FaultKind;
 import io.holdfast.examples.fault.PlantedBug;
 import io.holdfast.examples.judge.Findings;
 import io.holdfast.examples.load.Tally;
+import io.holdfast.examples.market.Market;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -84,7 +85,7 @@ class RunResultTest {
         return new RunResult(
                 new DemoSettings(SECONDS, askedFor / SECONDS, 1, true, 0, 1, 0, Components.EMBEDDED, false,
                         Path.of("report.json"),
-                        PlantedBug.NONE, false, null),
-                findings, new Tally(), faults, unfinishedAtKills, 0, 0, List.of(), 0, null);
+                        PlantedBug.NONE, false, null, Market.DEFAULT_KINDS, 0),
+                findings, new Tally(), faults, unfinishedAtKills, 0, 0, List.of(), 0, null, null);
     }
 }

@@ -11,6 +11,7 @@ import io.holdfast.examples.pay.PayTables;
 import io.holdfast.examples.process.TestDatabase;
 import io.holdfast.examples.stock.RedisStock;
 import io.holdfast.examples.stock.StockTables;
+import io.holdfast.examples.tenant.Tenant;
 import io.holdfast.fence.Dialect;
 import io.holdfast.testkit.component.RedisServer;
 import java.nio.file.Path;
@@ -44,8 +45,8 @@ class HotGoodsIT {
         try (Connection connection = DriverManager.getConnection(url)) {
             OrderTables.create(connection, Dialect.POSTGRESQL);
             PayTables.create(connection, Dialect.POSTGRESQL);
-            StockTables.create(connection);
-            CouponTables.create(connection);
+            StockTables.create(connection, Tenant.NONE);
+            CouponTables.create(connection, Tenant.NONE);
             PayTables.open(connection, "user-1", "user", 10_000);
             PayTables.open(connection, "merchant", "merchant", 0);
         }
@@ -67,7 +68,7 @@ class HotGoodsIT {
         }
         sql("TRUNCATE stock.sku, orders, effect_log, ledger; UPDATE account SET available_cent = initial_cent");
         try (Connection connection = DriverManager.getConnection(url)) {
-            StockTables.putOnSale(connection, SKU, "merchant", true, 10);
+            StockTables.putOnSale(connection, Tenant.NONE, SKU, "merchant", true, 10);
         }
         redis.command("HSET", ARTICLE, "free", "8", "sold", "2");
         redis.command("HSET", MARK + "mall:g1:02", "state", "confirmed", "pieces", "2");

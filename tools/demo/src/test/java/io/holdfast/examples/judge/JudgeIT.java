@@ -11,6 +11,7 @@ import io.holdfast.examples.participant.OrderTicket;
 import io.holdfast.examples.pay.PayTables;
 import io.holdfast.examples.process.TestDatabase;
 import io.holdfast.examples.stock.StockTables;
+import io.holdfast.examples.tenant.Tenant;
 import io.holdfast.fence.Dialect;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,8 +60,8 @@ class JudgeIT {
         coupon = DriverManager.getConnection(couponUrl);
         OrderTables.create(orders, Dialect.POSTGRESQL);
         PayTables.create(pay, Dialect.POSTGRESQL);
-        StockTables.create(stock);
-        CouponTables.create(coupon);
+        StockTables.create(stock, Tenant.NONE);
+        CouponTables.create(coupon, Tenant.NONE);
     }
 
     @AfterAll
@@ -79,8 +80,8 @@ class JudgeIT {
         sql(coupon, "TRUNCATE coupon.coupon, coupon.effect_log");
         PayTables.open(pay, "user-1", "user", 10_000);
         PayTables.open(pay, "merchant", "merchant", 0);
-        StockTables.putOnSale(stock, SKU, "merchant", false, 10);
-        CouponTables.issue(coupon, "c1", 1, 100);
+        StockTables.putOnSale(stock, Tenant.NONE, SKU, "merchant", false, 10);
+        CouponTables.issue(coupon, Tenant.NONE, "c1", 1, 100);
         confirmedOrder("r1", "g1");
         paid("g1", PRICE_CENT);
         sold("g1", 1);
@@ -369,7 +370,7 @@ class JudgeIT {
 
     @Test
     void aCouponOfSomebodyElseIsFound() throws Exception {
-        CouponTables.issue(coupon, "c2", 2, 100);
+        CouponTables.issue(coupon, Tenant.NONE, "c2", 2, 100);
         sql(coupon, "UPDATE coupon.coupon SET state = 'USED', gid = 'g3' WHERE coupon_id = 'c2'");
         confirmedOrder("r3", "g3", PRICE_CENT, "'c2'");
         paid("g3", PRICE_CENT);

@@ -2,6 +2,7 @@ package io.holdfast.examples.market;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.examples.tenant.Tenant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ class MarketTest {
 
     @Test
     void everyCouponBelongsToWhoeverUsesIt() {
-        Map<String, Long> owners = new HashMap<>(market.couponOwners());
+        Map<String, Long> owners = new HashMap<>(market.couponOwners(Tenant.NONE));
 
         assertThat(orders.stream().filter(order -> order.couponId() != null)).allSatisfy(
                 order -> assertThat(owners).containsEntry(Objects.requireNonNull(order.couponId()), order.userId()));

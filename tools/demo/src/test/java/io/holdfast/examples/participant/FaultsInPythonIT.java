@@ -10,6 +10,7 @@ import io.holdfast.examples.fault.FaultKind;
 import io.holdfast.examples.fault.FaultPlan;
 import io.holdfast.examples.participant.PythonCouponService.Reply;
 import io.holdfast.examples.process.TestDatabase;
+import io.holdfast.examples.tenant.Tenant;
 import io.holdfast.testkit.component.Components;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -54,7 +55,7 @@ class FaultsInPythonIT {
         python = Components.python("psycopg2");
         url = TestDatabase.create("faults_in_python");
         try (Connection connection = DriverManager.getConnection(url)) {
-            CouponTables.create(connection);
+            CouponTables.create(connection, Tenant.NONE);
         }
         service = new PythonCouponService(python, url, ProcessHandle.current().pid(), "--faults", "on", "--seed",
                 Long.toString(SEED), "--planned-orders", Integer.toString(ORDERS));
@@ -176,7 +177,7 @@ class FaultsInPythonIT {
                 .filter(candidate -> PLAN.ofBranchCall(candidate, BRANCH, operation, 1) == kind)
                 .filter(alsoHas).filter(USED::add).findFirst().orElseThrow();
         try (Connection connection = DriverManager.getConnection(url)) {
-            CouponTables.issue(connection, gid, USER, 100);
+            CouponTables.issue(connection, Tenant.NONE, gid, USER, 100);
         }
         return gid;
     }

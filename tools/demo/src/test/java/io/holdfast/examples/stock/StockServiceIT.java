@@ -7,6 +7,7 @@ import io.holdfast.examples.participant.MallService;
 import io.holdfast.examples.participant.OrderTicket;
 import io.holdfast.examples.participant.ServiceUnderTest;
 import io.holdfast.examples.process.TestDatabase;
+import io.holdfast.examples.tenant.Tenant;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -25,7 +26,7 @@ class StockServiceIT {
     static void start() throws Exception {
         url = TestDatabase.create("stock_service");
         try (Connection connection = DriverManager.getConnection(url)) {
-            StockTables.create(connection);
+            StockTables.create(connection, Tenant.NONE);
         }
         service = new ServiceUnderTest(url, StockService.routes(PlantedBug.NONE), null);
     }
@@ -87,7 +88,7 @@ class StockServiceIT {
     private static OrderTicket orderOf(int qty, int available) throws SQLException {
         long skuId = SKUS.incrementAndGet();
         try (Connection connection = DriverManager.getConnection(url)) {
-            StockTables.putOnSale(connection, skuId, "merchant", false, available);
+            StockTables.putOnSale(connection, Tenant.NONE, skuId, "merchant", false, available);
         }
         return new OrderTicket("request-" + skuId, 1, "merchant", skuId, qty, 100, null);
     }

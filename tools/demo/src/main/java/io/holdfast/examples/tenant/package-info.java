@@ -1,0 +1,5 @@
+/** The tenants of the mall: their names, SQL users and tokens. */
+@NullMarked
+package io.holdfast.examples.tenant;
+
+import org.jspecify.annotations.NullMarked;
