@@ -210,7 +210,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         except (ValueError, RecursionError) as error:
             return self.answer(400, None, str(error))
         # Coupons are never part of a nested transaction, so the gid is the correlation id.
-        sys.stderr.write(f"mall.coupon-service correlationId={call.gid} gid={call.gid} {path}\n")
+        sys.stderr.write(f"mall.coupon-service correlationId={call['gid']} gid={call['gid']} {path}\n")
         if self.faults is None:
             return self.answer(*self.coupons.deliver(call))
         answer = self.faults.deliver(call, self.caller_is_gone, lambda: self.coupons.deliver(call))

@@ -5,6 +5,7 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.server.access.AuthorizedCoordinator;
 import io.holdfast.server.flow.FlowControl;
 import io.holdfast.server.tenant.Tenants;
+import io.holdfast.server.trace.PhaseLog;
 
 /**
  * Stacks the decorators between a caller and the engine. A command passes tracing and auditing, which are added for each request, then
@@ -24,7 +25,7 @@ final class CoordinatorStack {
     }
 
     Coordinator build(Coordinator engine, Principal principal) {
-        Coordinator stack = engine;
+        Coordinator stack = PhaseLog.around(engine);
         // Flow rules come last, so that a denied request is not charged.
         stack = flow.limit(stack, principal);
 

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands of docs/start/demo.md as they stand there, on what this build has packaged. */
 class DemoPageIT {
@@ -48,7 +50,7 @@ class DemoPageIT {
 
     @Test
     void everyBlockIsTestedHereAndThereIsNoSql() throws IOException {
-        assertThat(blocks.keySet()).containsExactlyInAnyOrder("short", "group", "move", "real");
+        assertThat(blocks.keySet()).containsExactlyInAnyOrder("short", "group", "move", "real", "mixed", "tenants");
         assertThat(DocumentShell.blocks(PAGE, "demo", "sql")).isEmpty();
     }
 
@@ -96,6 +98,16 @@ class DemoPageIT {
         assertThat(report.path("coordinator").path("kills").asInt()).isEqualTo(1);
         assertThat(shell.said("real")).contains("components: all present", "order service", "jdbc:mariadb:",
                 "in Redis");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mixed", "tenants"})
+    @Tag("nightly")
+    void nestedTransactionsAndTenantsSurviveAKill(String block) throws Exception {
+        JsonNode report = run(block);
+
+        assertThat(report.path("verdict").asText()).as("%s", report).isEqualTo("ok");
+        assertThat(report.path("coordinator").path("kills").asInt()).isEqualTo(1);
     }
 
     private JsonNode run(String block) throws Exception {

@@ -1,13 +1,19 @@
 package io.holdfast.tests.demo;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.Holdfast;
 import io.holdfast.tests.process.ServerProcess;
 import io.holdfast.tests.process.StartupCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** {@code holdfast demo} in a JVM of its own, with the class path and the flags of the launcher, in a directory of its own. */
 final class DemoProcess {
@@ -26,6 +32,10 @@ final class DemoProcess {
 
     /** Starts a run whose files are all below the directory, which must exist. */
     static DemoProcess start(Path directory, String... options) throws IOException {
+        return start(directory, Map.of(), options);
+    }
+
+    static DemoProcess start(Path directory, Map<String, String> environment, String... options) throws IOException {
         Path temporary = Files.createDirectory(directory.resolve("tmp"));
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -34,7 +44,9 @@ final class DemoProcess {
         command.addAll(List.of("-Djava.io.tmpdir=" + temporary, "-cp", ServerProcess.classPathWithTools(),
                 Holdfast.class.getName(), "demo", "--report=" + directory.resolve("report.json")));
         command.addAll(List.of(options));
-        return new DemoProcess(directory, new ProcessBuilder(command).redirectErrorStream(true)
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().putAll(environment);
+        return new DemoProcess(directory, builder.redirectErrorStream(true)
                 .redirectOutput(directory.resolve("output").toFile()).start());
     }
 
@@ -54,5 +66,16 @@ final class DemoProcess {
     /** What it has printed so far. */
     String said() throws IOException {
         return Files.readString(directory.resolve("output"));
+    }
+
+    /** Waits for the run to pass, and returns its report. */
+    JsonNode awaitSuccess(Duration timeout) throws IOException, InterruptedException {
+        try {
+            assertThat(process.waitFor(timeout)).as("%s", said()).isTrue();
+            assertThat(process.exitValue()).as("%s", said()).isZero();
+            return new ObjectMapper().readTree(report().toFile());
+        } finally {
+            process.destroy();
+        }
     }
 }

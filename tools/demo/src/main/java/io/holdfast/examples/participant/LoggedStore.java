@@ -20,7 +20,7 @@ record LoggedStore(Logger log, FencedStore next) implements FencedStore {
     }
 
     private void report(Delivery delivery, String result) {
-        log.info("correlationId={} gid={} {}: {}", delivery.trace().correlationId(delivery.gid()), delivery.gid(),
-                delivery.operation().wireName(), result);
+        log.info("correlationId={} gid={} branch={} {}: {}", delivery.trace().correlationId(delivery.gid()), delivery.gid(),
+                delivery.branchId(), delivery.operation().wireName(), result);
     }
 }

@@ -17,7 +17,8 @@ class DemoCommandTest {
     @CsvSource({"--seconds,0,1 to 3600", "--seconds,3601,1 to 3600", "--rate,0,1 to 1000", "--rate,1001,1 to 1000",
             "--kills,-1,0 to 20", "--faults,maybe,'on, off'", "--components,docker,'embedded, real'",
             "--plant,nothing,'none, double-confirm, no-fence-cancel, no-fence, cancel-tries-again, lost-update, wrong-refund,'",
-            "--seed,x,seed",
+            "--tenants,-1,0 to 1000", "--tenants,1001,0 to 1000", "--kinds,xa,'tcc, saga, mixed'",
+"--seed,x,seed",
             "--report,/no/such/place/r.json,file"})
     void aWrongOptionIsAUsageErrorThatSaysWhatIsAllowed(String option, String value, String message) {
         assertThat(execute(option + "=" + value)).isEqualTo(2);
@@ -37,6 +38,13 @@ class DemoCommandTest {
 
         assertThat(new CommandLine(new DemoCommand()).setOut(new PrintWriter(help)).execute("--help")).isZero();
         assertThat(help.toString()).contains("--seconds", "--components").doesNotContain("--plant");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--tenants=2,--move", "--tenants=2,--components=real", "--kinds=mixed,--move"})
+    void unsupportedCombinationIsAUsageError(String first, String second) {
+        assertThat(execute(first, second)).isEqualTo(2);
+        assertThat(errors.toString().lines().findFirst().orElseThrow()).contains(second.replace('=', ' '));
     }
 
     private int execute(String... arguments) {

@@ -110,7 +110,7 @@ class OrderDeskTest {
         PatientCoordinator coordinator = new PatientCoordinator(
                 new RestClient(http, new CoordinatorNodes(List.of(NOBODY)), brief),
                 new DtmClient(http, new CoordinatorNodes(List.of(NOBODY)), brief), null, new FaultCounts());
-        return new OrderDesk(new DirectPlacement(market.catalogue(), coordinator, flow, flow), PlantedBug.NONE,
+        return new OrderDesk(new DirectPlacement(market.catalogue(), coordinator, flow, flow, flow), PlantedBug.NONE,
                 workers);
     }
 }

@@ -73,4 +73,11 @@ class MarketTest {
     void everyRequestHasAnIdOfItsOwn() {
         assertThat(orders.stream().map(OrderRequest::requestId).distinct()).hasSize(ORDERS);
     }
+
+    @Test
+    void tenantsNumberTheirOrdersAlikeAndUseEveryKind() {
+        Market shared = new Market(9, 4, Market.DEFAULT_KINDS, 2);
+        assertThat(IntStream.range(0, 4).mapToObj(shared::order).map(order -> order.requestId() + " " + order.mode()))
+                .containsExactly("brand-1:9-0 SAGA", "brand-2:9-0 TCC", "brand-1:9-1 TCC", "brand-2:9-1 SAGA");
+    }
 }

@@ -10,6 +10,7 @@ import io.holdfast.examples.participant.MallService;
 import io.holdfast.examples.participant.OrderTicket;
 import io.holdfast.examples.participant.RejectedException;
 import io.holdfast.examples.participant.Route;
+import io.holdfast.examples.participant.TraceHeaders;
 import io.holdfast.fence.FenceResult;
 import io.holdfast.testkit.component.RedisServer;
 import io.holdfast.testkit.fence.FenceVectors;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -106,7 +108,7 @@ class StockInRedisIT {
     void whatIsNotHotGoesToTheDatabase() throws Exception {
         OrderTicket cold = new OrderTicket("r", 1, "merchant", skuId + 1_000_000, 1, 100, null);
 
-        assertThat(stock.deliver(new Delivery("mall:1", "02", Operation.TRY, cold), route(Operation.TRY)))
+        assertThat(stock.deliver(new Delivery("mall:1", "02", Operation.TRY, cold, new TraceHeaders(Map.of())), route(Operation.TRY)))
                 .isEqualTo(FenceResult.CONFLICT);
         assertThat(redis.marks(skuId)).isEmpty();
     }
@@ -137,7 +139,7 @@ class StockInRedisIT {
 
     private FenceResult deliver(Operation operation, String branchId, int pieces) throws Exception {
         OrderTicket ticket = new OrderTicket("r", 1, "merchant", skuId, pieces, 100, null);
-        return stock.deliver(new Delivery("mall:1", branchId, operation, ticket), route(operation));
+        return stock.deliver(new Delivery("mall:1", branchId, operation, ticket, new TraceHeaders(Map.of())), route(operation));
     }
 
     private static Route route(Operation operation) {
