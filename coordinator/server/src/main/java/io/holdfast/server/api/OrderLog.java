@@ -18,7 +18,8 @@ public final class OrderLog {
 
     /** Logs an order for one transaction; returns {@code done}. */
     public static Reply.Done done(Command.Operate order, Reply.Done done) {
-        LogFields.about(done.transaction(), LOG.atInfo()).addKeyValue("action", order.action().name().toLowerCase(Locale.ROOT))
+        LogFields.about(done.transaction(), LOG.atInfo())
+                .addKeyValue("action", order.action().name().toLowerCase(Locale.ROOT))
                 .addKeyValue("actor", order.actor()).addKeyValue("reason", order.reason())
                 .addKeyValue("changed", done.changed())
                 .log("an operator issued a command");

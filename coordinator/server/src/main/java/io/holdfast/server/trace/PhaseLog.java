@@ -41,7 +41,8 @@ public final class PhaseLog {
     }
 
     private static LoggingEventBuilder line(Call call, String phase) {
-        return LogFields.about(call, LOG.atDebug()).addKeyValue("phase", phase).addKeyValue("branchId", call.branchId());
+        return LogFields.about(call, LOG.atDebug()).addKeyValue("phase", phase).addKeyValue("branchId",
+                call.branchId());
     }
 
     private static final class Requests extends ForwardingCoordinator {

@@ -39,7 +39,8 @@ class DemoTenantsIT {
         DemoProcess demo = DemoProcess.start(directory, "--tenants=127", "--kinds=tcc,saga,mixed", "--seconds=60",
                 "--rate=10", "--kills=0", "--seed=7");
         try {
-            Eventually.holds("the load has started", LIMIT, () -> demo.said().contains("placed") || !demo.process().isAlive());
+            Eventually.holds("the load has started", LIMIT,
+                    () -> demo.said().contains("placed") || !demo.process().isAlive());
             assertThat(demo.process().isAlive()).as("%s", demo.said()).isTrue();
             Duration firstOrder = addTenant(demo.said(), new Tenant(128));
 
@@ -62,12 +63,14 @@ class DemoTenantsIT {
             databases.put(service, find(output, service.wireName() + " service \\S+ database (\\S+)"));
         }
         Provisioning.addTenants(databases, new Market(7, 1), List.of(tenant));
-        OrderRequest order = new OrderRequest(tenant.prefix() + FaultPlan.UNDISTURBED + "1", 1, 7, 1, null, OrderMode.TCC);
+        OrderRequest order = new OrderRequest(tenant.prefix() + FaultPlan.UNDISTURBED + "1", 1, 7, 1, null,
+                OrderMode.TCC);
         HttpRequest request = HttpRequest.newBuilder(URI.create(find(output, "gateway (http\\S+)") + "/orders"))
                 .POST(HttpRequest.BodyPublishers.ofString(order.toJson())).build();
         try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
             assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).statusCode()).isEqualTo(400);
-            new TenantTokens(Path.of(find(output, "settings (.+)/settings.yaml"))).declare(Tenant.first(tenant.number()));
+            new TenantTokens(Path.of(find(output, "settings (.+)/settings.yaml")))
+                    .declare(Tenant.first(tenant.number()));
             long savedNanos = System.nanoTime();
             assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).body()).contains("CONFIRMED");
             return Duration.ofNanos(System.nanoTime() - savedNanos);

@@ -39,10 +39,12 @@ class MixedOrdersIT {
 
             List<Span> spans = receiver.spans().stream().filter(span -> order(span).startsWith(ORDER_PREFIX)).toList();
             assertThat(receiver.orphans()).isEmpty();
-            assertThat(spans.stream().collect(Collectors.groupingBy(Span::traceId)).values()).hasSize(1_000).allSatisfy(trace -> {
-                assertThat(trace).filteredOn(span -> span.parentId().isEmpty()).extracting(Span::name).containsExactly("saga begin");
-                assertThat(trace.stream().map(MixedOrdersIT::order).distinct()).hasSize(1);
-            });
+            assertThat(spans.stream().collect(Collectors.groupingBy(Span::traceId)).values()).hasSize(1_000)
+                    .allSatisfy(trace -> {
+                        assertThat(trace).filteredOn(span -> span.parentId().isEmpty()).extracting(Span::name)
+                                .containsExactly("saga begin");
+                        assertThat(trace.stream().map(MixedOrdersIT::order).distinct()).hasSize(1);
+                    });
             Path logs = directory.resolve("report.json.evidence");
             assertPhasesMatchRecords(spans, report, Files.readString(logs.resolve("services.log")));
             assertOneIdFindsAllLogs(spans, logs);

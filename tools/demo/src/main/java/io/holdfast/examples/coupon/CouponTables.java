@@ -35,9 +35,11 @@ public final class CouponTables {
     }
 
     /** Gives a coupon to a user. */
-    public static void issue(Connection connection, Tenant tenant, String couponId, long userId, long faceCent) throws SQLException {
+    public static void issue(Connection connection, Tenant tenant, String couponId, long userId, long faceCent)
+            throws SQLException {
         try (PreparedStatement insert = connection.prepareStatement(
-                "INSERT INTO " + schema(tenant) + ".coupon (coupon_id, user_id, face_cent, state) VALUES (?, ?, ?, 'UNUSED')")) {
+                "INSERT INTO " + schema(tenant)
+                        + ".coupon (coupon_id, user_id, face_cent, state) VALUES (?, ?, ?, 'UNUSED')")) {
             insert.setString(1, couponId);
             insert.setLong(2, userId);
             insert.setLong(3, faceCent);
@@ -72,8 +74,9 @@ public final class CouponTables {
 
     private static void take(Connection connection, Delivery delivery, String state)
             throws SQLException, RejectedException {
-        try (PreparedStatement update = connection.prepareStatement("UPDATE " + schema(delivery.tenant()) + ".coupon SET state = ?, gid = ?"
-                + " WHERE coupon_id = ? AND user_id = ? AND state = 'UNUSED'")) {
+        try (PreparedStatement update = connection
+                .prepareStatement("UPDATE " + schema(delivery.tenant()) + ".coupon SET state = ?, gid = ?"
+                        + " WHERE coupon_id = ? AND user_id = ? AND state = 'UNUSED'")) {
             update.setString(1, state);
             update.setString(2, delivery.gid());
             update.setString(3, delivery.ticket().couponId());
@@ -88,7 +91,8 @@ public final class CouponTables {
     private static void change(Connection connection, Delivery delivery, String from, String to,
             @Nullable String gid) throws SQLException {
         try (PreparedStatement update = connection.prepareStatement(
-                "UPDATE " + schema(delivery.tenant()) + ".coupon SET state = ?, gid = ? WHERE coupon_id = ? AND gid = ? AND state = ?")) {
+                "UPDATE " + schema(delivery.tenant())
+                        + ".coupon SET state = ?, gid = ? WHERE coupon_id = ? AND gid = ? AND state = ?")) {
             update.setString(1, to);
             if (gid == null) {
                 update.setNull(2, Types.VARCHAR);
@@ -108,7 +112,8 @@ public final class CouponTables {
 
     private static void log(Connection connection, Delivery delivery) throws SQLException {
         try (PreparedStatement insert = connection.prepareStatement(
-                "INSERT INTO " + schema(delivery.tenant()) + ".effect_log (gid, branch_id, op, engine, coupon_id) VALUES (?, ?, ?, ?, ?)")) {
+                "INSERT INTO " + schema(delivery.tenant())
+                        + ".effect_log (gid, branch_id, op, engine, coupon_id) VALUES (?, ?, ?, ?, ?)")) {
             insert.setString(1, delivery.gid());
             insert.setString(2, delivery.branchId());
             insert.setString(3, delivery.operation().name());

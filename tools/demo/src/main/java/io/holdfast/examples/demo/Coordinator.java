@@ -55,13 +55,15 @@ final class Coordinator {
      * @param withWorkers whether workers make its calls
      * @param options     further options of the server
      */
-    static Coordinator start(WorkDirectory directory, String mainClass, int size, boolean withWorkers, List<String> options)
+    static Coordinator start(WorkDirectory directory, String mainClass, int size, boolean withWorkers,
+            List<String> options)
             throws IOException {
         return start(directory, "coordinator", mainClass, size, withWorkers, options);
     }
 
     /** @param base begins the names of the nodes */
-    static Coordinator start(WorkDirectory directory, String base, String mainClass, int size, boolean withWorkers, List<String> options)
+    static Coordinator start(WorkDirectory directory, String base, String mainClass, int size, boolean withWorkers,
+            List<String> options)
             throws IOException {
         List<Integer> ports = freePorts(2 * size);
         String members = members(size, ports);

@@ -63,7 +63,8 @@ final class Demo {
         Stage stage = Stage.start(settings, directory, coordinatorMainClass);
         try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(CONNECT_WAIT).build()) {
-            RestClient coordinator = new RestClient(http, new CoordinatorNodes(stage.coordinator().urls(), stage.administrator()), ANSWER_WAIT);
+            RestClient coordinator = new RestClient(http,
+                    new CoordinatorNodes(stage.coordinator().urls(), stage.administrator()), ANSWER_WAIT);
             awaitReady(coordinator, stage.coordinator());
             say("coordinator " + stage.coordinator().urls().stream().map(URI::toString).collect(Collectors.joining(" "))
                     + ", gateway " + stage.gateway().url());
@@ -72,9 +73,9 @@ final class Demo {
                         + stage.evidence().url(service));
             }
             if (stage.tokens() != null) {
-say(settings.tenants() + " tenants, settings " + stage.tokens().settingsFile());
-}
-if (stage.evidence().redisPort() != null) {
+                say(settings.tenants() + " tenants, settings " + stage.tokens().settingsFile());
+            }
+            if (stage.evidence().redisPort() != null) {
                 say("hot items in Redis, port " + stage.evidence().redisPort());
             }
             try (JournalWriter journal = new JournalWriter(stage.evidence().journal())) {
@@ -124,9 +125,12 @@ if (stage.evidence().redisPort() != null) {
             stage.coordinator().stop();
         }
         Findings findings = Judge.judge(stage.evidence(), settings.tenants());
-        SchemaIsolation isolation = settings.tenants() == 0 ? null : SchemaIsolation.measure(stage.evidence(), Tenant.first(settings.tenants()));
+        SchemaIsolation isolation = settings.tenants() == 0
+                ? null
+                : SchemaIsolation.measure(stage.evidence(), Tenant.first(settings.tenants()));
         return new Report(new RunResult(settings, findings, tally, faults.totals(), killer.unfinishedAtKills(),
-                killer.gatewayKillCount(), killer.workerKillCount(), recovery.recoveriesMillis(), unfinished, moved, isolation));
+                killer.gatewayKillCount(), killer.workerKillCount(), recovery.recoveriesMillis(), unfinished, moved,
+                isolation));
     }
 
     private Killer runLoad(Stage stage, RestClient coordinator, LoadGenerator load, Killer.LastWords lastWords)

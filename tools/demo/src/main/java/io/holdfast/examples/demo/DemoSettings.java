@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * @param tenants    the number of tenants, 0 to 1000
  */
 record DemoSettings(int seconds, int rate, long seed, boolean faults, int kills, int nodes, int workers,
-        Components components, boolean separate, Path report, PlantedBug plant, boolean move, @Nullable URI old, List<OrderMode> kinds, int tenants) {
+        Components components, boolean separate, Path report, PlantedBug plant, boolean move, @Nullable URI old,
+        List<OrderMode> kinds, int tenants) {
     private static final int MOST_SECONDS = 3600;
     private static final int MOST_RATE = 1000;
     private static final int MOST_KILLS = 20;
@@ -55,10 +56,12 @@ record DemoSettings(int seconds, int rate, long seed, boolean faults, int kills,
         }
         requireRange("--tenants", tenants, 0, MAX_TENANTS);
         if (tenants > 0 && (move || components == Components.REAL)) {
-            throw new IllegalArgumentException("--tenants=" + tenants + ", allowed: 0 with --move or --components real");
+            throw new IllegalArgumentException(
+                    "--tenants=" + tenants + ", allowed: 0 with --move or --components real");
         }
         if (move && !kinds.equals(Market.DEFAULT_KINDS)) {
-            throw new IllegalArgumentException("--kinds is not allowed with --move, where the engine determines the kind");
+            throw new IllegalArgumentException(
+                    "--kinds is not allowed with --move, where the engine determines the kind");
         }
         if (move && nodes != 1) {
             throw new IllegalArgumentException("--nodes=" + nodes + ", allowed: 1 with --move");

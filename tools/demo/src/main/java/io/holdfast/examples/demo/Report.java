@@ -64,9 +64,9 @@ final class Report {
             report.set("move", JSON.valueToTree(result.move()));
         }
         if (result.isolation() != null) {
-report.set("tenants", JSON.valueToTree(result.isolation()));
-}
-details.set("failures", JSON.valueToTree(failures));
+            report.set("tenants", JSON.valueToTree(result.isolation()));
+        }
+        details.set("failures", JSON.valueToTree(failures));
         report.set("details", details);
         return report.put("verdict", isOk() ? "ok" : "failed");
     }
@@ -103,7 +103,8 @@ details.set("failures", JSON.valueToTree(failures));
         }
         SchemaIsolation isolation = result.isolation();
         if (isolation != null) {
-            line(out, "tenants  %d schemas per database, each with its own SQL user; rows %d, foreign rows %d, foreign grants %d",
+            line(out,
+                    "tenants  %d schemas per database, each with its own SQL user; rows %d, foreign rows %d, foreign grants %d",
                     isolation.schemas(), isolation.rows(), isolation.foreignRows(), isolation.foreignGrants());
         }
         failures.forEach(failure -> line(out, "FAILED   %s", failure));

@@ -65,9 +65,9 @@ record RunResult(DemoSettings settings, Findings findings, Tally tally, Map<Faul
             failures.add("unfinishedAtEnd=" + unfinishedAtEnd + ", allowed: 0");
         }
         if (isolation != null) {
-failures.addAll(isolation.failures(settings.tenants()));
-}
-if (move != null) {
+            failures.addAll(isolation.failures(settings.tenants()));
+        }
+        if (move != null) {
             failures.addAll(move.failures());
         }
         if (unfinishedAtKills.size() < settings.kills()) {
@@ -85,7 +85,8 @@ if (move != null) {
             });
             findings.effects().forEach((service, effects) -> requireEveryEffect(service, effects, failures));
             // If most orders fail because the machine is busy, or each tenant has few, goods and coupons do not run out.
-            if (2 * orders.confirmed() >= orders.placed() && settings.orders() >= ORDERS_FOR_EVERYTHING * settings.tenants()) {
+            if (2 * orders.confirmed() >= orders.placed()
+                    && settings.orders() >= ORDERS_FOR_EVERYTHING * settings.tenants()) {
                 requireEveryReason(orders, failures);
             }
         }

@@ -67,12 +67,14 @@ record Stage(Map<MallService, URI> services, Gateway gateway, Coordinator coordi
         if (settings.tenants() > 0) {
             tokens = new TenantTokens(directory.directory());
             tokens.declare(Tenant.first(settings.tenants()));
-            serverOptions = List.of("--token-file", tokens.adminFile().toString(), "--settings", tokens.settingsFile().toString());
+            serverOptions = List.of("--token-file", tokens.adminFile().toString(), "--settings",
+                    tokens.settingsFile().toString());
             workerOptions = List.of("--token-file", tokens.workerFile().toString());
         }
         Coordinator coordinator = Coordinator.start(directory, coordinatorMainClass, settings.nodes(),
                 settings.workers() > 0, serverOptions);
-        Workers workers = Workers.start(directory, coordinatorMainClass, settings.workers(), coordinator.urls(), workerOptions);
+        Workers workers = Workers.start(directory, coordinatorMainClass, settings.workers(), coordinator.urls(),
+                workerOptions);
         Backends backends = Backends.create(settings, directory);
         List<String> callerArguments = callerArguments(coordinator.urls(), tokens);
         Map<MallService, URI> services = startServices(settings, backends, callerArguments, directory);
@@ -98,11 +100,14 @@ record Stage(Map<MallService, URI> services, Gateway gateway, Coordinator coordi
     /** The arguments of the processes that begin transactions. */
     private static List<String> callerArguments(List<URI> nodes, @Nullable TenantTokens tokens) {
         String urls = nodes.stream().map(URI::toString).collect(Collectors.joining(","));
-        return tokens == null ? List.of("--coordinator", urls) : List.of("--coordinator", urls, "--tokens", tokens.directory().toString());
+        return tokens == null
+                ? List.of("--coordinator", urls)
+                : List.of("--coordinator", urls, "--tokens", tokens.directory().toString());
     }
 
     /** Starts the services in parallel, and waits for all of them. */
-    private static Map<MallService, URI> startServices(DemoSettings settings, Backends backends, List<String> callerArguments,
+    private static Map<MallService, URI> startServices(DemoSettings settings, Backends backends,
+            List<String> callerArguments,
             WorkDirectory directory) throws IOException, MissingMeansException, InterruptedException {
         Map<MallService, URI> urls = new EnumMap<>(MallService.class);
         List<String> together = new ArrayList<>();
@@ -147,7 +152,9 @@ record Stage(Map<MallService, URI> services, Gateway gateway, Coordinator coordi
     private static List<String> arguments(DemoSettings settings, MallService service, Backends backends,
             WorkDirectory directory) {
         List<String> arguments = new ArrayList<>(runArguments(settings));
-        arguments.addAll(settings.tenants() == 0 ? List.of("--jdbc-url", backends.url(service)) : List.of("--per-tenant", "--jdbc-url", SqlUsers.login(backends.url(service), SqlUsers.POOL)));
+        arguments.addAll(settings.tenants() == 0
+                ? List.of("--jdbc-url", backends.url(service))
+                : List.of("--per-tenant", "--jdbc-url", SqlUsers.login(backends.url(service), SqlUsers.POOL)));
         if (service == MallService.STOCK && backends.redisPort() != null) {
             arguments.addAll(List.of("--redis-port", backends.redisPort().toString()));
         }

@@ -27,13 +27,15 @@ final class Workers {
     }
 
     /** @param mainClass supports {@code worker --server HOST:PORT,…} */
-    static Workers start(WorkDirectory directory, String mainClass, int count, List<URI> nodes, List<String> options) throws IOException {
+    static Workers start(WorkDirectory directory, String mainClass, int count, List<URI> nodes, List<String> options)
+            throws IOException {
         String servers = nodes.stream().map(URI::getAuthority).collect(Collectors.joining(","));
         List<JavaProcess> programs = new ArrayList<>();
         List<ChildProcess> processes = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             JavaProcess program = new JavaProcess("worker-" + i, JVM_FLAGS, mainClass,
-                    Stream.concat(Stream.of("worker", "--name", "worker-" + i, "--server", servers), options.stream()).toList());
+                    Stream.concat(Stream.of("worker", "--name", "worker-" + i, "--server", servers), options.stream())
+                            .toList());
             programs.add(program);
             processes.add(program.start(directory));
         }

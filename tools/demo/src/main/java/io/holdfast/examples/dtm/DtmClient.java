@@ -68,7 +68,7 @@ public final class DtmClient {
 
     private Reply query(String gid) throws InterruptedException {
         HttpRequest request = nodes.credentials()
-.authorize(HttpRequest.newBuilder(nodes.current().resolve("/api/dtmsvr/query?gid=" + gid)), gid)
+                .authorize(HttpRequest.newBuilder(nodes.current().resolve("/api/dtmsvr/query?gid=" + gid)), gid)
                 .timeout(answerWait).build();
         try {
             JsonNode transaction = JSON.readTree(http.send(request, HttpResponse.BodyHandlers.ofString()).body())
@@ -89,8 +89,8 @@ public final class DtmClient {
     private CoordinatorAnswer post(String operation, ObjectNode body) throws InterruptedException {
         URI node = nodes.current();
         HttpRequest request = nodes.credentials()
-.authorize(HttpRequest.newBuilder(node.resolve("/api/dtmsvr/" + operation)), body.path("gid").asText())
-.timeout(answerWait)
+                .authorize(HttpRequest.newBuilder(node.resolve("/api/dtmsvr/" + operation)), body.path("gid").asText())
+                .timeout(answerWait)
                 .header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(body.toString()))
                 .build();
         try {

@@ -81,7 +81,8 @@ public final class GatewayService implements Callable<Integer> {
         Catalogue catalogue = new Catalogue(seed, plannedOrders);
         try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(CONNECT_WAIT).build()) {
-            Server server = new GatewayServer(desk(http, catalogue, counts), catalogue, counts, this::serves).start(port);
+            Server server = new GatewayServer(desk(http, catalogue, counts), catalogue, counts, this::serves)
+                    .start(port);
             System.out.println("listening " + server.activeLocalPort());
             server.whenClosed().join();
         }
@@ -103,7 +104,8 @@ public final class GatewayService implements Callable<Integer> {
     }
 
     private Placement direct(HttpClient http, Catalogue catalogue, FaultCounts counts) {
-        PatientCoordinator patient = patient(http, new CoordinatorNodes(coordinator, Credentials.ofTenants(tokens)), counts);
+        PatientCoordinator patient = patient(http, new CoordinatorNodes(coordinator, Credentials.ofTenants(tokens)),
+                counts);
         Services participants = new Services(services);
         SagaFlow saga = new SagaFlow(patient, patient::await, participants);
         return new DirectPlacement(catalogue, patient,

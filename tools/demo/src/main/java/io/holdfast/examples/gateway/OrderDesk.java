@@ -79,7 +79,8 @@ final class OrderDesk {
             Outcome outcome = outcomeOf(() -> placement.place(request, gidOf(request.requestId())));
             underWay.remove(request.requestId());
             room.leave(System.nanoTime() - enteredAtNanos);
-            LOG.info("correlationId={} {} order: {} {}", gidOf(request.requestId()), request.mode(), outcome.told(), outcome.reason());
+            LOG.info("correlationId={} {} order: {} {}", gidOf(request.requestId()), request.mode(), outcome.told(),
+                    outcome.reason());
             mine.complete(outcome);
         });
         return Optional.of(mine);

@@ -51,9 +51,11 @@ final class SagaFlow implements OrderFlow {
     private List<SagaStep> steps(OrderTicket ticket, OrderMode kind) {
         String payload = ticket.toJson();
         return Services.route(ticket).stream().map(service -> kind == OrderMode.MIXED && service == MallService.STOCK
- ? new SagaStep(services.url(service, NestedTcc.ACTION_PATH), services.url(service, NestedTcc.COMPENSATION_PATH), payload)
- : new SagaStep(services.url(service, service.action()),
-                services.url(service, service.compensation()), payload)).toList();
+                ? new SagaStep(services.url(service, NestedTcc.ACTION_PATH),
+                        services.url(service, NestedTcc.COMPENSATION_PATH), payload)
+                : new SagaStep(services.url(service, service.action()),
+                        services.url(service, service.compensation()), payload))
+                .toList();
     }
 
     private Outcome awaitEnd(String gid) throws InterruptedException {

@@ -50,7 +50,8 @@ final class Courtroom implements AutoCloseable {
      *
      * @throws SQLException if a database does not answer
      */
-    static Courtroom gather(Evidence evidence, Tenant tenant, List<Journal.Entry> journal) throws IOException, SQLException {
+    static Courtroom gather(Evidence evidence, Tenant tenant, List<Journal.Entry> journal)
+            throws IOException, SQLException {
         Courtroom room = new Courtroom(DriverManager.getConnection(evidence.stockUrl()));
         try {
             room.connection.setAutoCommit(false);
@@ -122,15 +123,20 @@ final class Courtroom implements AutoCloseable {
                     copy(source, "SELECT gid, branch_id, op, account_id, d_available, d_frozen FROM ledger", "ledger");
                 }
                 case STOCK -> {
-                    copy(source, "SELECT sku_id, hot, initial_qty, available, frozen, sold FROM " + tenant.schemaOr("stock") + ".sku", "sku");
-                    copy(source, "SELECT gid, branch_id, state FROM " + tenant.schemaOr("stock") + ".reservation", "reservation");
+                    copy(source, "SELECT sku_id, hot, initial_qty, available, frozen, sold FROM "
+                            + tenant.schemaOr("stock") + ".sku", "sku");
+                    copy(source, "SELECT gid, branch_id, state FROM " + tenant.schemaOr("stock") + ".reservation",
+                            "reservation");
                     copy(source,
-                            "SELECT gid, branch_id, op, sku_id, d_available, d_frozen, d_sold FROM " + tenant.schemaOr("stock") + ".effect_log",
+                            "SELECT gid, branch_id, op, sku_id, d_available, d_frozen, d_sold FROM "
+                                    + tenant.schemaOr("stock") + ".effect_log",
                             "stock_effect");
                 }
                 case COUPON -> {
-                    copy(source, "SELECT coupon_id, user_id, state, gid FROM " + tenant.schemaOr("coupon") + ".coupon", "coupon");
-                    copy(source, "SELECT gid, branch_id, op FROM " + tenant.schemaOr("coupon") + ".effect_log", "coupon_effect");
+                    copy(source, "SELECT coupon_id, user_id, state, gid FROM " + tenant.schemaOr("coupon") + ".coupon",
+                            "coupon");
+                    copy(source, "SELECT gid, branch_id, op FROM " + tenant.schemaOr("coupon") + ".effect_log",
+                            "coupon_effect");
                 }
             }
         }
@@ -140,7 +146,8 @@ final class Courtroom implements AutoCloseable {
     private void assignNestedEffects() throws SQLException {
         try (Statement statement = connection.createStatement()) {
             for (String table : List.of("reservation", "stock_effect")) {
-                statement.execute("UPDATE pg_temp." + table + " SET gid = regexp_replace(gid, '" + NestedTcc.GID_SUFFIX + "$', '')");
+                statement.execute("UPDATE pg_temp." + table + " SET gid = regexp_replace(gid, '" + NestedTcc.GID_SUFFIX
+                        + "$', '')");
             }
         }
     }

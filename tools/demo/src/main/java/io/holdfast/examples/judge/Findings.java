@@ -28,10 +28,12 @@ public record Findings(Orders orders, Safety safety, Details details, Map<String
     public record Orders(long placed, long confirmed, Map<String, Long> rejectedByReason, long unknown,
             long unknownResolved) {
 
-Orders plus(Orders other) {
-return new Orders(placed + other.placed, confirmed + other.confirmed, sum(rejectedByReason, other.rejectedByReason), unknown + other.unknown, unknownResolved + other.unknownResolved);
-}
-}
+        Orders plus(Orders other) {
+            return new Orders(placed + other.placed, confirmed + other.confirmed,
+                    sum(rejectedByReason, other.rejectedByReason), unknown + other.unknown,
+                    unknownResolved + other.unknownResolved);
+        }
+    }
 
     /**
      * The promises of the product: for each, the number of violations.
@@ -48,10 +50,13 @@ return new Orders(placed + other.placed, confirmed + other.confirmed, sum(reject
     public record Safety(long lost, long duplicated, long phantom, long oversold, long moneyDriftCent,
             long frozenLeftCent, long reservationsLeft, long mixedDecisions) {
 
-Safety plus(Safety other) {
-return new Safety(lost + other.lost, duplicated + other.duplicated, phantom + other.phantom, oversold + other.oversold, moneyDriftCent + other.moneyDriftCent, frozenLeftCent + other.frozenLeftCent, reservationsLeft + other.reservationsLeft, mixedDecisions + other.mixedDecisions);
-}
-}
+        Safety plus(Safety other) {
+            return new Safety(lost + other.lost, duplicated + other.duplicated, phantom + other.phantom,
+                    oversold + other.oversold, moneyDriftCent + other.moneyDriftCent,
+                    frozenLeftCent + other.frozenLeftCent, reservationsLeft + other.reservationsLeft,
+                    mixedDecisions + other.mixedDecisions);
+        }
+    }
 
     /**
      * Detailed figures.
@@ -69,10 +74,13 @@ return new Safety(lost + other.lost, duplicated + other.duplicated, phantom + ot
     public record Details(long doubleEffects, long mispaidCent, long mischargedCent, long ledgerDriftCent,
             long misdelivered, long stockDrift, long misordered, long wrongMerchantCent, long wrongCoupons) {
 
-Details plus(Details other) {
-return new Details(doubleEffects + other.doubleEffects, mispaidCent + other.mispaidCent, mischargedCent + other.mischargedCent, ledgerDriftCent + other.ledgerDriftCent, misdelivered + other.misdelivered, stockDrift + other.stockDrift, misordered + other.misordered, wrongMerchantCent + other.wrongMerchantCent, wrongCoupons + other.wrongCoupons);
-}
-}
+        Details plus(Details other) {
+            return new Details(doubleEffects + other.doubleEffects, mispaidCent + other.mispaidCent,
+                    mischargedCent + other.mischargedCent, ledgerDriftCent + other.ledgerDriftCent,
+                    misdelivered + other.misdelivered, stockDrift + other.stockDrift, misordered + other.misordered,
+                    wrongMerchantCent + other.wrongMerchantCent, wrongCoupons + other.wrongCoupons);
+        }
+    }
 
     /** Every broken promise in words; empty if there is none. */
     public List<String> brokenPromises() {
@@ -107,7 +115,8 @@ return new Details(doubleEffects + other.doubleEffects, mispaidCent + other.misp
     Findings plus(Findings other) {
         Map<String, Map<String, Long>> allEffects = new LinkedHashMap<>(effects);
         other.effects.forEach((service, counts) -> allEffects.merge(service, counts, Findings::sum));
-        return new Findings(orders.plus(other.orders), safety.plus(other.safety), details.plus(other.details), allEffects);
+        return new Findings(orders.plus(other.orders), safety.plus(other.safety), details.plus(other.details),
+                allEffects);
     }
 
     private static Map<String, Long> sum(Map<String, Long> first, Map<String, Long> second) {

@@ -54,7 +54,8 @@ public final class Market {
 
     /** The order with this number. All tenants number their orders alike, so only the prefix distinguishes their ids. */
     public OrderRequest order(int index) {
-        String requestId = tenant(index).prefix() + Long.toUnsignedString(seed, Character.MAX_RADIX) + "-" + number(index);
+        String requestId = tenant(index).prefix() + Long.toUnsignedString(seed, Character.MAX_RADIX) + "-"
+                + number(index);
         String couponId = couponOf(number(index), requestId);
         return new OrderRequest(requestId, buyer(requestId, couponId), sku(requestId), qty(requestId), couponId,
                 mode(index));
@@ -62,7 +63,8 @@ public final class Market {
 
     /** An order that must be rejected for lack of money, with an id that meets no faults. */
     public OrderRequest hopelessOrder(int index) {
-        return new OrderRequest(tenant(index).prefix() + FaultPlan.UNDISTURBED + index, penniless(index), Catalogue.HOT_SKUS + 1, 1, null,
+        return new OrderRequest(tenant(index).prefix() + FaultPlan.UNDISTURBED + index, penniless(index),
+                Catalogue.HOT_SKUS + 1, 1, null,
                 mode(index));
     }
 

@@ -29,8 +29,8 @@ public final class OpeningStock {
         }
         for (int i = 0; i < Market.HOPELESS_ORDERS; i++) {
             if (market.tenant(i).equals(tenant)) {
-PayTables.open(pay, OrderTicket.account(Market.penniless(i)), "user", 0);
-}
+                PayTables.open(pay, OrderTicket.account(Market.penniless(i)), "user", 0);
+            }
         }
         for (int i = 0; i < Catalogue.MERCHANTS; i++) {
             PayTables.open(pay, market.catalogue().merchant(i), "merchant", 0);
@@ -60,7 +60,8 @@ PayTables.open(pay, OrderTicket.account(Market.penniless(i)), "user", 0);
     public static void issueCoupons(Market market, Tenant tenant, Connection coupon) throws SQLException {
         coupon.setAutoCommit(false);
         for (Map.Entry<String, Long> owned : market.couponOwners(tenant).entrySet()) {
-            CouponTables.issue(coupon, tenant, owned.getKey(), owned.getValue(), market.catalogue().faceCent(owned.getKey()));
+            CouponTables.issue(coupon, tenant, owned.getKey(), owned.getValue(),
+                    market.catalogue().faceCent(owned.getKey()));
         }
         coupon.commit();
     }

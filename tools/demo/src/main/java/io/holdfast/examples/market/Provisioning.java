@@ -32,7 +32,8 @@ public final class Provisioning {
     }
 
     /** Gives each tenant an SQL user, and a schema in every database. The databases must share one PostgreSQL server. */
-    public static void addTenants(Map<MallService, String> urls, Market market, List<Tenant> tenants) throws SQLException {
+    public static void addTenants(Map<MallService, String> urls, Market market, List<Tenant> tenants)
+            throws SQLException {
         try (Connection connection = DriverManager.getConnection(urls.values().iterator().next())) {
             for (Tenant tenant : tenants) {
                 SqlUsers.create(connection, tenant);

@@ -20,7 +20,8 @@ record LoggedStore(Logger log, FencedStore next) implements FencedStore {
     }
 
     private void report(Delivery delivery, String result) {
-        log.info("correlationId={} gid={} branch={} {}: {}", delivery.trace().correlationId(delivery.gid()), delivery.gid(),
+        log.info("correlationId={} gid={} branch={} {}: {}", delivery.trace().correlationId(delivery.gid()),
+                delivery.gid(),
                 delivery.branchId(), delivery.operation().wireName(), result);
     }
 }

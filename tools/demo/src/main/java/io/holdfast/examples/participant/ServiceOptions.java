@@ -88,7 +88,9 @@ public final class ServiceOptions {
     }
 
     private FencedStore fenced(HikariDataSource pool) throws SQLException {
-        return pool instanceof TenantPool tenants ? tenants.store() : BranchFence.in(pool, Databases.dialectOf(jdbcUrl));
+        return pool instanceof TenantPool tenants
+                ? tenants.store()
+                : BranchFence.in(pool, Databases.dialectOf(jdbcUrl));
     }
 
     private HikariDataSource openPool() {

@@ -26,7 +26,8 @@ final class TenantPool extends HikariDataSource {
             Tenant tenant = delivery.tenant();
             CURRENT.set(tenant);
             try {
-                return fences.computeIfAbsent(tenant, _ -> new BranchFence(this, Dialect.POSTGRESQL)).deliver(delivery, route);
+                return fences.computeIfAbsent(tenant, _ -> new BranchFence(this, Dialect.POSTGRESQL)).deliver(delivery,
+                        route);
             } finally {
                 CURRENT.remove();
             }

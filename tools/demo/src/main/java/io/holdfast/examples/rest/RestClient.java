@@ -72,7 +72,8 @@ public final class RestClient {
 
     /** Decides to confirm. */
     public Reply confirm(String gid) throws InterruptedException {
-        return post(gid, "transactions/" + encode(gid) + "/decision", JSON.createObjectNode().put("decision", "confirm"));
+        return post(gid, "transactions/" + encode(gid) + "/decision",
+                JSON.createObjectNode().put("decision", "confirm"));
     }
 
     /** Decides to cancel. */

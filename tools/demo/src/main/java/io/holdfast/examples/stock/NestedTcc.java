@@ -63,7 +63,8 @@ public final class NestedTcc implements FencedStore {
         }
     }
 
-    private FenceResult take(Delivery step, RestClient client) throws SQLException, RejectedException, InterruptedException {
+    private FenceResult take(Delivery step, RestClient client)
+            throws SQLException, RejectedException, InterruptedException {
         Reply.State tcc = begin(step, client);
         if (!tcc.isConfirmed() && !tcc.isTakenBack()) {
             tcc = decided(tryAndDecide(nested(step, Operation.TRY), client));
@@ -85,7 +86,8 @@ public final class NestedTcc implements FencedStore {
     }
 
     /** Begins the TCC if no action has, so that a late action finds it cancelled. */
-    private FenceResult putBack(Delivery step, RestClient client) throws SQLException, RejectedException, InterruptedException {
+    private FenceResult putBack(Delivery step, RestClient client)
+            throws SQLException, RejectedException, InterruptedException {
         String gid = step.gid() + GID_SUFFIX;
         Reply.State tcc = client.get(gid) instanceof Reply.State known ? known : begin(step, client);
         if (!tcc.isConfirmed() && !tcc.isTakenBack()) {
@@ -98,7 +100,8 @@ public final class NestedTcc implements FencedStore {
             throw new IllegalStateException("the goods of " + gid + " cannot be returned before its Confirm");
         }
         // The action may have failed between the decision and its fence record.
-        database.deliver(new Delivery(step.gid(), step.branchId(), Operation.ACTION, step.ticket(), step.trace()), ACTION);
+        database.deliver(new Delivery(step.gid(), step.branchId(), Operation.ACTION, step.ticket(), step.trace()),
+                ACTION);
         return database.deliver(step, COMPENSATION);
     }
 

@@ -73,7 +73,8 @@ public final class StockService implements Callable<Integer> {
         List<Route> routes = new ArrayList<>(routes(options.plant()));
         routes.addAll(List.of(NestedTcc.ACTION, NestedTcc.COMPENSATION));
         try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-            RestClient client = new RestClient(http, new CoordinatorNodes(coordinator, Credentials.ofTenants(tokens)), ANSWER_WAIT);
+            RestClient client = new RestClient(http, new CoordinatorNodes(coordinator, Credentials.ofTenants(tokens)),
+                    ANSWER_WAIT);
             UnaryOperator<FencedStore> nesting = database -> new NestedTcc(database, routes, client, URI.create(url));
             if (redisPort == null) {
                 options.serve(routes, nesting);
@@ -84,7 +85,8 @@ public final class StockService implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
-    private void serveWithRedis(List<Route> routes, UnaryOperator<FencedStore> nesting, int port) throws SQLException, IOException {
+    private void serveWithRedis(List<Route> routes, UnaryOperator<FencedStore> nesting, int port)
+            throws SQLException, IOException {
         Set<Long> hotSkus;
         try (Connection connection = DriverManager.getConnection(options.jdbcUrl())) {
             hotSkus = StockTables.hotSkus(connection);

@@ -55,10 +55,12 @@ public final class StockTables {
     }
 
     /** Puts goods on sale. */
-    public static void putOnSale(Connection connection, Tenant tenant, long skuId, String merchantId, boolean isHot, long qty)
+    public static void putOnSale(Connection connection, Tenant tenant, long skuId, String merchantId, boolean isHot,
+            long qty)
             throws SQLException {
         try (PreparedStatement insert = connection.prepareStatement(
-                "INSERT INTO " + schema(tenant) + ".sku (sku_id, tenant_id, hot, initial_qty, available) VALUES (?, ?, ?, ?, ?)")) {
+                "INSERT INTO " + schema(tenant)
+                        + ".sku (sku_id, tenant_id, hot, initial_qty, available) VALUES (?, ?, ?, ?, ?)")) {
             insert.setLong(1, skuId);
             insert.setString(2, merchantId);
             insert.setBoolean(3, isHot);
@@ -130,7 +132,8 @@ public final class StockTables {
             throw new RejectedException("insufficient_stock");
         }
         try (PreparedStatement insert = connection.prepareStatement(
-                "INSERT INTO " + schema(delivery.tenant()) + ".reservation (gid, branch_id, order_no, sku_id, qty, state, engine)"
+                "INSERT INTO " + schema(delivery.tenant())
+                        + ".reservation (gid, branch_id, order_no, sku_id, qty, state, engine)"
                         + " VALUES (?, ?, ?, ?, ?, ?, ?)")) {
             insert.setString(1, delivery.gid());
             insert.setString(2, delivery.branchId());
@@ -148,7 +151,8 @@ public final class StockTables {
             throw new IllegalStateException("sku_id=" + delivery.ticket().skuId() + " does not exist");
         }
         try (PreparedStatement update = connection.prepareStatement(
-                "UPDATE " + schema(delivery.tenant()) + ".reservation SET state = ?, updated_at = now() WHERE gid = ? AND branch_id = ?")) {
+                "UPDATE " + schema(delivery.tenant())
+                        + ".reservation SET state = ?, updated_at = now() WHERE gid = ? AND branch_id = ?")) {
             update.setString(1, change.state);
             update.setString(2, delivery.gid());
             update.setString(3, delivery.branchId());
@@ -162,7 +166,8 @@ public final class StockTables {
     private static int change(Connection connection, Delivery delivery, Change change, long leastAvailable)
             throws SQLException {
         try (PreparedStatement update = connection.prepareStatement(
-                "UPDATE " + schema(delivery.tenant()) + ".sku SET available = available + ?, frozen = frozen + ?, sold = sold + ?,"
+                "UPDATE " + schema(delivery.tenant())
+                        + ".sku SET available = available + ?, frozen = frozen + ?, sold = sold + ?,"
                         + " version = version + 1 WHERE sku_id = ? AND available >= ?")) {
             update.setInt(1, change.available);
             update.setInt(2, change.frozen);
@@ -174,7 +179,8 @@ public final class StockTables {
             }
         }
         try (PreparedStatement log = connection.prepareStatement(
-                "INSERT INTO " + schema(delivery.tenant()) + ".effect_log (gid, branch_id, op, engine, sku_id, d_available, d_frozen, d_sold)"
+                "INSERT INTO " + schema(delivery.tenant())
+                        + ".effect_log (gid, branch_id, op, engine, sku_id, d_available, d_frozen, d_sold)"
                         + " VALUES (?, ?, ?, ?, ?, ?, ?, ?)")) {
             log.setString(1, delivery.gid());
             log.setString(2, delivery.branchId());

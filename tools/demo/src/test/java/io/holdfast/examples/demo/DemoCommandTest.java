@@ -18,7 +18,7 @@ class DemoCommandTest {
             "--kills,-1,0 to 20", "--faults,maybe,'on, off'", "--components,docker,'embedded, real'",
             "--plant,nothing,'none, double-confirm, no-fence-cancel, no-fence, cancel-tries-again, lost-update, wrong-refund,'",
             "--tenants,-1,0 to 1000", "--tenants,1001,0 to 1000", "--kinds,xa,'tcc, saga, mixed'",
-"--seed,x,seed",
+            "--seed,x,seed",
             "--report,/no/such/place/r.json,file"})
     void aWrongOptionIsAUsageErrorThatSaysWhatIsAllowed(String option, String value, String message) {
         assertThat(execute(option + "=" + value)).isEqualTo(2);

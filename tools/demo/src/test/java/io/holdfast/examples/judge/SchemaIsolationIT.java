@@ -26,8 +26,10 @@ class SchemaIsolationIT {
 
     @Test
     void verifierFindsMisplacedRowsAndGrantsAndErrorsThatCancelOut() throws Exception {
-        try (WorkDirectory directory = WorkDirectory.create(); EmbeddedDatabase postgres = EmbeddedDatabase.start(directory)) {
-            Evidence evidence = new Evidence(postgres.url("mall_order"), postgres.url("mall_pay"), postgres.url("mall_stock"),
+        try (WorkDirectory directory = WorkDirectory.create();
+                EmbeddedDatabase postgres = EmbeddedDatabase.start(directory)) {
+            Evidence evidence = new Evidence(postgres.url("mall_order"), postgres.url("mall_pay"),
+                    postgres.url("mall_stock"),
                     postgres.url("mall_coupon"), null, Files.createFile(directory.resolve("journal.jsonl")));
             Map<MallService, String> urls = new EnumMap<>(MallService.class);
             for (MallService service : MallService.values()) {
@@ -53,13 +55,15 @@ class SchemaIsolationIT {
                     UPDATE brand_2.account SET available_cent = available_cent - 5 WHERE account_id = 'user-1'""");
 
             assertThat(SchemaIsolation.measure(evidence, Tenant.first(3)).failures(3))
-                    .containsExactly("schemas=2, expected: 3", "foreignRows=1, allowed: 0", "foreignGrants=1, allowed: 0");
+                    .containsExactly("schemas=2, expected: 3", "foreignRows=1, allowed: 0",
+                            "foreignGrants=1, allowed: 0");
             assertThat(Judge.judge(evidence, 2).safety().moneyDriftCent()).isEqualTo(10);
         }
     }
 
     private static void execute(String url, String sql) throws SQLException {
-        try (Connection connection = DriverManager.getConnection(url); Statement statement = connection.createStatement()) {
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
     }

@@ -108,7 +108,8 @@ class StockInRedisIT {
     void whatIsNotHotGoesToTheDatabase() throws Exception {
         OrderTicket cold = new OrderTicket("r", 1, "merchant", skuId + 1_000_000, 1, 100, null);
 
-        assertThat(stock.deliver(new Delivery("mall:1", "02", Operation.TRY, cold, new TraceHeaders(Map.of())), route(Operation.TRY)))
+        assertThat(stock.deliver(new Delivery("mall:1", "02", Operation.TRY, cold, new TraceHeaders(Map.of())),
+                route(Operation.TRY)))
                 .isEqualTo(FenceResult.CONFLICT);
         assertThat(redis.marks(skuId)).isEmpty();
     }
@@ -139,7 +140,8 @@ class StockInRedisIT {
 
     private FenceResult deliver(Operation operation, String branchId, int pieces) throws Exception {
         OrderTicket ticket = new OrderTicket("r", 1, "merchant", skuId, pieces, 100, null);
-        return stock.deliver(new Delivery("mall:1", branchId, operation, ticket, new TraceHeaders(Map.of())), route(operation));
+        return stock.deliver(new Delivery("mall:1", branchId, operation, ticket, new TraceHeaders(Map.of())),
+                route(operation));
     }
 
     private static Route route(Operation operation) {
