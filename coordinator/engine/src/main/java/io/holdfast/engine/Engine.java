@@ -130,7 +130,7 @@ public final class Engine implements Coordinator, AutoCloseable {
         }, clock, random, options.dispatch());
         this.dispatch = new DispatchAgent(dispatcher);
         participants.whenThereIsRoom(dispatch.wakeup()::signal);
-        participants.whenReachable(address -> dispatch.tell(() -> dispatcher.reachable(address)));
+        participants.whenReachable((address, partition) -> dispatch.tell(() -> dispatcher.reachable(address, partition)));
         this.lookups = new ArchiveLookups(storeAgent, logAgent);
         this.earlierRules = new EarlierRules(this, lookups, this::logged);
         this.queries = new Queries(options.maxWaiting(), log, coreWakeup);
@@ -546,7 +546,7 @@ public final class Engine implements Coordinator, AutoCloseable {
                     new EngineFigures.Calls(dispatcher.inFlight(), dispatcher.waitingForRoom(),
                             dispatcher.transactionsOwed(),
                             dispatcher.openTargets(), dispatcher.callsStarted(), dispatcher.callsFailed(),
-                            dispatcher.unreachable()),
+                            dispatcher.unreachable(), dispatcher.branchBacklog()),
                     healing)));
         });
         return figures;

@@ -2,6 +2,7 @@ package io.holdfast.engine;
 
 import io.holdfast.core.Healing;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The activity of an engine at one moment.
@@ -46,7 +47,8 @@ public record EngineFigures(Transactions transactions, Storage storage, Calls ca
      * @param started          since this process started
      * @param failed           without a definite answer, since this process started
      * @param unreachable      host and port of those participants; only some of them if they are many
+     * @param branchBacklog    calls that wait for capacity or a connection, by branch name
      */
     public record Calls(int inFlight, int waitingForRoom, int transactionsOwed, long openTargets, long started,
-            long failed, List<String> unreachable) {}
+            long failed, List<String> unreachable, Map<String, Integer> branchBacklog) {}
 }

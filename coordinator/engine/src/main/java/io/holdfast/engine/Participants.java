@@ -6,6 +6,8 @@ import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Transaction;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Port: calls to participants. */
@@ -41,9 +43,26 @@ public interface Participants {
     /**
      * Sets the callback for when an address can be reached again, whose calls have failed for want of a connection.
      *
-     * @param told gets the address as it is registered, on any thread; has to return at once
+     * @param told gets the address as it is registered and its {@link #partition}, which is empty for all; called on any thread, and has
+     *             to return at once
      */
-    default void whenReachable(Consumer<String> told) {
+    default void whenReachable(BiConsumer<String, String> told) {
+    }
+
+    /**
+     * Names the group of receivers if it depends on the transaction, for example {@code tenant acme}; otherwise empty. Each partition of an
+     * address has its own queue and circuit breaker. The result may change between attempts.
+     */
+    default String partition(Transaction transaction, String url) {
+        return "";
+    }
+
+    /**
+     * The maximum numbers of concurrent calls, by {@code HOST[:PORT]}, {@code branch:NAME} or {@code service:NAME}. Returns the same immutable
+     * instance until they change, which is signalled through {@link #whenThereIsRoom}.
+     */
+    default Map<String, Integer> concurrencyLimits() {
+        return Map.of();
     }
 
     /**

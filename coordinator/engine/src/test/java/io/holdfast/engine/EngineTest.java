@@ -40,6 +40,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -519,7 +520,7 @@ class EngineTest {
         assertThat(figures.transactions().unfinished()).isEqualTo(1);
         assertThat(figures.transactions().finishedKept()).isEqualTo(1);
         assertThat(figures.transactions().maxUnfinished()).isEqualTo(Limits.DEFAULT.maxUnfinished());
-        assertThat(figures.calls()).isEqualTo(new EngineFigures.Calls(1, 0, 1, 0, 1, 0, List.of()));
+        assertThat(figures.calls()).isEqualTo(new EngineFigures.Calls(1, 0, 1, 0, 1, 0, List.of(), Map.of()));
         assertThat(figures.storage().logFreeBytes()).isEqualTo(1L << 40);
         assertThat(figures.storage().logReservedBytes()).isBetween((1L << 40) / 11, (1L << 40) / 10);
         assertThat(figures.storage().bytesSinceSnapshot()).isPositive();

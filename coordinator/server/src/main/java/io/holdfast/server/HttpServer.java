@@ -192,6 +192,7 @@ public final class HttpServer implements AutoCloseable {
         new RestEndpoints(entrance, api, config.workers().isPaused()).bind(builder);
         hellos = new HelloReplies(config.token());
         new GrpcEndpoints(entrance, api, workers, config.token(), hellos, config.maxRequestBytes()).bind(builder, dtm);
+        workers.follow(settings);
         new WorkerService(workers).bind(builder);
         new WorkerEndpoints(workers).bind(builder, metrics);
         cluster.bind(builder, metrics);

@@ -25,6 +25,7 @@ import io.holdfast.server.settings.SettingsReloader;
 import io.holdfast.server.settings.SettingsReloader.InvalidSettingsException;
 import io.holdfast.server.trace.Tracing;
 import io.holdfast.server.worker.Autoscaler;
+import io.holdfast.server.worker.BranchMetrics;
 import io.holdfast.server.worker.WorkerPool;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -225,6 +226,7 @@ public final class ServerCommand implements Callable<Integer> {
             try (HttpServer server = open(settings, metrics, guard, workers, tracing, live, starting);
                     RunningEngine running = await(starting);
                     Autoscaler scaling = ScalingSetup.of(settings, server.url(), running, workers, main, live, metrics.registry());
+                    BranchMetrics branches = new BranchMetrics(workers, live, metrics.registry());
                     Watch watch = new Watch(new Watch.Sources(running::figures, metrics::refused, server::crowded,
                             server::leads, server::hasLeader,
                             running::silentMillis))) {
@@ -240,6 +242,7 @@ readAgain(settings, server);
                         + settings.data().toAbsolutePath().normalize());
                 out.flush();
                 watch.start();
+                branches.start(() -> running.figures().thenApply(figures -> figures.calls().branchBacklog()));
                 discovery.register(server::hasLeader);
 
                 if (scaling != null) {

@@ -24,6 +24,19 @@ public final class Address {
         return url.substring(start, end(url, start, isBranch(url) ? "~/" : "/?#")).toLowerCase(Locale.ROOT);
     }
 
+    /** The key of a concurrency limit: the {@link #authority} without a fence, and with the default port of HTTP or HTTPS. */
+    static String participant(String url) {
+        BranchAddress branch = BranchAddress.tryParse(url);
+        if (branch != null) {
+            return new BranchAddress(branch.name(), "").toString();
+        }
+        String authority = authority(url);
+        if (authority.lastIndexOf(':') > authority.lastIndexOf(']')) {
+            return authority;
+        }
+        return authority + (url.toLowerCase(Locale.ROOT).startsWith("https:") ? ":443" : ":80");
+    }
+
     /** What follows host and port, without the query. */
     static String path(String url) {
         if (isBranch(url)) {

@@ -1,6 +1,7 @@
 package io.holdfast.engine.dispatch;
 
 import io.holdfast.api.Operation;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command;
@@ -81,6 +82,8 @@ public final class Dispatcher {
     private final ArrayDeque<Target> round = new ArrayDeque<>();
     private final PriorityQueue<Due> due = new PriorityQueue<>((a, b) -> Long.signum(a.atNanos - b.atNanos));
     private final Schedule schedule;
+    private final Map<String, ConcurrencyLimit> limits = new HashMap<>();
+    private Map<String, Integer> configuredLimits = Map.of();
     private long bootNumber;
     private long epochSequence;
     private int inFlight;
@@ -118,10 +121,30 @@ public final class Dispatcher {
 
     private Task newTask(Obligation obligation) {
         String url = obligation.url();
-        Target target = targets.computeIfAbsent(Address.authority(url), a -> new Target(a, options));
+        Target target = targets.computeIfAbsent(targetName(obligation.transaction(), url), name -> limited(new Target(name, url, options)));
         Task task = new Task(obligation, target.endpoint(Address.path(url)));
         task.endpoint.owed();
         return task;
+    }
+
+    private String targetName(Transaction transaction, String url) {
+        return Target.name(url, participants.partition(transaction, url));
+    }
+
+    private Target limited(Target target) {
+        target.limitTo(limits.isEmpty() ? null : limits.getOrDefault(Address.participant(target.url), limits.get(Address.authority(target.url))));
+        return target;
+    }
+
+    private void refreshLimits() {
+        Map<String, Integer> current = participants.concurrencyLimits();
+        if (!Objects.equals(current, configuredLimits)) {
+            limits.clear();
+            current.forEach((participant, maxCalls) -> limits.put(participant, new ConcurrencyLimit(maxCalls)));
+            targets.values().forEach(target -> enterRound(limited(target)));
+        }
+        // Also if they are equal, so that the next comparison is one of references.
+        configuredLimits = current;
     }
 
     /** Uses the addresses of these transactions from the next attempt on. A call in flight continues, and its response counts. */
@@ -152,7 +175,7 @@ public final class Dispatcher {
     private void moveIfRebound(Task task) {
         boolean waits = task.phase == Task.Phase.QUEUED || task.phase == Task.Phase.WAITING
                 || task.phase == Task.Phase.BEHIND;
-        if (!waits || Address.authority(task.url()).equals(task.target.authority)) {
+        if (!waits || targetName(task.transaction, task.url()).equals(task.target.name)) {
             return;
         }
         withdraw(task);
@@ -223,14 +246,28 @@ public final class Dispatcher {
         }
     }
 
-    /** Calls what waits for an address that can be reached again. */
-    public void reachable(String address) {
-        Target target = targets.get(Address.authority(address));
-        if (target != null) {
-            target.probeNow(clock.nanos());
-            wakeAll(target);
-            enterRound(target);
+    /** Calls what waits for an address that can be reached again, in one partition or, if that is empty, in all. */
+    public void reachable(String address, String partition) {
+        String name = Target.name(address, partition);
+        for (Target target : targets.values()) {
+            if (target.name.equals(name) || target.name.startsWith(name) && Address.authority(target.url).equals(name)) {
+                target.probeNow(clock.nanos());
+                wakeAll(target);
+                enterRound(target);
+            }
         }
+    }
+
+    /** The calls to connected services that wait for capacity or a connection, by branch name. */
+    public Map<String, Integer> branchBacklog() {
+        Map<String, Integer> backlog = new HashMap<>();
+        for (Target target : targets.values()) {
+            BranchAddress address = BranchAddress.tryParse(target.url);
+            if (address != null) {
+                backlog.merge(address.name(), target.backlog(), Integer::sum);
+            }
+        }
+        return backlog;
     }
 
     /** Starts no more calls; those under way may end. */
@@ -259,7 +296,7 @@ public final class Dispatcher {
 
     /** Host and port of the first of these targets. */
     public List<String> unreachable() {
-        return open.isEmpty() ? List.of() : open.stream().limit(MAX_NAMED).map(target -> target.authority).toList();
+        return open.isEmpty() ? List.of() : open.stream().limit(MAX_NAMED).map(target -> target.name).toList();
     }
 
     /** Transactions to which a call is owed. */
@@ -292,6 +329,7 @@ public final class Dispatcher {
 
     /** Starts what is due. Returns how many calls it started. */
     public int poll() {
+        refreshLimits();
         wakeDue();
         if (draining) {
             return 0;
@@ -389,7 +427,7 @@ public final class Dispatcher {
             Target target = i.next();
             if (target.isStale(now)) {
                 i.remove();
-                targets.remove(target.authority, target);
+                targets.remove(target.name, target);
             } else if (target.probeInNanos(now) == 0) {
                 enterRound(target);
             }
@@ -452,6 +490,9 @@ public final class Dispatcher {
     public void ended(Object ticket, Result result) {
         Task task = (Task) ticket;
         inFlight--;
+        if (task.target.concurrencyLimit != null) {
+            task.target.concurrencyLimit.ended(this::enterRound);
+        }
         busy.remove(task.lane);
         List<Task> next = behind.remove(task.lane);
         if (next != null) {
@@ -572,7 +613,7 @@ public final class Dispatcher {
         }
         if (task.failures == options.attentionAttempts()) {
             outbox.propose(new Command.AttentionNeeded(task.gid(),
-                    task.description() + " at " + task.target.authority + " failed " + task.failures
+                    task.description() + " at " + task.target.name + " failed " + task.failures
                             + " times, last: " + detail));
         }
         waitFor(task, Backoff.afterFailureNanos(policy, task.failures, random));
@@ -631,7 +672,7 @@ public final class Dispatcher {
         Target target = task.target;
         target.forgetIfUnused(task.endpoint);
         if (target.isUnused() && !target.isOpen()) {
-            targets.remove(target.authority, target);
+            targets.remove(target.name, target);
             if (target.isCrowded) {
                 crowded.remove(target);
             }

@@ -29,7 +29,13 @@ final class Target {
 
     private static final String ALL_OTHERS = "*";
 
-    final String authority;
+    /** Unique among targets: the authority, followed by the partition if there is one. */
+    final String name;
+    /** One of its addresses. */
+    final String url;
+    /** Null if none is configured. */
+    @Nullable
+    ConcurrencyLimit concurrencyLimit;
     private final DispatchOptions options;
     private final Map<String, Endpoint> endpoints = new HashMap<>(4);
     /** Endpoints with queued tasks, in turn. */
@@ -49,11 +55,38 @@ final class Target {
     /** Whether the dispatcher knows that tasks wait for a place. */
     boolean isCrowded;
 
-    Target(String authority, DispatchOptions options) {
-        this.authority = authority;
+    Target(String name, String url, DispatchOptions options) {
+        this.name = name;
+        this.url = url;
         this.options = options;
         this.limit = options.rampStart();
         this.probeWaitMillis = options.probeMinMillis();
+    }
+
+    static String name(String url, String partition) {
+        String authority = Address.authority(url);
+        return partition.isEmpty() ? authority : authority + " (" + partition + ")";
+    }
+
+    /** Applies a new limit, against which the calls in flight count; null removes it. */
+    void limitTo(@Nullable ConcurrencyLimit configured) {
+        concurrencyLimit = configured;
+        if (configured != null) {
+            configured.started(inFlight);
+        }
+    }
+
+    private int allowedCalls() {
+        return concurrencyLimit == null ? Integer.MAX_VALUE : concurrencyLimit.available();
+    }
+
+    /** The calls that wait for capacity or a connection. */
+    int backlog() {
+        int backlog = connectFailures > 0 ? waiting.size() : 0;
+        for (Endpoint endpoint : round) {
+            backlog += endpoint.hasWork() ? endpoint.queued() : 0;
+        }
+        return backlog;
     }
 
     Endpoint endpoint(String path) {
@@ -77,6 +110,10 @@ final class Target {
     /** Takes the next task to start; null if none may be started now. */
     @Nullable
     Task next(long nowNanos) {
+        if (concurrencyLimit != null && concurrencyLimit.available() == 0) {
+            concurrencyLimit.block(this);
+            return null;
+        }
         if (open && (probing || nowNanos - probeAtNanos < 0)) {
             return null;
         }
@@ -114,12 +151,12 @@ final class Target {
                 could += endpoint.hasWork() && mayStart(endpoint) ? endpoint.queued() : 0;
             }
         }
-        return could;
+        return Math.min(could, allowedCalls());
     }
 
     /** Whether tasks wait that could start with more places. */
     boolean needsPlaces() {
-        if (open || limit >= options.maxInFlightPerEndpoint()) {
+        if (open || allowedCalls() == 0 || limit >= options.maxInFlightPerEndpoint()) {
             return false;
         }
         for (Endpoint endpoint : round) {
@@ -151,6 +188,9 @@ final class Target {
     boolean started(Endpoint endpoint, long nowNanos) {
         endpoint.started();
         inFlight++;
+        if (concurrencyLimit != null) {
+            concurrencyLimit.started(1);
+        }
         probing |= open;
         movedAtNanos = nowNanos;
         return open;
@@ -213,7 +253,7 @@ final class Target {
 
     /** When the breaker lets a call through, if that is what queued tasks wait for; {@link Long#MAX_VALUE} otherwise. */
     long probeInNanos(long nowNanos) {
-        return open && !probing && hasWork() ? Math.max(0, probeAtNanos - nowNanos) : Long.MAX_VALUE;
+        return open && !probing && allowedCalls() > 0 && hasWork() ? Math.max(0, probeAtNanos - nowNanos) : Long.MAX_VALUE;
     }
 
     /** A call to {@code endpoint} has ended or is no longer owed. */

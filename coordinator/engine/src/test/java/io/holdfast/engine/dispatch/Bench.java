@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
 import io.holdfast.api.State;
+import io.holdfast.api.internal.TenantNames;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
@@ -75,6 +76,7 @@ final class Bench {
     final Dispatcher dispatcher;
     /** How many more calls the participants' side takes. */
     int room = Integer.MAX_VALUE;
+    Map<String, Integer> limits = Map.of();
     private final Map<String, BiFunction<Call, Integer, @Nullable Answer>> scripts = new HashMap<>();
     private final Map<String, Integer> attempts = new HashMap<>();
     private final PriorityQueue<Ending> endings = new PriorityQueue<>(
@@ -96,6 +98,16 @@ final class Bench {
             @Override
             public int room() {
                 return room;
+            }
+
+            @Override
+            public Map<String, Integer> concurrencyLimits() {
+                return limits;
+            }
+
+            @Override
+            public String partition(Transaction transaction, String url) {
+                return TenantNames.of(transaction.gid());
             }
         }, new Dispatcher.Outbox() {
             @Override

@@ -2,6 +2,7 @@ package io.holdfast.server.dtm;
 
 import io.holdfast.api.Operation;
 import io.holdfast.core.Attributes;
+import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants;
 import io.holdfast.server.participant.DtmWords;
 import io.holdfast.server.participant.ForwardingParticipants;
@@ -17,9 +18,16 @@ public final class DtmCallbacks extends ForwardingParticipants {
 
     @Override
     public void call(Call call, Consumer<Result> whenDone) {
-        next.call(
-                call.operation() == Operation.TRY && call.wire().equals(Attributes.WORKFLOW) ? resumption(call) : call,
-                whenDone);
+        next.call(translated(call), whenDone);
+    }
+
+    @Override
+    public void callFor(Transaction transaction, Call call, Consumer<Result> whenDone) {
+        next.callFor(transaction, translated(call), whenDone);
+    }
+
+    private static Call translated(Call call) {
+        return call.operation() == Operation.TRY && call.wire().equals(Attributes.WORKFLOW) ? resumption(call) : call;
     }
 
     private static Call resumption(Call call) {

@@ -1,6 +1,7 @@
 package io.holdfast.server.dtm;
 
 import io.holdfast.core.Attributes;
+import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants;
 import io.holdfast.server.participant.ForwardingParticipants;
 import java.util.LinkedHashMap;
@@ -36,16 +37,24 @@ public final class RepeatedXaCalls extends ForwardingParticipants {
 
     @Override
     public void call(Call call, Consumer<Result> whenDone) {
+        next.call(call, repeatingXa(call, whenDone));
+    }
+
+    @Override
+    public void callFor(Transaction transaction, Call call, Consumer<Result> whenDone) {
+        next.callFor(transaction, call, repeatingXa(call, whenDone));
+    }
+
+    private Consumer<Result> repeatingXa(Call call, Consumer<Result> whenDone) {
         if (!call.wire().equals(Attributes.XA)) {
-            next.call(call, whenDone);
-            return;
+            return whenDone;
         }
         long startNanos = nanoClock.getAsLong();
-        next.call(call, result -> whenDone.accept(
+        return result -> whenDone.accept(
                 result instanceof Result.Success
                         && !isRepetition(new BranchKey(call.gid(), call.branchId()), startNanos)
                                 ? new Result.Ongoing("the call is repeated once", delayMillis)
-                                : result));
+                                : result);
     }
 
     private synchronized boolean isRepetition(BranchKey branch, long startNanos) {

@@ -1,6 +1,9 @@
 package io.holdfast.server.participant;
 
+import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** A decorator of participant calls that leaves capacity and reachability to its delegate. */
@@ -11,6 +14,10 @@ public abstract class ForwardingParticipants implements Participants {
     protected ForwardingParticipants(Participants next) {
         this.next = next;
     }
+
+    /** Must pass the transaction on, because it determines who may receive the call. */
+    @Override
+    public abstract void callFor(Transaction transaction, Call call, Consumer<Result> whenDone);
 
     @Override
     public int room() {
@@ -23,7 +30,17 @@ public abstract class ForwardingParticipants implements Participants {
     }
 
     @Override
-    public void whenReachable(Consumer<String> listener) {
+    public String partition(Transaction transaction, String url) {
+        return next.partition(transaction, url);
+    }
+
+    @Override
+    public Map<String, Integer> concurrencyLimits() {
+        return next.concurrencyLimits();
+    }
+
+    @Override
+    public void whenReachable(BiConsumer<String, String> listener) {
         next.whenReachable(listener);
     }
 }

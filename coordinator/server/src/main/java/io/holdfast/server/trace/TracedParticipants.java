@@ -26,7 +26,7 @@ final class TracedParticipants extends ForwardingParticipants {
     @Override
     public void callFor(Transaction transaction, Call call, Consumer<Result> whenDone) {
         CallSpan span = new CallSpan(spans, call, phase(call), transaction, TraceContext.NONE);
-        next.call(span.tracedCall(), result -> {
+        next.callFor(transaction, span.tracedCall(), result -> {
             try {
                 span.end(result);
             } finally {

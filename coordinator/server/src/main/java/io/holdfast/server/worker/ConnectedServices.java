@@ -2,13 +2,16 @@ package io.holdfast.server.worker;
 
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.core.Attributes;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
+import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
 import io.holdfast.rpc.v1.WorkerResult;
+import io.holdfast.server.settings.Settings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,11 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,16 +44,21 @@ final class ConnectedServices {
     private final List<ServiceInstance> instances = new CopyOnWriteArrayList<>();
     private final AbsentServices absent = new AbsentServices(System::nanoTime);
     private final List<Delivery> waiting = new ArrayList<>();
+    /** Counted separately, because the list is empty while its calls are being examined. */
+    private final Map<String, Integer> waitingByBranch = new ConcurrentHashMap<>();
     private final AtomicBoolean isWatched = new AtomicBoolean();
     /** Usually false: then an answer costs no lock. */
     private volatile boolean someWait;
     private volatile @Nullable Coordinator coordinator;
-    private volatile Consumer<String> reachable = address -> {
+    private volatile StreamPolicy policy = StreamPolicy.UNCONFIGURED;
+    private volatile Map<String, BranchLimit> limits = Map.of();
+    private volatile BiConsumer<String, String> reachable = (address, partition) -> {
     };
 
     /** A call on its way to an instance. One thread at a time works on it. */
     private final class Delivery implements CallListener {
 
+        final Attributes attributes;
         final CallListener listener;
         /** When the time of the call is over: its caller has given it up then. */
         final long untilNanos;
@@ -63,8 +72,12 @@ final class ConnectedServices {
         /** Skipped once after it has handed the call back. */
         @Nullable
         ServiceInstance sentTo;
+        /** The limit against which the call in flight counts. */
+        @Nullable
+        BranchLimit permit;
 
-        Delivery(Call call, BranchAddress address, CallListener listener) {
+        Delivery(Call call, BranchAddress address, Attributes attributes, CallListener listener) {
+            this.attributes = attributes;
             this.listener = listener;
             this.untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(call.timeoutMillis());
             this.call = call;
@@ -86,6 +99,26 @@ final class ConnectedServices {
             return ServiceInstance.isPhaseOne(call.operation());
         }
 
+        Audience audience() {
+            return policy.audience(address.name(), call.gid(), attributes);
+        }
+
+        boolean acquirePermit() {
+            BranchLimit limit = limits.get(address.name());
+            if (limit != null && !limit.acquire(isTry())) {
+                return false;
+            }
+            permit = limit;
+            return true;
+        }
+
+        void releasePermit() {
+            if (permit != null) {
+                permit.release(isTry());
+                permit = null;
+            }
+        }
+
         void fail(Trouble trouble, String why) {
             listener.ended(new Result.Unknown(trouble, why));
         }
@@ -95,6 +128,7 @@ final class ConnectedServices {
             if (answer.hasHandedBack()) {
                 ended(new Result.HandedBack());
             } else {
+                releasePermit();
                 listener.answered(answer);
             }
         }
@@ -102,6 +136,7 @@ final class ConnectedServices {
         /** The engine repeats its own calls. A Try is repeated here. */
         @Override
         public void ended(Result result) {
+            releasePermit();
             if (isTry() && result instanceof Result.HandedBack) {
                 restart();
                 // Not at once: instances without a lease would pass it back and forth.
@@ -112,7 +147,60 @@ final class ConnectedServices {
         }
     }
 
-    void whenReachable(Consumer<String> told) {
+    /** Called by one thread at a time. */
+    void configure(Settings settings) {
+        Map<String, BranchLimit> previous = limits;
+        limits = BranchLimit.of(settings, previous);
+        policy = new StreamPolicy(settings);
+    }
+
+    StreamPolicy policy() {
+        return policy;
+    }
+
+    private BranchOffers offers(String branch, String gid, Attributes attributes) {
+        BranchOffers all = BranchOffers.of(branch, instances);
+        StreamPolicy current = policy;
+        return current.restrictsDelivery() ? all.eligible(current, current.audience(branch, gid, attributes)) : all;
+    }
+
+    private BranchOffers offers(Delivery one) {
+        return offers(one.address.name(), one.call.gid(), one.attributes);
+    }
+
+    /**
+     * Separates calls that have their own receivers, so that one absent tenant or sender does not open the circuit breaker of all. Tenants
+     * that use a shared service stay together: with a queue each, they could fill the dispatcher with calls to one slow service.
+     */
+    String partition(Transaction transaction, String url) {
+        StreamPolicy current = policy;
+        BranchAddress address = current.restrictsDelivery() ? BranchAddress.tryParse(url) : null;
+        if (address == null) {
+            return "";
+        }
+        Audience audience = current.audience(address.name(), transaction.gid(), transaction.terms().attributes());
+        if (audience.sender() != null) {
+            return "token " + audience.sender();
+        }
+        if (!current.tenantMayOffer(audience)) {
+            return "";
+        }
+        BranchOffers eligible = BranchOffers.of(address.name(), instances).eligible(current, audience);
+        BranchOffers offers = address.fence().isEmpty() ? eligible : eligible.with(address.fence());
+        return offers.instances().isEmpty() || offers.hasDedicatedInstance() ? partitionOf(audience.tenant()) : "";
+    }
+
+    private static String partitionOf(@Nullable String tenant) {
+        return tenant == null ? "" : "tenant " + tenant;
+    }
+
+    /** A tenant's instance leaves the backoff of other tenants alone: early attempts would use up their retry limits. */
+    private void announce(ServiceInstance instance, BranchAddress address) {
+        reachable.accept(address.toString(),
+                address.name().equals(BranchAddress.COMMIT_CHECK) ? "" : partitionOf(instance.principal().tenant()));
+    }
+
+    void whenReachable(BiConsumer<String, String> told) {
         reachable = told;
     }
 
@@ -122,25 +210,34 @@ final class ConnectedServices {
     }
 
     /** The engine repeats a call of phase 2 as soon as a service is there. A Try fails if there is none. */
-    void call(Call call, CallListener listener) {
+    void call(Call call, Attributes attributes, CallListener listener) {
         BranchAddress address = BranchAddress.tryParse(call.url());
         if (address == null) {
             listener.ended(new Result.Unknown(Trouble.NOT_ALLOWED,
                     "the branch address is malformed; allowed: " + BranchAddress.SYNTAX));
         } else {
-            deliver(new Delivery(call, address, listener));
+            deliver(new Delivery(call, address, attributes, listener));
         }
     }
 
-    /** The fence that all instances of a branch share; empty if they have none or several, or if none accepts calls. */
-    String onlyFence(String branchName) {
-        BranchOffers offers = BranchOffers.of(branchName, instances);
+    /** The fence that all eligible instances of a branch share; empty if they have none or several, or if none accepts calls. */
+    String onlyFence(String gid, String branchName) {
+        if (policy.restrictsDelivery() && branchName.equals(BranchAddress.COMMIT_CHECK)) {
+            // The sender is not known here, so the first delivery binds the check.
+            return "";
+        }
+        BranchOffers offers = offers(branchName, gid, Attributes.NONE).preferred();
         List<String> fences = offers.fences();
         return fences.size() == 1 && offers.hasLiveInstance() ? fences.getFirst() : "";
     }
 
+    private void countWaiting(String branch, int change) {
+        waitingByBranch.merge(branch, change, (before, added) -> before + added == 0 ? null : before + added);
+    }
+
     private void deliver(Delivery one) {
-        if (!give(one, BranchOffers.of(one.address.name(), instances))) {
+        if (!give(one, offers(one))) {
+            countWaiting(one.address.name(), 1);
             await(List.of(one));
         }
     }
@@ -176,7 +273,7 @@ final class ConnectedServices {
                 return false;
             }
             one.fail(Trouble.NOT_CONNECTED,
-                    "no connected service provides " + one.address.target() + (all.hasLiveInstance()
+                    "no connected service provides " + one.address.target() + one.audience().describe() + (all.hasLiveInstance()
                             ? ": start one that uses the fence and database on which the branch began. Connected: "
                                     + all.describe()
                             : ": start one, and check its holdfast.server setting"));
@@ -186,10 +283,10 @@ final class ConnectedServices {
             return send(one, offers);
         }
         if (one.isPhaseOne()) {
-            return chooseFence(one, offers);
+            return chooseFence(one, offers.preferred());
         }
         new EachFence(offers.fences(), one.call.operation(), (each, listener) -> {
-            Delivery part = new Delivery(one.call, one.address, listener);
+            Delivery part = new Delivery(one.call, one.address, one.attributes, listener);
             part.fence = each;
             deliver(part);
         }, one.listener).start();
@@ -204,6 +301,17 @@ final class ConnectedServices {
                     + ", and rename its branch. If they are the same service, give them the same holdfast.name");
             return true;
         }
+        if (!one.acquirePermit()) {
+            return false;
+        }
+        if (sendToFreest(one, offers.preferred())) {
+            return true;
+        }
+        one.releasePermit();
+        return false;
+    }
+
+    private boolean sendToFreest(Delivery one, BranchOffers offers) {
         ServiceInstance except = one.sentTo;
         Operation operation = one.call.operation();
         // A fence makes it safe to repeat a Try whose response was lost with its stream.
@@ -281,10 +389,13 @@ final class ConnectedServices {
         some.sort(PHASE_TWO_FIRST);
         instances.forEach(instance -> instance.phaseTwoWaits(false));
         List<Delivery> left = new ArrayList<>();
-        // Looked up once for each branch: thousands of calls may wait for the same one.
-        Map<String, BranchOffers> offers = new HashMap<>();
+        // Looked up once for each audience: thousands of calls may wait for the same one.
+        Map<Audience, BranchOffers> offers = new HashMap<>();
         for (Delivery one : some) {
-            if (!give(one, offers.computeIfAbsent(one.address.name(), name -> BranchOffers.of(name, instances)))) {
+            Audience audience = one.audience();
+            if (give(one, offers.computeIfAbsent(audience, key -> offers(one)))) {
+                countWaiting(audience.branch(), -1);
+            } else {
                 left.add(one);
             }
         }
@@ -307,7 +418,7 @@ final class ConnectedServices {
         for (ServiceInstance instance : instances) {
             if (instance.uses(session)) {
                 instance.welcomed();
-                instance.addresses().forEach(address -> reachable.accept(address.toString()));
+                instance.addresses().forEach(address -> announce(instance, address));
             }
         }
         giveWaiting();
@@ -319,7 +430,7 @@ final class ConnectedServices {
                 List<BranchAddress> ambiguous = instance.addresses().stream().filter(this::isAmbiguous).toList();
                 absent.left(instance.addresses());
                 instances.remove(instance);
-                ambiguous.forEach(address -> reachable.accept(address.toString()));
+                ambiguous.forEach(address -> announce(instance, address));
                 instance.disconnected();
                 giveWaiting();
             }
@@ -333,9 +444,27 @@ final class ConnectedServices {
                 : offers.with(address.fence()).hasCollision();
     }
 
-    Map<String, Integer> branches() {
+    /** Counts instances by branch: for a tenant only those that may receive its calls, and all for null. */
+    Map<String, Integer> branches(@Nullable String tenant) {
+        StreamPolicy current = policy;
         Map<String, Integer> counts = new TreeMap<>();
-        instances.forEach(instance -> instance.branchNames().forEach(name -> counts.merge(name, 1, Integer::sum)));
+        for (ServiceInstance instance : instances) {
+            for (String name : instance.branchNames()) {
+                if (tenant == null || current.mayReceive(instance.principal(), new Audience(name, tenant, null))) {
+                    counts.merge(name, 1, Integer::sum);
+                }
+            }
+        }
+        return counts;
+    }
+
+    Map<String, Integer> waitingByBranch() {
+        return new HashMap<>(waitingByBranch);
+    }
+
+    Map<String, Integer> slotsByBranch() {
+        Map<String, Integer> counts = new HashMap<>();
+        instances.forEach(instance -> instance.branchNames().forEach(name -> counts.merge(name, instance.slots(), Integer::sum)));
         return counts;
     }
 }

@@ -2,6 +2,7 @@ package io.holdfast.server.worker;
 
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.config.Principal;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.PhaseOneSlots;
@@ -40,6 +41,20 @@ final class ServiceInstance {
     /** Its slots are known from now on. */
     void welcomed() {
         phaseOneSlots = PhaseOneSlots.of(session.figures().slots());
+    }
+
+    Principal principal() {
+        return session.principal();
+    }
+
+    /** Whether it serves only one tenant. */
+    boolean isDedicated() {
+        return principal().tenant() != null;
+    }
+
+    /** Its capacity, which all its branches share; 0 while it accepts no calls. */
+    int slots() {
+        return isLive() ? session.figures().slots() : 0;
     }
 
     boolean uses(WorkerSession other) {

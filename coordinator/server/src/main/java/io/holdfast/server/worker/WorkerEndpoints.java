@@ -7,7 +7,9 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.Route;
 import com.linecorp.armeria.server.ServerBuilder;
+import io.holdfast.config.Principal;
 import io.holdfast.protocol.Answers;
+import io.holdfast.server.access.Session;
 import io.holdfast.server.http.ServerMetrics;
 
 /** Shows the workers that are connected to this node, and their load. Thread-safe. */
@@ -29,13 +31,13 @@ public final class WorkerEndpoints {
         server.service(Route.builder().path(WORKERS).methods(HttpMethod.GET).build(),
                 metrics.measured("workers", (context, request) -> workers()));
         server.service(Route.builder().path(BRANCHES).methods(HttpMethod.GET).build(),
-                metrics.measured("branches", (context, request) -> branches()));
+                metrics.measured("branches", (context, request) -> branches(Session.of(context).principal())));
     }
 
-    private HttpResponse branches() {
+    private HttpResponse branches(Principal principal) {
         ObjectNode body = Answers.object();
         ArrayNode branches = body.putArray("branches");
-        pool.branches().forEach(
+        pool.branches(principal.tenant()).forEach(
                 (name, instances) -> branches.addObject().put("name", name).put("instances", instances));
         return Answers.response(HttpStatus.OK, body);
     }

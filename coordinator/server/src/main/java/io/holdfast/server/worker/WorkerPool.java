@@ -1,13 +1,17 @@
 package io.holdfast.server.worker;
 
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.core.Attributes;
+import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants;
 import io.holdfast.rpc.v1.WorkerResult;
+import io.holdfast.server.settings.LiveSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +39,7 @@ public final class WorkerPool implements Participants {
     private volatile Runnable thereIsRoom = () -> {
     };
     private volatile Supplier<String> group = () -> "";
+    private volatile Map<String, Integer> concurrencyLimits = Map.of();
     private volatile boolean isPaused;
 
     /**
@@ -64,14 +69,48 @@ public final class WorkerPool implements Participants {
         isPaused = true;
     }
 
+    /** Applies the tenants, branch reservations and concurrency limits of the settings, now and after each change. */
+    public void follow(LiveSettings settings) {
+        if (settings.isConfigured()) {
+            settings.onChange(current -> {
+                services.configure(current);
+                concurrencyLimits = current.participantLimits();
+                thereIsRoom.run();
+            });
+        }
+    }
+
+    StreamPolicy policy() {
+        return services.policy();
+    }
+
+    @Override
+    public Map<String, Integer> concurrencyLimits() {
+        return concurrencyLimits;
+    }
+
+    @Override
+    public String partition(Transaction transaction, String url) {
+        return services.partition(transaction, url);
+    }
+
     @Override
     public void call(Call call, Consumer<Result> whenDone) {
+        route(call, Attributes.NONE, whenDone);
+    }
+
+    @Override
+    public void callFor(Transaction transaction, Call call, Consumer<Result> whenDone) {
+        route(call, transaction.terms().attributes(), whenDone);
+    }
+
+    private void route(Call call, Attributes attributes, Consumer<Result> whenDone) {
         if (isPaused) {
             whenDone.accept(PAUSED);
             return;
         }
         if (BranchAddress.hasScheme(call.url())) {
-            services.call(call, new Reported(whenDone));
+            services.call(call, attributes, new Reported(whenDone));
             return;
         }
         WorkerSession session = freest();
@@ -89,11 +128,11 @@ public final class WorkerPool implements Participants {
      *
      * @param whenDone gets the answer as the service has sent it
      */
-    public void callTry(Call call, CallListener whenDone) {
+    public void callTry(Call call, Attributes attributes, CallListener whenDone) {
         if (isPaused) {
             whenDone.ended(PAUSED);
         } else {
-            services.call(call, whenDone);
+            services.call(call, attributes, whenDone);
         }
     }
 
@@ -102,9 +141,9 @@ public final class WorkerPool implements Participants {
         services.recordIn(coordinator);
     }
 
-    /** The fence that all connected instances of a branch share; empty if they have none or several, or if none accepts calls. */
-    public String onlyFence(String branchName) {
-        return services.onlyFence(branchName);
+    /** The fence that all eligible instances of a branch share; empty if they have none or several, or if none accepts calls. */
+    public String onlyFence(String gid, String branchName) {
+        return services.onlyFence(gid, branchName);
     }
 
     /** Finds the session with the most free slots and reserves one; null if there is none. */
@@ -172,13 +211,21 @@ public final class WorkerPool implements Participants {
     }
 
     @Override
-    public void whenReachable(Consumer<String> told) {
+    public void whenReachable(BiConsumer<String, String> told) {
         services.whenReachable(told);
     }
 
-    /** The branches that connected services do, with the number of their instances. */
-    public Map<String, Integer> branches() {
-        return services.branches();
+    /** The branches that connected services do, with the number of their instances that serve a tenant; null counts all. */
+    Map<String, Integer> branches(@Nullable String tenant) {
+        return services.branches(tenant);
+    }
+
+    Map<String, Integer> waitingByBranch() {
+        return services.waitingByBranch();
+    }
+
+    Map<String, Integer> slotsByBranch() {
+        return services.slotsByBranch();
     }
 
     /** Makes this node part of a group. */

@@ -6,9 +6,11 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.grpc.GrpcService;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.api.ErrorCode;
 import io.holdfast.rpc.v1.PoolFrame;
 import io.holdfast.rpc.v1.WorkerFrame;
 import io.holdfast.rpc.v1.WorkersGrpc;
+import io.holdfast.server.access.Session;
 
 /**
  * Accepts the streams of workers. They last until the server closes its port, because requests that wait for the end of a transaction still
@@ -39,9 +41,11 @@ public final class WorkerService extends WorkersGrpc.WorkersImplBase {
         context.clearRequestTimeout();
         // A stream has no fixed length; the slots limit the data in transfer.
         context.setMaxRequestLength(0);
-        WorkerSession session = new WorkerSession(pool, (ServerCallStreamObserver<PoolFrame>) observer,
+        Session caller = Session.of(context);
+        WorkerSession session = new WorkerSession(pool, caller.principal(), why -> caller.recordDenial(ErrorCode.FORBIDDEN, why), (ServerCallStreamObserver<PoolFrame>) observer,
                 context.eventLoop());
         session.start();
+        caller.onRevoked(context, session::revoke);
         return session;
     }
 }

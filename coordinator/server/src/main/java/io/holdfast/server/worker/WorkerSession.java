@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.config.Principal;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
@@ -28,6 +29,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,6 +53,8 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerSession.class);
 
     private final WorkerPool pool;
+    private final Principal principal;
+    private final Consumer<String> auditRefusal;
     private final ServerCallStreamObserver<PoolFrame> to;
     private final ScheduledExecutorService loop;
     private final Queue<Leased> unsent = new ConcurrentLinkedQueue<>();
@@ -66,6 +70,8 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
     private volatile long heardNanos = System.nanoTime();
     private volatile boolean leaving;
     private volatile boolean over;
+    /** The policy against which the hello was last checked; null before it. */
+    private @Nullable StreamPolicy checkedPolicy;
     private long heardPing;
     private long toldPing;
     private boolean wasQuiet;
@@ -73,8 +79,10 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
 
     private record Leased(Call call, CallListener listener) {}
 
-    WorkerSession(WorkerPool pool, ServerCallStreamObserver<PoolFrame> to, ScheduledExecutorService loop) {
+    WorkerSession(WorkerPool pool, Principal principal, Consumer<String> auditRefusal, ServerCallStreamObserver<PoolFrame> to, ScheduledExecutorService loop) {
         this.pool = pool;
+        this.principal = principal;
+        this.auditRefusal = auditRefusal;
         this.to = to;
         this.loop = loop;
     }
@@ -84,6 +92,26 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
         to.setOnReadyHandler(this::flush);
         to.setOnCancelHandler(() -> loop.execute(() -> end("the connection was lost")));
         sweep = loop.scheduleAtFixedRate(this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    Principal principal() {
+        return principal;
+    }
+
+    /** Ends the stream because its credentials are no longer valid. */
+    void revoke() {
+        close(Status.UNAUTHENTICATED, "token " + principal.name() + " was removed or changed, or has expired");
+    }
+
+    /** Ends the stream unless the current settings allow its hello. Returns whether they do. */
+    private boolean authorize() {
+        checkedPolicy = pool.policy();
+        String refusal = checkedPolicy.refusal(principal, branches);
+        if (refusal != null) {
+            auditRefusal.accept(refusal);
+            close(Status.PERMISSION_DENIED, refusal);
+        }
+        return refusal == null;
     }
 
     /** How many more calls it takes. */
@@ -185,6 +213,9 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
         }
         implementations = hello.getBranchesList().stream().collect(Collectors
                 .toUnmodifiableMap(OfferedBranch::getName, OfferedBranch::getImplementation, (first, second) -> first));
+        if (!authorize()) {
+            return false;
+        }
         if (!pool.join(this)) {
             fail("too many workers or services are connected");
             return false;
@@ -264,6 +295,9 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
             stopSweepingIfDone();
             return;
         }
+        if (checkedPolicy != null && checkedPolicy != pool.policy() && !authorize()) {
+            return;
+        }
         long silent = now - heardNanos;
         if (silent > TERMS.silentNanos()) {
             pool.workerSilent();
@@ -330,8 +364,14 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
     }
 
     private void fail(String why) {
-        to.onError(Status.INVALID_ARGUMENT.withDescription(why).asRuntimeException());
-        end(why);
+        close(Status.INVALID_ARGUMENT, why);
+    }
+
+    private void close(Status status, String why) {
+        if (!over) {
+            to.onError(status.withDescription(why).asRuntimeException());
+            end(why);
+        }
     }
 
     /** Its calls may still be running, so their leases are awaited. */

@@ -32,20 +32,16 @@ import io.holdfast.rpc.v1.WorkerCall;
 import io.holdfast.rpc.v1.WorkerFrame;
 import io.holdfast.rpc.v1.WorkerHandedBack;
 import io.holdfast.rpc.v1.WorkerHello;
-import io.holdfast.rpc.v1.WorkerPing;
 import io.holdfast.rpc.v1.WorkerResult;
-import io.holdfast.rpc.v1.WorkerSuccess;
 import io.holdfast.rpc.v1.WorkerUnknown;
 import io.holdfast.rpc.v1.WorkersGrpc;
 import io.holdfast.server.testing.TestServer;
 import java.net.URI;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -123,68 +119,21 @@ class ConnectedServicesTest {
     }
 
     /** An instance that offers the branch, and responds as the test says. */
-    private final class Instance implements StreamObserver<PoolFrame> {
-
-        final BlockingQueue<WorkerCall> calls = new LinkedBlockingQueue<>();
-        private final StreamObserver<WorkerFrame> to;
-        private final Future<?> pinging;
-        private volatile boolean isReady;
+    private final class Instance extends ScriptedStream {
 
         Instance(String service, String fence, int slots) {
             this(service, fence, slots, "");
         }
 
         Instance(String service, String fence, int slots, String implementation) {
-            to = WorkersGrpc.newStub(channel).work(this);
-            send(WorkerFrame.newBuilder().setHello(WorkerHello.newBuilder().setName(service).setSlots(slots)
-                    .addBranches(OfferedBranch.newBuilder().setName("stock").setFence(fence)
-                            .setImplementation(implementation))));
-            pinging = pings.scheduleAtFixedRate(
-                    () -> send(WorkerFrame.newBuilder().setPing(WorkerPing.newBuilder().setNumber(1))), 0, 100,
-                    TimeUnit.MILLISECONDS);
-            eventually(() -> isReady);
-        }
-
-        private synchronized void send(WorkerFrame.Builder frame) {
-            to.onNext(frame.build());
-        }
-
-        WorkerCall next() throws InterruptedException {
-            return Objects.requireNonNull(calls.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS), "no call has arrived");
-        }
-
-        void respond(WorkerCall call, WorkerResult.Builder result) {
-            send(WorkerFrame.newBuilder().addResults(result.setCallId(call.getCallId())));
-        }
-
-        WorkerCall succeed(WorkerCall call) {
-            respond(call, WorkerResult.newBuilder().setSuccess(WorkerSuccess.getDefaultInstance()));
-            return call;
+            super(channel, pings, WorkerHello.newBuilder().setName(service).setSlots(slots)
+                    .addBranches(OfferedBranch.newBuilder().setName("stock").setFence(fence).setImplementation(implementation)));
         }
 
         void disconnect() {
-            int before = server.workers.branches().getOrDefault("stock", 0);
-            pinging.cancel(false);
-            synchronized (this) {
-                to.onCompleted();
-            }
-            eventually(() -> server.workers.branches().getOrDefault("stock", 0) < before);
-        }
-
-        @Override
-        public void onNext(PoolFrame frame) {
-            calls.addAll(frame.getCallsList());
-            isReady = isReady || frame.getHeardPing() > 0;
-        }
-
-        @Override
-        public void onError(Throwable gone) {
-            // The test has ended.
-        }
-
-        @Override
-        public void onCompleted() {
-            // The test has disconnected it.
+            int before = server.workers.branches(null).getOrDefault("stock", 0);
+            complete();
+            eventually(() -> server.workers.branches(null).getOrDefault("stock", 0) < before);
         }
     }
 

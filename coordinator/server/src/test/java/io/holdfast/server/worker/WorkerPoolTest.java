@@ -9,6 +9,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
+import io.holdfast.core.Attributes;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Payload;
 import io.holdfast.engine.Participants.Call;
@@ -253,7 +254,7 @@ class WorkerPoolTest {
     private CompletableFuture<Result> tryStock(int timeoutMillis) {
         CompletableFuture<Result> ended = new CompletableFuture<>();
         server.workers.callTry(new Call("g" + calls.incrementAndGet(), Mode.TCC, "01", Operation.TRY, "branch:stock",
-                Payload.of(new byte[0]), List.of(), timeoutMillis, "", "java", ""), new CallListener() {
+                Payload.of(new byte[0]), List.of(), timeoutMillis, "", "java", ""), Attributes.NONE, new CallListener() {
                     @Override
                     public void answered(WorkerResult answer) {
                         ended.complete(WireCalls.result(answer));

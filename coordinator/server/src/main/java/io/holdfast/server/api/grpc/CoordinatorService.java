@@ -122,7 +122,7 @@ final class CoordinatorService extends CoordinatorImplBase {
 
     @Override
     public void try_(TryRequest request, StreamObserver<TryReply> observer) {
-        answer(observer, coordinator -> tries.call(coordinator, request, metadata()));
+        answer(observer, coordinator -> tries.call(Session.of(context()), coordinator, request, metadata()));
     }
 
     @Override

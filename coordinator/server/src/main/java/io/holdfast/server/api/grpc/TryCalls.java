@@ -1,5 +1,6 @@
 package io.holdfast.server.api.grpc;
 
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
@@ -8,6 +9,7 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.TryAdmission;
+import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.NativeOperations;
 import io.holdfast.rpc.v1.TryDone;
 import io.holdfast.rpc.v1.TryOngoing;
@@ -15,6 +17,7 @@ import io.holdfast.rpc.v1.TryRefused;
 import io.holdfast.rpc.v1.TryReply;
 import io.holdfast.rpc.v1.TryRequest;
 import io.holdfast.rpc.v1.WorkerResult;
+import io.holdfast.server.access.Session;
 import io.holdfast.server.participant.Baggage;
 import io.holdfast.server.participant.TraceContext;
 import io.holdfast.server.trace.CallSpan;
@@ -23,6 +26,8 @@ import io.holdfast.server.worker.CallListener;
 import io.holdfast.server.worker.WireCalls;
 import io.holdfast.server.worker.WorkerPool;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /** Passes a Try on to the service that does the branch. */
@@ -38,11 +43,27 @@ final class TryCalls {
         this.workers = workers;
     }
 
-    CompletableFuture<TryReply> call(Coordinator coordinator, TryRequest request, TraceContext metadata) {
+    CompletableFuture<TryReply> call(Session session, Coordinator coordinator, TryRequest request, TraceContext metadata) {
         TryRequest known = ProtoRequests.known(request);
+        checkMayCall(session, known.getAddress());
         return operations.admitTry(coordinator, known.getGid(), known.getBranchId(), known.getAddress(),
                 known.getTimeoutMillis())
                 .thenCompose(admitted -> relay(known, admitted, GrpcTrace.of(known, metadata)));
+    }
+
+    /** The check at registration is not enough: another token may have registered the branch. */
+    private static void checkMayCall(Session session, String url) {
+        Set<String> calls = session.principal().calls();
+        if (calls == null) {
+            return;
+        }
+        BranchAddress address = BranchAddress.tryParse(url);
+        if (address != null && !calls.contains(address.name())) {
+            String allowed = "the branches in the token's calls: " + new TreeSet<>(calls);
+            String message = "token " + session.principal().name() + " may not call the branch " + address.name() + "; allowed: " + allowed;
+            session.recordDenial(ErrorCode.FORBIDDEN, message);
+            throw new ApiProblem(ErrorCode.FORBIDDEN, message, allowed, null);
+        }
     }
 
     private CompletableFuture<TryReply> relay(TryRequest request, TryAdmission.Admitted admitted, TraceContext caller) {
@@ -58,7 +79,7 @@ final class TryCalls {
                 Payload.of(request.getPayload().toByteArray()), trace.addedTo(List.of()), request.getTimeoutMillis(),
                 trace.traceparent(), "java", "");
         CallSpan span = tracing.startTry(call, admitted.transaction(), caller);
-        workers.callTry(span == null ? call : span.tracedCall(), new CallListener() {
+        workers.callTry(span == null ? call : span.tracedCall(), admitted.transaction().terms().attributes(), new CallListener() {
             @Override
             public void answered(WorkerResult answer) {
                 reply.complete(reply(answer));

@@ -1,0 +1,115 @@
+package io.holdfast.server.worker;
+
+import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.api.internal.TenantNames;
+import io.holdfast.config.Principal;
+import io.holdfast.config.Role;
+import io.holdfast.core.Attributes;
+import io.holdfast.server.settings.NamedToken;
+import io.holdfast.server.settings.Settings;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Decides who may open a participant stream and which calls it receives, for one version of the settings. Immutable. */
+final class StreamPolicy {
+
+    /** For a server without settings, whose transactions do not record who began them. */
+    static final StreamPolicy UNCONFIGURED = new StreamPolicy(Settings.EMPTY, false);
+
+    /** @param tenant empty for a token without a tenant */
+    private record Reservation(String branch, String tenant) {}
+
+    private final boolean knowsSenders;
+    private final Set<String> tenants;
+    private final Set<String> tenantsWithServices = new HashSet<>();
+    private final Map<Reservation, String> owners = new HashMap<>();
+
+    StreamPolicy(Settings settings) {
+        this(settings, true);
+    }
+
+    private StreamPolicy(Settings settings, boolean knowsSenders) {
+        this.knowsSenders = knowsSenders;
+        this.tenants = settings.tenants();
+        for (NamedToken token : settings.tokens().values()) {
+            String tenant = Objects.requireNonNullElse(token.tenant(), "");
+            token.branches().forEach(branch -> owners.put(new Reservation(branch, tenant), token.name()));
+            if (mayOfferBranches(token.role())) {
+                tenantsWithServices.add(tenant);
+            }
+        }
+    }
+
+    private static boolean mayOfferBranches(Role role) {
+        return switch (role) {
+            case SERVICE, OPERATOR, ADMIN -> true;
+            case WORKER, VIEWER -> false;
+        };
+    }
+
+    /** Explains why a principal may not have a stream with these branches; null if it may. A stream without branches is a worker's. */
+    @Nullable
+    String refusal(Principal principal, Set<BranchAddress> offered) {
+        Role role = principal.role();
+        if (offered.isEmpty()) {
+            return (role == Role.WORKER || role == Role.ADMIN) && principal.tenant() == null
+                    ? null
+                    : "token " + principal.name() + " may not receive calls to URLs; allowed: the role worker or admin,"
+                            + " without a tenant";
+        }
+        if (!mayOfferBranches(role)) {
+            return "token " + principal.name() + " has the role " + role.wireName()
+                    + " and may not offer branches; allowed: service, operator, admin";
+        }
+        for (BranchAddress address : offered) {
+            String owner = owner(address.name(), Objects.requireNonNullElse(principal.tenant(), ""));
+            if (owner != null && !owner.equals(principal.name())) {
+                return "branch " + address.name() + " is reserved for token " + owner + ", so token " + principal.name()
+                        + " may not offer it: use that token, or rename the branch";
+            }
+        }
+        return null;
+    }
+
+    /** Whether the receivers of a call can depend on its transaction. */
+    boolean restrictsDelivery() {
+        return knowsSenders;
+    }
+
+    Audience audience(String branch, String gid, Attributes attributes) {
+        String prefix = tenants.isEmpty() ? "" : TenantNames.of(gid);
+        String tenant = tenants.contains(prefix) ? prefix : "";
+        if (!knowsSenders || !branch.equals(BranchAddress.COMMIT_CHECK)) {
+            return new Audience(branch, tenant, null);
+        }
+        String sender = attributes.label(Principal.SERVICE_LABEL);
+        return new Audience(branch, tenant, sender.isEmpty() ? Principal.ROOT.name() : sender);
+    }
+
+    boolean mayReceive(Principal principal, Audience audience) {
+        if (principal.tenant() != null && !audience.tenant().equals(principal.tenant())) {
+            return false;
+        }
+        String only = audience.sender() != null ? audience.sender() : owner(audience.branch(), audience.tenant());
+        return only == null || only.equals(principal.name());
+    }
+
+    /** Whether the tenant has a token that may offer the branch. */
+    boolean tenantMayOffer(Audience audience) {
+        return !audience.tenant().isEmpty() && tenantsWithServices.contains(audience.tenant())
+                && (owner(audience.branch(), "") == null || owners.containsKey(new Reservation(audience.branch(), audience.tenant())));
+    }
+
+    /** A tenant's own reservation takes precedence over the server-wide one. */
+    private @Nullable String owner(String branch, String tenant) {
+        if (owners.isEmpty()) {
+            return null;
+        }
+        String owner = owners.get(new Reservation(branch, tenant));
+        return owner != null ? owner : owners.get(new Reservation(branch, ""));
+    }
+}
