@@ -19,7 +19,7 @@ final class PendingBegins {
     void add(Command.Begin begin, CompletableFuture<?> reply) {
         var unused = byGid.putIfAbsent(begin.gid(), reply);
         if (!begin.attributes().businessKey().isEmpty()) {
-            unused = byBusinessKey.putIfAbsent(begin.attributes().businessKey(), reply);
+            var unusedByKey = byBusinessKey.putIfAbsent(begin.attributes().businessKey(), reply);
         }
     }
 

@@ -75,7 +75,7 @@ public final class ErrorAnswers implements ServerErrorHandler {
     }
 
     private static AggregatedHttpResponse error(ApiProblem problem) {
-        return Answers.error(problem.code(), problem.said(), problem.allowed());
+        return FlowRefusals.rest(Answers.error(problem.code(), problem.said(), problem.allowed()), problem.flowRefusal());
     }
 
     private AggregatedHttpResponse tooLarge() {
