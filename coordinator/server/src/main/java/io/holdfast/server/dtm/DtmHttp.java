@@ -26,8 +26,9 @@ final class DtmHttp {
                 Answers.json(TOO_EARLY, body("ONGOING").put("message", ongoing.message()));
             case DtmResult.Fault fault ->
                 Answers.json(HttpStatus.INTERNAL_SERVER_ERROR, Answers.object().put("message", fault.message()));
-            case DtmResult.Refused refused -> FlowRefusals.rest(Answers.error(HttpStatus.valueOf(refused.status()), refused.code(),
-                    refused.message(), refused.allowed()), refused.flowRefusal());
+            case DtmResult.Refused refused ->
+                FlowRefusals.rest(Answers.error(HttpStatus.valueOf(refused.status()), refused.code(),
+                        refused.message(), refused.allowed()), refused.flowRefusal());
         };
     }
 

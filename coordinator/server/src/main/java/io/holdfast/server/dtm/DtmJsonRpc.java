@@ -88,8 +88,9 @@ final class DtmJsonRpc {
             case DtmResult.NominalFailure nominal -> response(id, nominal.rejection());
             case DtmResult.Ongoing ongoing -> DtmHttp.ok(DtmErrors.jsonRpcError(id, ERROR, ongoing.message()));
             case DtmResult.Fault fault -> DtmHttp.ok(DtmErrors.jsonRpcError(id, ERROR, fault.message()));
-            case DtmResult.Refused refused -> FlowRefusals.jsonRpc(DtmErrors.jsonRpcRefusal(id, HttpStatus.valueOf(refused.status()),
-                    refused.code(), refused.message(), refused.allowed()), refused.flowRefusal());
+            case DtmResult.Refused refused ->
+                FlowRefusals.jsonRpc(DtmErrors.jsonRpcRefusal(id, HttpStatus.valueOf(refused.status()),
+                        refused.code(), refused.message(), refused.allowed()), refused.flowRefusal());
             case DtmResult.Progress progress -> throw new IllegalStateException("JSON-RPC has no prepareWorkflow");
         };
     }

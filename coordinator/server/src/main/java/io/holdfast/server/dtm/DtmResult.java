@@ -31,14 +31,16 @@ sealed interface DtmResult {
     record Fault(String message) implements DtmResult {}
 
     /** An error with one of Holdfast's codes, which {@code status} accompanies over HTTP. */
-    record Refused(int status, String code, String message, @Nullable String allowed, @Nullable FlowRefusal flowRefusal) implements DtmResult {
+    record Refused(int status, String code, String message, @Nullable String allowed,
+            @Nullable FlowRefusal flowRefusal) implements DtmResult {
 
         Refused(int status, String code, String message, @Nullable String allowed) {
             this(status, code, message, allowed, null);
         }
 
         Refused(ApiProblem problem) {
-            this(problem.code().httpStatus(), problem.code().wireName(), problem.said(), problem.allowed(), problem.flowRefusal());
+            this(problem.code().httpStatus(), problem.code().wireName(), problem.said(), problem.allowed(),
+                    problem.flowRefusal());
         }
         Refused(DtmProblem problem) {
             this(problem.code(), String.valueOf(problem.getMessage()), problem.allowed());

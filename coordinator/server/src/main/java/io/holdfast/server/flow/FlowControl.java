@@ -43,7 +43,8 @@ public final class FlowControl {
         this.registry = registry;
         this.clock = clock;
         this.hasRoles = hasRoles;
-        Gauge.builder("holdfast.rule.waiting", waiting::get).description("Begins queued by flow rules").register(registry);
+        Gauge.builder("holdfast.rule.waiting", waiting::get).description("Begins queued by flow rules")
+                .register(registry);
         settings.onChange(this::update);
     }
 
@@ -56,7 +57,9 @@ public final class FlowControl {
         List<String> resources = hasRoles && caller.isOperator()
                 ? List.of(caller.name())
                 : List.of(caller.name(), FlowRule.ANY_RESOURCE);
-        return settings.current().flowRules().stream().anyMatch(rule -> resources.contains(rule.resource())) ? new LimitedCoordinator(next, this, pending, resources) : next;
+        return settings.current().flowRules().stream().anyMatch(rule -> resources.contains(rule.resource()))
+                ? new LimitedCoordinator(next, this, pending, resources)
+                : next;
     }
 
     /** Makes the rules continue where the previous leader stopped. */
@@ -113,7 +116,8 @@ public final class FlowControl {
         }
         boolean waits = mayWait && longestDelay > 0;
         for (Limit limit : limits) {
-            boolean causesWait = waits && limit.maxDelayNanos() > 0 && limit.limiter().delayNanos(limit.rule(), now) > 0;
+            boolean causesWait = waits && limit.maxDelayNanos() > 0
+                    && limit.limiter().delayNanos(limit.rule(), now) > 0;
             (causesWait ? limit.meters().waited() : limit.meters().passed()).increment();
             limit.limiter().charge(limit.rule(), now);
         }

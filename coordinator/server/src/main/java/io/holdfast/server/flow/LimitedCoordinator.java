@@ -73,7 +73,8 @@ final class LimitedCoordinator extends ForwardingCoordinator {
 
     private CompletableFuture<Boolean> isKnown(Command.Begin begin) {
         return pending.earlierAttempts(begin).thenCompose(replied -> either(
-                next.find(begin.gid()).thenApply(view -> view != null), () -> isKnownKey(begin.attributes().businessKey())));
+                next.find(begin.gid()).thenApply(view -> view != null),
+                () -> isKnownKey(begin.attributes().businessKey())));
     }
 
     private CompletableFuture<Boolean> isKnownKey(String businessKey) {
@@ -86,7 +87,8 @@ final class LimitedCoordinator extends ForwardingCoordinator {
     /** The baggage names the outermost transaction, which may finish before the direct parent. */
     private CompletableFuture<Boolean> isNested(Command.Begin begin) {
         return either(isUnfinishedParent(begin.attributes().label(Beginning.PARENT_LABEL), begin),
-                () -> isUnfinishedParent(Baggage.correlationId(TraceContext.of(begin.attributes()).baggage(), ""), begin));
+                () -> isUnfinishedParent(Baggage.correlationId(TraceContext.of(begin.attributes()).baggage(), ""),
+                        begin));
     }
 
     private CompletableFuture<Boolean> isUnfinishedParent(String gid, Command.Begin child) {

@@ -60,7 +60,8 @@ final class RuleTable {
 
     private static List<Scope> scopes(FlowRule rule, Settings settings) {
         if (!rule.limitApp().equals(FlowRule.OTHER_APP)) {
-            return List.of(new Scope(rule.resource(), rule.limitApp().equals(FlowRule.DEFAULT_APP) ? null : rule.limitApp()));
+            return List.of(
+                    new Scope(rule.resource(), rule.limitApp().equals(FlowRule.DEFAULT_APP) ? null : rule.limitApp()));
         }
         Set<String> others = new HashSet<>(settings.tenants());
         others.add(NO_TENANT);

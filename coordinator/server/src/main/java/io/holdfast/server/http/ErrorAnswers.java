@@ -75,7 +75,8 @@ public final class ErrorAnswers implements ServerErrorHandler {
     }
 
     private static AggregatedHttpResponse error(ApiProblem problem) {
-        return FlowRefusals.rest(Answers.error(problem.code(), problem.said(), problem.allowed()), problem.flowRefusal());
+        return FlowRefusals.rest(Answers.error(problem.code(), problem.said(), problem.allowed()),
+                problem.flowRefusal());
     }
 
     private AggregatedHttpResponse tooLarge() {

@@ -34,7 +34,8 @@ public final class FlowRefusals {
         return trailers;
     }
 
-    private static AggregatedHttpResponse withFields(AggregatedHttpResponse error, String pointer, FlowRefusal refusal) {
+    private static AggregatedHttpResponse withFields(AggregatedHttpResponse error, String pointer,
+            FlowRefusal refusal) {
         JsonNode body = Answers.body(error);
         body.withObject(pointer).put("rule", refusal.rule()).put("retryAfterMillis", refusal.retryAfterMillis());
         AggregatedHttpResponse response = Answers.json(error.status(), body);

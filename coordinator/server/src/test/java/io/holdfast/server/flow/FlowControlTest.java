@@ -172,7 +172,8 @@ class FlowControlTest {
         assertThat(attempts).noneMatch(CompletableFuture::isDone);
         assertThat(refusal(begin("new"))).isEqualTo(new FlowRefusal("shop/default/QPS", 500));
         clock.advance(SECOND / 2);
-        assertThat(attempts).map(reply -> ((Reply.Done) reply.resultNow()).changed()).containsExactly(true, false, false);
+        assertThat(attempts).map(reply -> ((Reply.Done) reply.resultNow()).changed()).containsExactly(true, false,
+                false);
     }
 
     @Test
@@ -226,7 +227,8 @@ class FlowControlTest {
 
         assertThat(control.limit(engine, Principal.ROOT)).isSameAs(engine);
         assertThat(control.limit(engine, Principal.of("ops", Role.OPERATOR))).isSameAs(engine);
-        assertThat(control.limit(engine, Principal.of("proxy", Role.OPERATOR)).submit(begin("g"))).isCompletedExceptionally();
+        assertThat(control.limit(engine, Principal.of("proxy", Role.OPERATOR)).submit(begin("g")))
+                .isCompletedExceptionally();
     }
 
     /** Applies the rules and returns the warnings. */

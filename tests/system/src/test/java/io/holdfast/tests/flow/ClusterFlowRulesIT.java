@@ -52,7 +52,8 @@ class ClusterFlowRulesIT {
                 List<String> urls = group.urls();
                 for (String url : urls) {
                     Eventually.holds("each node names the rule", TIMEOUT,
-                            () -> client.post(url + TRANSACTIONS, "{}").body().contains("\"rule\":\"shop/default/QPS\""));
+                            () -> client.post(url + TRANSACTIONS, "{}").body()
+                                    .contains("\"rule\":\"shop/default/QPS\""));
                 }
                 AtomicInteger sent = new AtomicInteger();
                 var unused = ticks.scheduleAtFixedRate(
@@ -83,7 +84,8 @@ class ClusterFlowRulesIT {
             etcd.put(KEY, document);
             int expected = document.equals(complete) ? 201 : 401;
             Eventually.holds("the token has changed", TIMEOUT, () -> client
-                    .post(url + TRANSACTIONS, "{}", "authorization", "Bearer " + ShopClient.OPERATOR).statusCode() == expected);
+                    .post(url + TRANSACTIONS, "{}", "authorization", "Bearer " + ShopClient.OPERATOR)
+                    .statusCode() == expected);
         }
         observe(3);
         assertThat(attempts).filteredOn(one -> one.sentMillis >= start).map(Attempt::status).containsOnly(201);
@@ -140,7 +142,8 @@ class ClusterFlowRulesIT {
 
     private static String settings(int count, int warmUpSeconds) throws Exception {
         return ShopClient.settings(
-                "{resource: shop, controlBehavior: WARM_UP, count: " + count + ", warmUpPeriodSec: " + warmUpSeconds + "}");
+                "{resource: shop, controlBehavior: WARM_UP, count: " + count + ", warmUpPeriodSec: " + warmUpSeconds
+                        + "}");
     }
 
     private static long now() {

@@ -113,7 +113,8 @@ class FlowRulesIT {
         try {
             String action = "http://127.0.0.1:" + participant.getAddress().getPort() + "/tcc#";
             assertThat(postAll(50, "/api/v1/sagas",
-                    "{'gid': 'saga#', 'deadlineMillis': 0, 'branches': [{'branchId': 'a', 'action': '" + action + "'}]}"))
+                    "{'gid': 'saga#', 'deadlineMillis': 0, 'branches': [{'branchId': 'a', 'action': '" + action
+                            + "'}]}"))
                     .containsOnly(201);
             assertThat(post(TRANSACTIONS, "{}").body()).contains("shop/default/THREAD");
             isFull.countDown();
@@ -141,7 +142,8 @@ class FlowRulesIT {
             BeginRequest begin = BeginRequest.newBuilder().setDeadlineMillis(3_600_000)
                     .setMode(io.holdfast.rpc.v1.Mode.MODE_TCC).build();
             var stream = CoordinatorGrpc.newBlockingV2Stub(channel).withDeadlineAfter(2, TimeUnit.MINUTES).connect();
-            ClientFrame frame = ClientFrame.newBuilder().addRequests(StreamRequest.newBuilder().setBegin(begin)).build();
+            ClientFrame frame = ClientFrame.newBuilder().addRequests(StreamRequest.newBuilder().setBegin(begin))
+                    .build();
             stream.write(frame);
             String parent = Objects.requireNonNull(stream.read()).getReplies(0).getStatus().getGid();
             apply(CLOSED);
@@ -157,7 +159,8 @@ class FlowRulesIT {
             String tcc = "{'gid': 'g', 'trans_type': 'tcc'}";
             assertRefused(post(TRANSACTIONS, "{}"), "");
             assertRefused(post("/api/dtmsvr/prepare", tcc), "");
-            assertRefused(post("/api/json-rpc", "{'jsonrpc': '2.0', 'id': '1', 'method': 'prepare', 'params': " + tcc + "}"),
+            assertRefused(
+                    post("/api/json-rpc", "{'jsonrpc': '2.0', 'id': '1', 'method': 'prepare', 'params': " + tcc + "}"),
                     "/error/data");
 
             assertThat(grpc.begin(begin.toBuilder().setParentGid(parent).setBaggage("txn.correlation_id=ended").build())
@@ -192,23 +195,27 @@ class FlowRulesIT {
                 ServerProcess old = ServerProcess.start(directory.resolve("old"), FreePort.choose())) {
             String journal = PostgresServer.start(site).url("postgres");
             old.awaitListening();
-            Files.writeString(directory.resolve("move.yaml"), "service: shop\njournal: '%s'\nold: {engine: '%s'}\nnew: {engine: '%s'}\n"
-                    .formatted(journal, old.url(), server.url()));
+            Files.writeString(directory.resolve("move.yaml"),
+                    "service: shop\njournal: '%s'\nold: {engine: '%s'}\nnew: {engine: '%s'}\n"
+                            .formatted(journal, old.url(), server.url()));
             assertThat(run(site, "migrate", "plan").waitFor(TIMEOUT)).isTrue();
             String plan = Files.readString(site.log("migrate"));
-            try (Connection connection = DriverManager.getConnection(journal); Statement sql = connection.createStatement()) {
+            try (Connection connection = DriverManager.getConnection(journal);
+                    Statement sql = connection.createStatement()) {
                 sql.execute(plan.substring(plan.indexOf("create table"), plan.lastIndexOf(");") + 2));
                 sql.execute("insert into holdfast_rules (service, revision, document) values ('shop', 1,"
                         + " '{\"rules\": [{\"upstream\": \"holdfast\", \"weight\": 100}]}')");
             }
             String port = Integer.toString(FreePort.choose());
             run(site, "route", "--port", port);
-            Eventually.holds("the proxy listens", TIMEOUT, () -> Files.readString(site.log("route")).contains("routing shop at"));
+            Eventually.holds("the proxy listens", TIMEOUT,
+                    () -> Files.readString(site.log("route")).contains("routing shop at"));
             String proxy = "http://127.0.0.1:" + port + "/api/dtmsvr/";
             Engine fresh = Engine.holdfast(server.url(), ShopClient.OPERATOR);
 
             for (String operation : List.of("prepare", "submit")) {
-                assertThat(client.post(proxy + operation, "{'gid': 'g', 'trans_type': 'tcc'}").body()).contains("SUCCESS");
+                assertThat(client.post(proxy + operation, "{'gid': 'g', 'trans_type': 'tcc'}").body())
+                        .contains("SUCCESS");
             }
             assertThat(fresh.find("g").status()).as("it failed over").isEqualTo(Status.UNKNOWN);
 
@@ -220,7 +227,8 @@ class FlowRulesIT {
     }
 
     private Process run(OwnSite site, String... arguments) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder(ServerProcess.command(List.of(arguments))).directory(directory.toFile());
+        ProcessBuilder builder = new ProcessBuilder(ServerProcess.command(List.of(arguments)))
+                .directory(directory.toFile());
         builder.environment().put("HOLDFAST_TOKEN", ShopClient.OPERATOR);
         return site.start(arguments[0], builder);
     }
@@ -232,7 +240,8 @@ class FlowRulesIT {
                 () -> post(TRANSACTIONS, "{}", "authorization", "Bearer " + ShopClient.ACME).statusCode() == 429);
     }
 
-    private HttpResponse<String> post(String path, String json, String... headers) throws IOException, InterruptedException {
+    private HttpResponse<String> post(String path, String json, String... headers)
+            throws IOException, InterruptedException {
         return client.post(server.url() + path, json, headers);
     }
 
@@ -240,7 +249,8 @@ class FlowRulesIT {
     private List<Integer> postAll(int count, String path, String json) throws InterruptedException {
         try (ExecutorService threads = Executors.newFixedThreadPool(50)) {
             return threads.invokeAll(IntStream.range(0, count).mapToObj(Integer::toString)
-                    .<Callable<Integer>>map(n -> () -> post(path.replace("#", n), json.replace("#", n)).statusCode()).toList())
+                    .<Callable<Integer>>map(n -> () -> post(path.replace("#", n), json.replace("#", n)).statusCode())
+                    .toList())
                     .stream().map(Future::resultNow).toList();
         }
     }

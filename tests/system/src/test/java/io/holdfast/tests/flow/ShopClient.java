@@ -35,7 +35,8 @@ final class ShopClient implements AutoCloseable {
     }
 
     private static String sha256(String token) throws NoSuchAlgorithmException {
-        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
+        return HexFormat.of()
+                .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Posts JSON that is written with single quotes. */
