@@ -204,7 +204,8 @@ public final class ServerCommand implements Callable<Integer> {
                             + " raise ulimit -n to " + OpenFiles.ENOUGH);
         }
         try (StopSignal stop = new StopSignal();
-                SettingsReloader reloader = SettingsReloader.start(settings.settings(), settings.data(), settings.token() != null, InstantSource.system());
+                SettingsReloader reloader = SettingsReloader.start(settings.settings(), settings.data(),
+                        settings.token() != null, InstantSource.system());
                 ServerMetrics metrics = new ServerMetrics();
                 Tracing tracing = Tracing.from(System.getenv(), metrics.registry(), InstantSource.system());
                 Discovery discovery = new Discovery(settings.discovery());
@@ -225,7 +226,8 @@ public final class ServerCommand implements Callable<Integer> {
             Thread.ofPlatform().name("holdfast-start").start(starting);
             try (HttpServer server = open(settings, metrics, guard, workers, tracing, live, starting);
                     RunningEngine running = await(starting);
-                    Autoscaler scaling = ScalingSetup.of(settings, server.url(), running, workers, main, live, metrics.registry());
+                    Autoscaler scaling = ScalingSetup.of(settings, server.url(), running, workers, main, live,
+                            metrics.registry());
                     BranchMetrics branches = new BranchMetrics(workers, live, metrics.registry());
                     Watch watch = new Watch(new Watch.Sources(running::figures, metrics::refused, server::crowded,
                             server::leads, server::hasLeader,
@@ -234,9 +236,9 @@ public final class ServerCommand implements Callable<Integer> {
                 server.join(running.cluster());
                 server.serve(running.coordinator(), running.metrics());
                 stop.onHangup(() -> {
-reloader.refresh();
-readAgain(settings, server);
-});
+                    reloader.refresh();
+                    readAgain(settings, server);
+                });
                 PrintWriter out = commandLine().getOut();
                 out.println("holdfast " + Version.CURRENT + " listening on " + server.url() + " data="
                         + settings.data().toAbsolutePath().normalize());

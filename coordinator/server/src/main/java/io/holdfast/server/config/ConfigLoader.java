@@ -165,7 +165,8 @@ public final class ConfigLoader {
     private WorkersConfig workers() {
         return new WorkersConfig(flag(Setting.WORKERS_REQUIRED), (int) number(Setting.WORKERS_LOCAL_MIN),
                 (int) number(Setting.WORKERS_LOCAL_MAX), (int) number(Setting.WORKERS_LOCAL_SLOTS),
-                flag(Setting.PAUSED), (int) number(Setting.WORKERS_ELSEWHERE_LEAST), (int) number(Setting.WORKERS_ELSEWHERE_MOST));
+                flag(Setting.PAUSED), (int) number(Setting.WORKERS_ELSEWHERE_LEAST),
+                (int) number(Setting.WORKERS_ELSEWHERE_MOST));
     }
 
     private Limits limits() {

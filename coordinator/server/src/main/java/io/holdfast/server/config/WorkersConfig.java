@@ -13,26 +13,29 @@ import io.holdfast.config.ConfigException;
  * @param minExternal the minimum that the server requests from an external autoscaler
  * @param maxExternal the maximum; 0 for no external scaling
  */
-public record WorkersConfig(boolean required, int leastLocal, int mostLocal, int localSlots, boolean isPaused, int minExternal, int maxExternal) {
+public record WorkersConfig(boolean required, int leastLocal, int mostLocal, int localSlots, boolean isPaused,
+        int minExternal, int maxExternal) {
 
     static final int DEFAULT_SLOTS = 64;
     /** The server makes all calls itself until a worker connects. */
     public static final WorkersConfig NONE = new WorkersConfig(false, 0, 0, DEFAULT_SLOTS, false, 1, 0);
     /** A machine that needs more should leave the calls to other machines. */
     static final int MOST = 64;
-static final int MAX_EXTERNAL = 1_000;
+    static final int MAX_EXTERNAL = 1_000;
 
     public WorkersConfig {
         Setting.WORKERS_LOCAL_MAX.check(mostLocal);
         Setting.WORKERS_LOCAL_SLOTS.check(localSlots);
-Setting.WORKERS_ELSEWHERE_LEAST.check(minExternal);
-Setting.WORKERS_ELSEWHERE_MOST.check(maxExternal);
-if (minExternal > Math.max(1, maxExternal)) {
-throw ConfigException.of(Setting.WORKERS_ELSEWHERE_LEAST, minExternal, "1 to " + Setting.WORKERS_ELSEWHERE_MOST.key() + ", which is " + maxExternal);
-}
-if (maxExternal > 0 && mostLocal > 0) {
-throw ConfigException.of(Setting.WORKERS_ELSEWHERE_MOST, maxExternal, "0 if " + Setting.WORKERS_LOCAL_MAX.key() + " is set: only one autoscaler can control the workers");
-}
+        Setting.WORKERS_ELSEWHERE_LEAST.check(minExternal);
+        Setting.WORKERS_ELSEWHERE_MOST.check(maxExternal);
+        if (minExternal > Math.max(1, maxExternal)) {
+            throw ConfigException.of(Setting.WORKERS_ELSEWHERE_LEAST, minExternal,
+                    "1 to " + Setting.WORKERS_ELSEWHERE_MOST.key() + ", which is " + maxExternal);
+        }
+        if (maxExternal > 0 && mostLocal > 0) {
+            throw ConfigException.of(Setting.WORKERS_ELSEWHERE_MOST, maxExternal,
+                    "0 if " + Setting.WORKERS_LOCAL_MAX.key() + " is set: only one autoscaler can control the workers");
+        }
         if (mostLocal > 0 && leastLocal == 0 && !required) {
             throw ConfigException.of(Setting.WORKERS_LOCAL_MIN, leastLocal,
                     "at least 1 unless " + Setting.WORKERS_REQUIRED.key()

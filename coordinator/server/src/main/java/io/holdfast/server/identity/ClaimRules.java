@@ -23,7 +23,8 @@ record ClaimRules(JwtSettings settings, Set<String> tenants) {
         require(claims.getExpirationTime() != null, "exp is missing");
         Instant expiresAt = claims.getExpirationTime().toInstant().plus(CLOCK_SKEW);
         require(now.isBefore(expiresAt), "it has expired");
-        require(claims.getNotBeforeTime() == null || !claims.getNotBeforeTime().toInstant().isAfter(now.plus(CLOCK_SKEW)),
+        require(claims.getNotBeforeTime() == null
+                || !claims.getNotBeforeTime().toInstant().isAfter(now.plus(CLOCK_SKEW)),
                 "it is not valid yet");
         require(claims.getSubject() != null && !claims.getSubject().isBlank(), "sub is missing");
         return new Person(claims.getSubject(), role(claims), tenant(claims), expiresAt);
@@ -44,7 +45,8 @@ record ClaimRules(JwtSettings settings, Set<String> tenants) {
         }
         List<?> values = values(claims.getClaims(), claim);
         String tenant = values.size() == 1 && values.getFirst() instanceof String text ? text : "";
-        require(tenant.equals(ALL_TENANTS) || tenants.contains(tenant), "the claim " + claim + " must be one declared tenant, or * for all");
+        require(tenant.equals(ALL_TENANTS) || tenants.contains(tenant),
+                "the claim " + claim + " must be one declared tenant, or * for all");
         return tenant.equals(ALL_TENANTS) ? null : tenant;
     }
 
@@ -55,7 +57,9 @@ record ClaimRules(JwtSettings settings, Set<String> tenants) {
             return value instanceof List<?> list ? list : List.of(value);
         }
         int dot = name.indexOf('.');
-        return dot > 0 && claims.get(name.substring(0, dot)) instanceof Map<?, ?> nested ? values(nested, name.substring(dot + 1)) : List.of();
+        return dot > 0 && claims.get(name.substring(0, dot)) instanceof Map<?, ?> nested
+                ? values(nested, name.substring(dot + 1))
+                : List.of();
     }
 
     private static void require(boolean condition, String problem) throws InvalidJwtException {

@@ -59,7 +59,8 @@ public final class JwtVerifier implements AutoCloseable {
 
     private static JWTClaimsSet signedClaims(String jwt, SigningKeys keys) throws InvalidJwtException {
         DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
-        processor.setJWSTypeVerifier(new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
+        processor.setJWSTypeVerifier(
+                new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
         processor.setJWSKeySelector(new JWSVerificationKeySelector<>(JWSAlgorithm.Family.SIGNATURE,
                 (selector, context) -> keys.select(selector)));
         // ClaimRules checks the claims, with messages that do not quote them.
@@ -67,7 +68,8 @@ public final class JwtVerifier implements AutoCloseable {
         try {
             return processor.process(SignedJWT.parse(jwt), null);
         } catch (BadJOSEException | JOSEException e) {
-            throw new InvalidJwtException("it is not an access or ID token signed with a known RSA or EC key from jwt.jwksUri");
+            throw new InvalidJwtException(
+                    "it is not an access or ID token signed with a known RSA or EC key from jwt.jwksUri");
         } catch (ParseException | RuntimeException e) {
             throw new InvalidJwtException("it is malformed or unsigned");
         }
@@ -81,8 +83,10 @@ public final class JwtVerifier implements AutoCloseable {
             keys.close();
             keys = null;
         }
-        provider = jwt == null ? null
-                : new Provider(keys == null ? new SigningKeys(jwt.jwksUri(), clock) : keys, new ClaimRules(jwt, settings.tenants()));
+        provider = jwt == null
+                ? null
+                : new Provider(keys == null ? new SigningKeys(jwt.jwksUri(), clock) : keys,
+                        new ClaimRules(jwt, settings.tenants()));
     }
 
     @Override

@@ -99,7 +99,8 @@ final class SigningKeys implements AutoCloseable {
         } catch (IOException | ExecutionException | TimeoutException | ParseException | RuntimeException e) {
             if (failingSince == null) {
                 failingSince = clock.instant();
-                LOG.atWarn().addKeyValue("why", e.toString()).log("cannot download jwt.jwksUri: keeping the cached signing keys");
+                LOG.atWarn().addKeyValue("why", e.toString())
+                        .log("cannot download jwt.jwksUri: keeping the cached signing keys");
             }
         } finally {
             pending.cancel(true);

@@ -56,7 +56,8 @@ public final class SettingsEndpoints {
             settings.flowRules().stream().map(FlowRule::name).forEach(body.putArray("flowRules")::add);
             ArrayNode tokens = body.putArray("tokens");
             new TreeMap<>(settings.tokens()).forEach((name, token) -> {
-                ObjectNode json = tokens.addObject().put("name", name).put("permissions", Fingerprints.ofPermissions(token));
+                ObjectNode json = tokens.addObject().put("name", name).put("permissions",
+                        Fingerprints.ofPermissions(token));
                 Fingerprints.ofCredentials(token).forEach(json.putArray("credentials")::add);
             });
         }

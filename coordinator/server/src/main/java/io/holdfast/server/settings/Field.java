@@ -24,7 +24,8 @@ record Field(YamlText document, String path, Node node) {
 
     private static final Set<Tag> PLAIN_TAGS = Set.of(Tag.STR, Tag.INT, Tag.FLOAT, Tag.BOOL, Tag.TIMESTAMP, Tag.MERGE);
     /** Excludes leading zeros, which YAML reads as octal, and 1.500, which may mean 1500. */
-    private static final Pattern NUMBER = Pattern.compile("(?![1-9]\\d{0,2}\\.\\d{3}$)(0|[1-9][\\d_]{0,15})(\\.\\d{1,9})?");
+    private static final Pattern NUMBER = Pattern
+            .compile("(?![1-9]\\d{0,2}\\.\\d{3}$)(0|[1-9][\\d_]{0,15})(\\.\\d{1,9})?");
     private static final int SHOWN_CHARS = 100;
 
     /** A key and its value. */
@@ -128,7 +129,8 @@ record Field(YamlText document, String path, Node node) {
     }
 
     ConfigException invalid(String allowed) {
-        return error("\"" + text().substring(0, Math.min(text().length(), SHOWN_CHARS)) + "\" is not allowed; allowed: " + allowed);
+        return error("\"" + text().substring(0, Math.min(text().length(), SHOWN_CHARS)) + "\" is not allowed; allowed: "
+                + allowed);
     }
 
     ConfigException error(String problem) {
@@ -137,6 +139,7 @@ record Field(YamlText document, String path, Node node) {
 
     /** Hides a token that was pasted into the document by mistake. */
     String describe(String problem) {
-        return document.where(node) + ": " + ((path.isEmpty() ? "" : path + ": ") + problem).replaceAll("hf_\\p{XDigit}{8,}", "hf_...");
+        return document.where(node) + ": "
+                + ((path.isEmpty() ? "" : path + ": ") + problem).replaceAll("hf_\\p{XDigit}{8,}", "hf_...");
     }
 }

@@ -15,7 +15,8 @@ public record FileSource(Path file) implements SettingsSource {
     @Override
     public Feed follow(Consumer<String> onText, Consumer<String> onFailure) {
         Semaphore requests = new Semaphore(0);
-        Thread thread = Thread.ofPlatform().name("holdfast-settings").daemon().start(() -> poll(requests, onText, onFailure));
+        Thread thread = Thread.ofPlatform().name("holdfast-settings").daemon()
+                .start(() -> poll(requests, onText, onFailure));
         return new Feed() {
             @Override
             public void refresh() {

@@ -21,8 +21,9 @@ public final class Fingerprints {
 
     /** Returns a fingerprint that changes with any permission of the token. */
     public static String ofPermissions(NamedToken token) {
-        return sha256(List.of(token.role(), Objects.requireNonNullElse(token.tenant(), "*"), new TreeSet<>(token.branches()),
-                token.calls() == null ? "*" : new TreeSet<>(token.calls()), token.topics()).toString());
+        return sha256(
+                List.of(token.role(), Objects.requireNonNullElse(token.tenant(), "*"), new TreeSet<>(token.branches()),
+                        token.calls() == null ? "*" : new TreeSet<>(token.calls()), token.topics()).toString());
     }
 
     /** A shell drops the final line end when it passes a file to etcdctl. */
@@ -32,7 +33,8 @@ public final class Fingerprints {
 
     static String sha256(String text) {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JVM has SHA-256", e);
         }

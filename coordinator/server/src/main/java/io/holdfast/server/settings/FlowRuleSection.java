@@ -28,7 +28,8 @@ record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnost
         for (Field entry : entries) {
             FlowRule rule = rule(entry);
             if (rules.put(rule.name(), rule) != null) {
-                throw entry.error("the rule " + rule.name() + " is defined twice; allowed: one per resource, limitApp and grade");
+                throw entry.error(
+                        "the rule " + rule.name() + " is defined twice; allowed: one per resource, limitApp and grade");
             }
             warnIfIneffective(entry, rule);
         }
@@ -42,7 +43,8 @@ record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnost
         // The leader always counts for the whole cluster.
         requireOneOf(entry, "clusterMode", "false", "true");
         Grade grade = entry.optional("grade").map(field -> constant(field, Grade.values())).orElse(Grade.QPS);
-        ControlBehavior behavior = entry.optional("controlBehavior").map(field -> constant(field, ControlBehavior.values()))
+        ControlBehavior behavior = entry.optional("controlBehavior")
+                .map(field -> constant(field, ControlBehavior.values()))
                 .orElse(ControlBehavior.DEFAULT);
         if (grade == Grade.THREAD && behavior != ControlBehavior.DEFAULT) {
             diagnostics.warn(entry, "controlBehavior has no effect on a THREAD rule");
@@ -50,28 +52,40 @@ record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnost
         }
         int minWarmUp = behavior.warmsUp() ? 1 : 0;
         Field count = entry.required("count");
-        return new FlowRule(entry.required("resource").name(TokenSection.IS_NAME.or(FlowRule.ANY_RESOURCE::equals), "a token name or \"*\""),
-                entry.optional("limitApp").map(field -> field.name(TenantNames::isValid, "a tenant, default or other")).orElse(FlowRule.DEFAULT_APP),
+        return new FlowRule(
+                entry.required("resource").name(TokenSection.IS_NAME.or(FlowRule.ANY_RESOURCE::equals),
+                        "a token name or \"*\""),
+                entry.optional("limitApp").map(field -> field.name(TenantNames::isValid, "a tenant, default or other"))
+                        .orElse(FlowRule.DEFAULT_APP),
                 grade, grade == Grade.THREAD ? count.integer(0, MAX_COUNT) : count.number(0, MAX_COUNT), behavior,
-                entry.optional("warmUpPeriodSec").map(field -> field.integer(minWarmUp, MAX_WARM_UP_SECONDS)).orElse(DEFAULT_WARM_UP_SECONDS),
-                entry.optional("maxQueueingTimeMs").map(field -> field.integer(0, MAX_QUEUEING_MILLIS)).orElse(DEFAULT_QUEUEING_MILLIS));
+                entry.optional("warmUpPeriodSec").map(field -> field.integer(minWarmUp, MAX_WARM_UP_SECONDS))
+                        .orElse(DEFAULT_WARM_UP_SECONDS),
+                entry.optional("maxQueueingTimeMs").map(field -> field.integer(0, MAX_QUEUEING_MILLIS))
+                        .orElse(DEFAULT_QUEUEING_MILLIS));
     }
 
     private void warnIfIneffective(Field entry, FlowRule rule) {
         ControlBehavior behavior = rule.controlBehavior();
         if (entry.optional("warmUpPeriodSec").isPresent() && !behavior.warmsUp()) {
             diagnostics.warn(entry, "warmUpPeriodSec has no effect here; "
-                    + (rule.grade() == Grade.THREAD ? "remove it" : behavior.queues() ? "write WARM_UP_RATE_LIMITER" : "write WARM_UP"));
+                    + (rule.grade() == Grade.THREAD
+                            ? "remove it"
+                            : behavior.queues() ? "write WARM_UP_RATE_LIMITER" : "write WARM_UP"));
         }
         if (entry.optional("maxQueueingTimeMs").isPresent() && !behavior.queues()) {
-            diagnostics.warn(entry, "maxQueueingTimeMs has no effect here; it requires RATE_LIMITER or WARM_UP_RATE_LIMITER");
+            diagnostics.warn(entry,
+                    "maxQueueingTimeMs has no effect here; it requires RATE_LIMITER or WARM_UP_RATE_LIMITER");
         }
         String resource = rule.resource();
-        if (!resource.equals(FlowRule.ANY_RESOURCE) && !Principal.RESERVED_NAMES.contains(resource) && !isCaller.test(resource)) {
-            diagnostics.warn(entry.required("resource"), "no token is named " + resource + ", so the rule has no effect");
+        if (!resource.equals(FlowRule.ANY_RESOURCE) && !Principal.RESERVED_NAMES.contains(resource)
+                && !isCaller.test(resource)) {
+            diagnostics.warn(entry.required("resource"),
+                    "no token is named " + resource + ", so the rule has no effect");
         }
-        if (!Set.of(FlowRule.DEFAULT_APP, FlowRule.OTHER_APP).contains(rule.limitApp()) && !tenants.contains(rule.limitApp())) {
-            diagnostics.warn(entry.required("limitApp"), "no tenant is named " + rule.limitApp() + ", so the rule has no effect");
+        if (!Set.of(FlowRule.DEFAULT_APP, FlowRule.OTHER_APP).contains(rule.limitApp())
+                && !tenants.contains(rule.limitApp())) {
+            diagnostics.warn(entry.required("limitApp"),
+                    "no tenant is named " + rule.limitApp() + ", so the rule has no effect");
         }
     }
 

@@ -28,8 +28,10 @@ final class JwtSection {
         if (hasTenants && tenantClaim == null) {
             diagnostics.warn(jwt, "without tenantClaim, every person has access to all tenants");
         }
-        return Optional.of(new JwtSettings(jwt.required("issuer").text(), jwt.required("audience").text(), url(jwt.required("jwksUri")),
-                jwt.optional("roleClaim").map(Field::text).orElse("role"), tenantClaim, jwt.optional("roles").map(JwtSection::roles).orElse(ROLES)));
+        return Optional.of(new JwtSettings(jwt.required("issuer").text(), jwt.required("audience").text(),
+                url(jwt.required("jwksUri")),
+                jwt.optional("roleClaim").map(Field::text).orElse("role"), tenantClaim,
+                jwt.optional("roles").map(JwtSection::roles).orElse(ROLES)));
     }
 
     private static Map<String, Role> roles(Field map) {
@@ -48,7 +50,8 @@ final class JwtSection {
         try {
             URI url = new URI(field.text());
             if (url.getHost() != null && url.getUserInfo() == null
-                    && ("https".equals(url.getScheme()) || ("http".equals(url.getScheme()) && LOOPBACK.contains(url.getHost())))) {
+                    && ("https".equals(url.getScheme())
+                            || ("http".equals(url.getScheme()) && LOOPBACK.contains(url.getHost())))) {
                 return url;
             }
             throw field.error(URL_SYNTAX);

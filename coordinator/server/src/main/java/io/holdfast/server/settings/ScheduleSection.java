@@ -19,7 +19,8 @@ final class ScheduleSection {
     private static final int MAX_COUNT = 100_000;
     /** The default resolver reads 24:00 as midnight. */
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("H:mm[:ss]", Locale.ROOT);
-    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern("uuuu-M-d", Locale.ROOT).withResolverStyle(ResolverStyle.STRICT);
+    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern("uuuu-M-d", Locale.ROOT)
+            .withResolverStyle(ResolverStyle.STRICT);
     private static final Pattern DATE_TIME = Pattern.compile("(\\d{4}-[\\d-]+)(?:T| +)([\\d:]+)");
     private static final Pattern RANGE = Pattern.compile("(?!24)([\\d:]+) *[-\u2013] *([\\d:]+)");
     private static final String DATE_TIME_SYNTAX = "a local date and time without an offset, such as 2026-11-11 19:30";
@@ -31,10 +32,13 @@ final class ScheduleSection {
     static ScheduleEntry read(Field entry, Diagnostics diagnostics) {
         diagnostics.checkFields(entry, "from", "to", "daily", "zone", "workers", "branch", "instances");
         ZoneId zone = zone(entry.required("zone"));
-        TimeWindow window = hasInsteadOfPair(entry, "daily", "from", "to") ? daily(entry.required("daily"), zone) : once(entry, zone);
+        TimeWindow window = hasInsteadOfPair(entry, "daily", "from", "to")
+                ? daily(entry.required("daily"), zone)
+                : once(entry, zone);
         return hasInsteadOfPair(entry, "workers", "branch", "instances")
                 ? new ScheduleEntry(window, null, entry.required("workers").integer(0, MAX_COUNT))
-                : new ScheduleEntry(window, entry.required("branch").branchName(), entry.required("instances").integer(0, MAX_COUNT));
+                : new ScheduleEntry(window, entry.required("branch").branchName(),
+                        entry.required("instances").integer(0, MAX_COUNT));
     }
 
     private static boolean hasInsteadOfPair(Field entry, String single, String first, String second) {
@@ -68,7 +72,8 @@ final class ScheduleSection {
             throw field.invalid(DATE_TIME_SYNTAX);
         }
         try {
-            return LocalDate.parse(parts.group(1), DATE).atTime(LocalTime.parse(parts.group(2), TIME)).plusDays(isEndOfDay(parts.group(2)) ? 1 : 0);
+            return LocalDate.parse(parts.group(1), DATE).atTime(LocalTime.parse(parts.group(2), TIME))
+                    .plusDays(isEndOfDay(parts.group(2)) ? 1 : 0);
         } catch (DateTimeException e) {
             throw field.invalid(DATE_TIME_SYNTAX);
         }

@@ -15,7 +15,8 @@ final class SettingsChanges {
     static String between(Settings before, Settings after) {
         Map<String, Object> old = parts(before);
         Map<String, Object> fresh = parts(after);
-        Stream<String> removed = old.keySet().stream().filter(name -> !fresh.containsKey(name)).map(name -> "removed " + name);
+        Stream<String> removed = old.keySet().stream().filter(name -> !fresh.containsKey(name))
+                .map(name -> "removed " + name);
         Stream<String> others = fresh.keySet().stream().filter(name -> !Objects.equals(old.get(name), fresh.get(name)))
                 .map(name -> (old.containsKey(name) ? "changed " : "added ") + name);
         return Stream.concat(removed, others).collect(Collectors.joining(", "));

@@ -57,17 +57,20 @@ public final class SettingsParser {
         }
         Set<String> tenants = tenants(root, diagnostics);
         Map<String, NamedToken> tokens = new TokenSection(tenants, diagnostics).read(root.entriesAt("tokens"));
-        List<FlowRule> rules = new FlowRuleSection(tenants, resource -> !hasToken || tokens.containsKey(resource), diagnostics)
+        List<FlowRule> rules = new FlowRuleSection(tenants, resource -> !hasToken || tokens.containsKey(resource),
+                diagnostics)
                 .read(root.listAt("flow-rules"));
         Settings settings = new Settings(tenants, tokens, rules, participantLimits(root, diagnostics),
                 root.listAt("schedule").stream().map(entry -> ScheduleSection.read(entry, diagnostics)).toList(),
-                root.optional("jwt").flatMap(jwt -> JwtSection.read(jwt, !tenants.isEmpty(), diagnostics)).orElse(null));
+                root.optional("jwt").flatMap(jwt -> JwtSection.read(jwt, !tenants.isEmpty(), diagnostics))
+                        .orElse(null));
         return new SettingsDocument(settings, version, Fingerprints.ofDocument(text), diagnostics.warnings());
     }
 
     private static int version(Field root) {
         Field version = root.optional("version").orElseThrow(
-                () -> root.error("version is missing, so the document may be incomplete; it must end with \"version: 1\""));
+                () -> root.error(
+                        "version is missing, so the document may be incomplete; it must end with \"version: 1\""));
         // In JSON, the closing brace proves that the document is complete.
         boolean hasBraces = root.node() instanceof MappingNode map && map.getFlowStyle() == FlowStyle.FLOW;
         if (!hasBraces && !List.copyOf(root.entries().keySet()).getLast().equals("version")) {
@@ -88,7 +91,8 @@ public final class SettingsParser {
                 throw field.error("too many tenants; allowed: at most " + MAX_TENANTS);
             }
             if (name.equals(FlowRule.DEFAULT_APP) || name.equals(FlowRule.OTHER_APP)) {
-                diagnostics.warn(field, "no flow rule can select this tenant, because " + name + " is a keyword of limitApp");
+                diagnostics.warn(field,
+                        "no flow rule can select this tenant, because " + name + " is a keyword of limitApp");
             }
         }
         return Set.copyOf(byLowerCase.values());
@@ -98,7 +102,8 @@ public final class SettingsParser {
         Map<String, Integer> limits = new HashMap<>();
         for (Field.Entry entry : root.entriesAt("participants")) {
             diagnostics.checkFields(entry.value(), "maxConcurrentCalls");
-            if (limits.put(participant(entry.key()), entry.value().required("maxConcurrentCalls").integer(1, MAX_CONCURRENT_CALLS)) != null) {
+            if (limits.put(participant(entry.key()),
+                    entry.value().required("maxConcurrentCalls").integer(1, MAX_CONCURRENT_CALLS)) != null) {
                 throw entry.key().error("is set twice; host names are not case-sensitive");
             }
         }

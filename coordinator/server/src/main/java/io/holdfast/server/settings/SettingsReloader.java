@@ -67,7 +67,8 @@ public final class SettingsReloader implements AutoCloseable {
      * @param source null for a server without settings
      * @throws InvalidSettingsException if the document is invalid and there is no usable copy
      */
-    public static SettingsReloader start(@Nullable SettingsSource source, Path data, boolean hasToken, InstantSource clock)
+    public static SettingsReloader start(@Nullable SettingsSource source, Path data, boolean hasToken,
+            InstantSource clock)
             throws InterruptedException {
         SettingsReloader reloader = new SettingsReloader(source, data, hasToken, clock);
         if (source != null) {
@@ -133,8 +134,11 @@ public final class SettingsReloader implements AutoCloseable {
                 refusal = null;
                 unsavedText = text;
             } catch (RuntimeException e) {
-                refusal = e instanceof ConfigException ? String.valueOf(e.getMessage()) : name + " cannot be parsed: " + e;
-                LOG.atError().addKeyValue("why", refusal).log("the settings document is refused: keeping the previous settings");
+                refusal = e instanceof ConfigException
+                        ? String.valueOf(e.getMessage())
+                        : name + " cannot be parsed: " + e;
+                LOG.atError().addKeyValue("why", refusal)
+                        .log("the settings document is refused: keeping the previous settings");
                 audit.refused(event(name, ""), refusal);
             }
         }

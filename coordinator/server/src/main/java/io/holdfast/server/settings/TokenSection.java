@@ -54,9 +54,12 @@ final class TokenSection {
         if (role == null) {
             throw token.required("role").invalid("service, worker, viewer, operator, admin");
         }
-        String tenant = token.optional("tenant").map(field -> field.name(tenants::contains, "a name listed in tenants")).orElse(null);
+        String tenant = token.optional("tenant").map(field -> field.name(tenants::contains, "a name listed in tenants"))
+                .orElse(null);
         return new NamedToken(name, role, tenant, hashes(name, token.required("sha256")), branches(name, tenant, token),
-                token.optional("calls").map(calls -> calls.list().stream().map(Field::branchName).collect(Collectors.toSet())).orElse(null),
+                token.optional("calls")
+                        .map(calls -> calls.list().stream().map(Field::branchName).collect(Collectors.toSet()))
+                        .orElse(null),
                 token.listAt("topics").stream().map(Field::text).toList());
     }
 
@@ -91,7 +94,8 @@ final class TokenSection {
             }
             String owner = branchOwners.put(new Reservation(tenant, branch), name);
             if (owner != null && !owner.equals(name)) {
-                throw field.error(branch + " is already reserved for " + owner + "; allowed: one token per branch and tenant");
+                throw field.error(
+                        branch + " is already reserved for " + owner + "; allowed: one token per branch and tenant");
             }
             branches.add(branch);
         }

@@ -43,7 +43,8 @@ class JwtVerifierTest {
     private static final long EXPIRY = 1_000_000;
 
     private final ECKey key = new ECKeyGenerator(Curve.P_256).generate();
-    private final HttpServer provider = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final HttpServer provider = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            0);
     private final LiveSettings live = new LiveSettings(Settings.EMPTY);
     private final AtomicLong seconds = new AtomicLong(1_000);
     private final JwtVerifier verifier = new JwtVerifier(live, () -> Instant.ofEpochSecond(seconds.get()));
@@ -62,10 +63,13 @@ class JwtVerifierTest {
             }
         });
         provider.start();
-        live.update(SettingsParser.parse("test", """
-                tenants: [acme]
-                jwt: {issuer: login, audience: holdfast, jwksUri: "http://127.0.0.1:%d/", roleClaim: realm.roles, tenantClaim: org}
-                version: 1""".formatted(provider.getAddress().getPort())).settings());
+        live.update(SettingsParser.parse("test",
+                """
+                        tenants: [acme]
+                        jwt: {issuer: login, audience: holdfast, jwksUri: "http://127.0.0.1:%d/", roleClaim: realm.roles, tenantClaim: org}
+                        version: 1"""
+                        .formatted(provider.getAddress().getPort()))
+                .settings());
         await(() -> accepts(valid));
     }
 
@@ -78,7 +82,8 @@ class JwtVerifierTest {
     @Test
     void claimsIdentifyAPersonUntilTheSectionIsRemoved() throws Exception {
         assertThat(JwtVerifier.isJwt(valid)).isTrue();
-        assertThat(verifier.verify(valid)).isEqualTo(new Person("ann", Role.OPERATOR, "acme", Instant.ofEpochSecond(EXPIRY + 30)));
+        assertThat(verifier.verify(valid))
+                .isEqualTo(new Person("ann", Role.OPERATOR, "acme", Instant.ofEpochSecond(EXPIRY + 30)));
         assertThat(verifier.verify(sign(claims().claim("org", "*"))).tenant()).isNull();
         live.update(Settings.EMPTY);
         assertThat(accepts(valid)).isFalse();
@@ -86,13 +91,17 @@ class JwtVerifierTest {
 
     @Test
     void wrongClaimsAndSignaturesAreRefused() throws Exception {
-        for (JWTClaimsSet.Builder claims : List.of(claims().issuer("other"), claims().audience("other"), claims().subject(null),
-                claims().claim("exp", 1), claims().claim("exp", null), claims().claim("nbf", EXPIRY), claims().claim("org", null),
+        for (JWTClaimsSet.Builder claims : List.of(claims().issuer("other"), claims().audience("other"),
+                claims().subject(null),
+                claims().claim("exp", 1), claims().claim("exp", null), claims().claim("nbf", EXPIRY),
+                claims().claim("org", null),
                 claims().claim("org", "zeta"), claims().claim("realm", Map.of("roles", "admin")))) {
             assertThat(accepts(sign(claims))).as("%s", claims.build()).isFalse();
         }
-        assertThat(List.of("ey..", new PlainJWT(claims().build()).serialize(), sign(claims(), JWSAlgorithm.HS256, new MACSigner(published)),
-                sign(claims(), JWSAlgorithm.ES256, new ECDSASigner(new ECKeyGenerator(Curve.P_256).generate())))).noneMatch(this::accepts);
+        assertThat(List.of("ey..", new PlainJWT(claims().build()).serialize(),
+                sign(claims(), JWSAlgorithm.HS256, new MACSigner(published)),
+                sign(claims(), JWSAlgorithm.ES256, new ECDSASigner(new ECKeyGenerator(Curve.P_256).generate()))))
+                .noneMatch(this::accepts);
     }
 
     @Test
@@ -110,7 +119,8 @@ class JwtVerifierTest {
     }
 
     private static JWTClaimsSet.Builder claims() {
-        return new JWTClaimsSet.Builder().issuer("login").audience("holdfast").subject("ann").claim("exp", EXPIRY).claim("org", "acme")
+        return new JWTClaimsSet.Builder().issuer("login").audience("holdfast").subject("ann").claim("exp", EXPIRY)
+                .claim("org", "acme")
                 .claim("realm", Map.of("roles", List.of("viewer", "operator")));
     }
 
@@ -118,7 +128,8 @@ class JwtVerifierTest {
         return sign(claims, JWSAlgorithm.ES256, new ECDSASigner(key));
     }
 
-    private static String sign(JWTClaimsSet.Builder claims, JWSAlgorithm algorithm, JWSSigner signer) throws JOSEException {
+    private static String sign(JWTClaimsSet.Builder claims, JWSAlgorithm algorithm, JWSSigner signer)
+            throws JOSEException {
         SignedJWT jwt = new SignedJWT(new JWSHeader(algorithm), claims.build());
         jwt.sign(signer);
         return jwt.serialize();

@@ -46,7 +46,8 @@ class ScheduleEntryTest {
 
         assertThat(entry.branch()).isEqualTo("stock");
         assertThat(entry.count()).isEqualTo(40);
-        assertThat(Stream.iterate(Instant.parse("2026-01-01T00:00:00Z"), now -> now.plusSeconds(3_600)).limit(365 * 24)).allMatch(entry::isActive);
+        assertThat(Stream.iterate(Instant.parse("2026-01-01T00:00:00Z"), now -> now.plusSeconds(3_600)).limit(365 * 24))
+                .allMatch(entry::isActive);
     }
 
     @ParameterizedTest
@@ -68,6 +69,7 @@ class ScheduleEntryTest {
     }
 
     private static ScheduleEntry parse(String fields) {
-        return SettingsParser.parse("test", "schedule:\n- {" + fields + "}\nversion: 1").settings().schedule().getFirst();
+        return SettingsParser.parse("test", "schedule:\n- {" + fields + "}\nversion: 1").settings().schedule()
+                .getFirst();
     }
 }

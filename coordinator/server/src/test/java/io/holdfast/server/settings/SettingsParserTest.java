@@ -57,20 +57,24 @@ class SettingsParserTest {
 
     @Test
     void emptyCallsGrantNothing() {
-        assertThat(parse("tokens: {a: {role: service, sha256: HASH, calls: }}\nversion: 1").settings().tokens().values())
+        assertThat(
+                parse("tokens: {a: {role: service, sha256: HASH, calls: }}\nversion: 1").settings().tokens().values())
                 .containsExactly(new NamedToken("a", Role.SERVICE, null, Set.of(HASH), Set.of(), Set.of(), List.of()));
     }
 
     @Test
     void sentinelRuleWithUnusedWarmUpHasOneWarning() {
-        SettingsDocument document = parse("""
-                tokens: {order-create-api: {role: service, sha256: HASH}}
-                flow-rules: [{resource: order-create-api, grade: 1, count: 1500, controlBehavior: 2, warmUpPeriodSec: 30}]
-                version: 1""");
+        SettingsDocument document = parse(
+                """
+                        tokens: {order-create-api: {role: service, sha256: HASH}}
+                        flow-rules: [{resource: order-create-api, grade: 1, count: 1500, controlBehavior: 2, warmUpPeriodSec: 30}]
+                        version: 1""");
 
-        assertThat(document.settings().flowRules()).containsExactly(new FlowRule("order-create-api", "default", FlowRule.Grade.QPS, 1500,
-                FlowRule.ControlBehavior.RATE_LIMITER, 30, 500));
-        assertThat(document.warnings()).singleElement().asString().endsWith("warmUpPeriodSec has no effect here; write WARM_UP_RATE_LIMITER");
+        assertThat(document.settings().flowRules())
+                .containsExactly(new FlowRule("order-create-api", "default", FlowRule.Grade.QPS, 1500,
+                        FlowRule.ControlBehavior.RATE_LIMITER, 30, 500));
+        assertThat(document.warnings()).singleElement().asString()
+                .endsWith("warmUpPeriodSec has no effect here; write WARM_UP_RATE_LIMITER");
     }
 
     @Test
@@ -89,7 +93,8 @@ class SettingsParserTest {
 
     @Test
     void serverWithoutTokenRefusesNamedTokens() {
-        assertThatThrownBy(() -> SettingsParser.parse("test", example(), false)).hasMessageContaining("tokens: requires token");
+        assertThatThrownBy(() -> SettingsParser.parse("test", example(), false))
+                .hasMessageContaining("tokens: requires token");
     }
 
     @ParameterizedTest
@@ -114,6 +119,7 @@ class SettingsParserTest {
             jwt: {issuer: a, audience: b, jwksUri: "https://login.example", roles: {a: admin}} | jwt.roles.a
             """)
     void refusalNamesTheLineButNoSecret(String line, String problem) {
-        assertThatThrownBy(() -> parse("\n" + line + "\nversion: 1")).hasMessageContainingAll("test line 2", problem).hasMessageNotContaining(HASH);
+        assertThatThrownBy(() -> parse("\n" + line + "\nversion: 1")).hasMessageContainingAll("test line 2", problem)
+                .hasMessageNotContaining(HASH);
     }
 }

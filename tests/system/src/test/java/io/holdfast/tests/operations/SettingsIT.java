@@ -54,7 +54,8 @@ class SettingsIT {
     void damagedFileFailsNoRequest() throws Exception {
         String text = document(TOKENS);
         Path file = Files.writeString(directory.resolve("settings.yaml"), text);
-        try (ServerProcess server = ServerProcess.start(directory.resolve("data"), FreePort.choose(), "--settings", file.toString(),
+        try (ServerProcess server = ServerProcess.start(directory.resolve("data"), FreePort.choose(), "--settings",
+                file.toString(),
                 "--token-file", tokenFile())) {
             server.awaitListening();
             assertThat(begin(server, TOKENS - 1)).isBetween(200, 201);
@@ -71,18 +72,22 @@ class SettingsIT {
             awaitStatus(server, "is empty");
             Files.writeString(file, text.substring(0, text.indexOf('\n', text.length() / 2)));
             awaitStatus(server, "version is missing");
-            Eventually.holds("the metric shows the refusal", LIMIT, () -> get(server, "/metrics").contains("holdfast_settings_refused 1"));
+            Eventually.holds("the metric shows the refusal", LIMIT,
+                    () -> get(server, "/metrics").contains("holdfast_settings_refused 1"));
             Files.delete(file);
             awaitStatus(server, "no such file");
             Cli.Outcome outcome = doctor(server, document(TOKENS - 1));
-            assertThat(outcome.out()).as(outcome.err()).contains("token s149 would be removed; unfinished transactions: 1", "does not have this document yet");
+            assertThat(outcome.out()).as(outcome.err()).contains(
+                    "token s149 would be removed; unfinished transactions: 1", "does not have this document yet");
             assertThat(outcome.exitCode()).isEqualTo(1);
 
             Files.writeString(file, document(TOKENS - 1));
-            long millis = Eventually.holds("the token is revoked", Duration.ofSeconds(2), () -> begin(server, TOKENS - 1) == 401);
+            long millis = Eventually.holds("the token is revoked", Duration.ofSeconds(2),
+                    () -> begin(server, TOKENS - 1) == 401);
             isDone.set(true);
             System.out.println("settings: " + load.get() + " begins, 0 failed; revoked after " + millis + " ms");
-            Eventually.holds("the change is audited", LIMIT, () -> server.saidInThisLife().contains("removed token s149"));
+            Eventually.holds("the change is audited", LIMIT,
+                    () -> server.saidInThisLife().contains("removed token s149"));
             assertThat(get(server, "/api/v1/settings") + server.saidInThisLife()).doesNotContain(hash(1), token(1));
         }
     }
@@ -127,7 +132,8 @@ class SettingsIT {
     }
 
     private Cli.Outcome doctor(ServerProcess server, String text) throws Exception {
-        return new Cli(directory).run("doctor", "--settings", Files.writeString(directory.resolve("next.yaml"), text).toString(),
+        return new Cli(directory).run("doctor", "--settings",
+                Files.writeString(directory.resolve("next.yaml"), text).toString(),
                 "--server", server.url(), "--token-file", tokenFile());
     }
 
@@ -144,7 +150,8 @@ class SettingsIT {
     }
 
     private long awaitStatus(ServerProcess server, String fragment) throws Exception {
-        return Eventually.holds("the status has " + fragment, LIMIT, () -> get(server, "/api/v1/settings").contains(fragment));
+        return Eventually.holds("the status has " + fragment, LIMIT,
+                () -> get(server, "/api/v1/settings").contains(fragment));
     }
 
     private String get(ServerProcess server, String path) throws Exception {
@@ -152,12 +159,17 @@ class SettingsIT {
     }
 
     private int begin(ServerProcess server, int token) throws Exception {
-        return send(HttpRequest.newBuilder(URI.create(server.url() + "/api/v1/transactions")).header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"gid\":\"g" + gids.incrementAndGet() + "\",\"deadlineMillis\":600000}")), token(token)).statusCode();
+        return send(
+                HttpRequest.newBuilder(URI.create(server.url() + "/api/v1/transactions"))
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers
+                                .ofString("{\"gid\":\"g" + gids.incrementAndGet() + "\",\"deadlineMillis\":600000}")),
+                token(token)).statusCode();
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request, String token) throws Exception {
-        return http.send(request.header("Authorization", "Bearer " + token).timeout(LIMIT).build(), HttpResponse.BodyHandlers.ofString());
+        return http.send(request.header("Authorization", "Bearer " + token).timeout(LIMIT).build(),
+                HttpResponse.BodyHandlers.ofString());
     }
 
     private static String document(int tokens) throws Exception {
@@ -173,6 +185,7 @@ class SettingsIT {
     }
 
     private static String hash(int number) throws Exception {
-        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(token(number).getBytes(StandardCharsets.UTF_8)));
+        return HexFormat.of()
+                .formatHex(MessageDigest.getInstance("SHA-256").digest(token(number).getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -64,7 +64,8 @@ public final class DoctorCommand implements Callable<Integer> {
         return report.hasFindings() ? 1 : 0;
     }
 
-    private void compare(String text, SettingsDocument document, boolean isServerNamed) throws ClientException, InterruptedException {
+    private void compare(String text, SettingsDocument document, boolean isServerNamed)
+            throws ClientException, InterruptedException {
         try (ServerClient client = server.open()) {
             JsonNode current;
             try {
@@ -77,7 +78,8 @@ public final class DoctorCommand implements Callable<Integer> {
                 }
                 return;
             }
-            Settings settings = SettingsParser.parse(file.toString(), text, current.path("requiresToken").asBoolean()).settings();
+            Settings settings = SettingsParser.parse(file.toString(), text, current.path("requiresToken").asBoolean())
+                    .settings();
             Map<String, JsonNode> nodes = nodes(client, current);
             nodes.forEach((name, status) -> inspect(name, status, document));
             if (nodes.values().stream().map(status -> status.path("sha256").asText()).distinct().count() > 1) {
@@ -87,7 +89,8 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    private Map<String, JsonNode> nodes(ServerClient client, JsonNode current) throws ClientException, InterruptedException {
+    private Map<String, JsonNode> nodes(ServerClient client, JsonNode current)
+            throws ClientException, InterruptedException {
         JsonNode cluster;
         try {
             cluster = client.get("/api/v1/cluster");
@@ -121,7 +124,8 @@ public final class DoctorCommand implements Callable<Integer> {
     }
 
     private static String problem(Exception failure) {
-        return failure instanceof ClientException e && e.isNotFound() ? "the server does not support settings; upgrade it"
+        return failure instanceof ClientException e && e.isNotFound()
+                ? "the server does not support settings; upgrade it"
                 : String.valueOf(failure.getMessage());
     }
 }

@@ -48,14 +48,16 @@ final class DoctorReport {
 
     void print(PrintWriter out, boolean asJson) {
         if (asJson) {
-            ObjectNode json = Json.object().put("valid", document != null).put("sha256", document == null ? null : document.sha256());
+            ObjectNode json = Json.object().put("valid", document != null).put("sha256",
+                    document == null ? null : document.sha256());
             findings.forEach(json.putArray("findings")::add);
             warnings.forEach(json.putArray("warnings")::add);
             nodes.forEach(json.putObject("nodes")::put);
             out.println(Words.json(json));
         } else {
             out.println(document == null ? "The document is invalid." : summary(document.settings()));
-            nodes.forEach((name, has) -> out.println(TerminalText.oneLine(name) + (has ? " has this document" : " does not have this document yet")));
+            nodes.forEach((name, has) -> out.println(
+                    TerminalText.oneLine(name) + (has ? " has this document" : " does not have this document yet")));
             warnings.forEach(warning -> out.println("warning: " + TerminalText.oneLine(warning)));
             findings.forEach(finding -> out.println("finding: " + TerminalText.oneLine(finding)));
         }
@@ -63,8 +65,10 @@ final class DoctorReport {
     }
 
     private static String summary(Settings settings) {
-        return "The document is valid. Tenants: " + settings.tenants().size() + ", tokens: " + settings.tokens().size() + ", flow rules: "
-                + settings.flowRules().size() + ", participant limits: " + settings.participantLimits().size() + ", schedule entries: "
+        return "The document is valid. Tenants: " + settings.tenants().size() + ", tokens: " + settings.tokens().size()
+                + ", flow rules: "
+                + settings.flowRules().size() + ", participant limits: " + settings.participantLimits().size()
+                + ", schedule entries: "
                 + settings.schedule().size() + ".";
     }
 }

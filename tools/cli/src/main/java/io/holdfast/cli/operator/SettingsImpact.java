@@ -29,7 +29,8 @@ final class SettingsImpact {
     }
 
     /** @param current the server's response to {@code GET /api/v1/settings} */
-    static List<String> of(ServerClient client, JsonNode current, Settings next) throws ClientException, InterruptedException {
+    static List<String> of(ServerClient client, JsonNode current, Settings next)
+            throws ClientException, InterruptedException {
         Map<String, Predicate<JsonNode>> changes = new LinkedHashMap<>();
         for (JsonNode token : current.path("tokens")) {
             String name = token.path("name").asText();
@@ -50,17 +51,20 @@ final class SettingsImpact {
         Summaries affected = Summaries.read(client, unfinished,
                 transaction -> changes.values().stream().anyMatch(affects -> affects.test(transaction)), MAX_COUNTED);
         return changes.entrySet().stream().map(change -> change.getKey() + "; unfinished transactions: "
-                + (affected.more() ? "at least " : "") + affected.found().stream().filter(change.getValue()).count()).toList();
+                + (affected.more() ? "at least " : "") + affected.found().stream().filter(change.getValue()).count())
+                .toList();
     }
 
     private static Optional<String> change(JsonNode current, @Nullable NamedToken next) {
         if (next == null) {
             return Optional.of("would be removed");
         }
-        if (!current.path("credentials").valueStream().map(JsonNode::asText).allMatch(Fingerprints.ofCredentials(next)::contains)) {
+        if (!current.path("credentials").valueStream().map(JsonNode::asText)
+                .allMatch(Fingerprints.ofCredentials(next)::contains)) {
             return Optional.of("would lose a hash");
         }
-        return current.path("permissions").asText().equals(Fingerprints.ofPermissions(next)) ? Optional.empty()
+        return current.path("permissions").asText().equals(Fingerprints.ofPermissions(next))
+                ? Optional.empty()
                 : Optional.of("would have different permissions");
     }
 }
