@@ -130,7 +130,8 @@ public final class Engine implements Coordinator, AutoCloseable {
         }, clock, random, options.dispatch());
         this.dispatch = new DispatchAgent(dispatcher);
         participants.whenThereIsRoom(dispatch.wakeup()::signal);
-        participants.whenReachable((address, partition) -> dispatch.tell(() -> dispatcher.reachable(address, partition)));
+        participants
+                .whenReachable((address, partition) -> dispatch.tell(() -> dispatcher.reachable(address, partition)));
         this.lookups = new ArchiveLookups(storeAgent, logAgent);
         this.earlierRules = new EarlierRules(this, lookups, this::logged);
         this.queries = new Queries(options.maxWaiting(), log, coreWakeup);

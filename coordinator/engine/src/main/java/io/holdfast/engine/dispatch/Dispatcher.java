@@ -121,7 +121,8 @@ public final class Dispatcher {
 
     private Task newTask(Obligation obligation) {
         String url = obligation.url();
-        Target target = targets.computeIfAbsent(targetName(obligation.transaction(), url), name -> limited(new Target(name, url, options)));
+        Target target = targets.computeIfAbsent(targetName(obligation.transaction(), url),
+                name -> limited(new Target(name, url, options)));
         Task task = new Task(obligation, target.endpoint(Address.path(url)));
         task.endpoint.owed();
         return task;
@@ -132,7 +133,9 @@ public final class Dispatcher {
     }
 
     private Target limited(Target target) {
-        target.limitTo(limits.isEmpty() ? null : limits.getOrDefault(Address.participant(target.url), limits.get(Address.authority(target.url))));
+        target.limitTo(limits.isEmpty()
+                ? null
+                : limits.getOrDefault(Address.participant(target.url), limits.get(Address.authority(target.url))));
         return target;
     }
 
@@ -250,7 +253,8 @@ public final class Dispatcher {
     public void reachable(String address, String partition) {
         String name = Target.name(address, partition);
         for (Target target : targets.values()) {
-            if (target.name.equals(name) || target.name.startsWith(name) && Address.authority(target.url).equals(name)) {
+            if (target.name.equals(name)
+                    || target.name.startsWith(name) && Address.authority(target.url).equals(name)) {
                 target.probeNow(clock.nanos());
                 wakeAll(target);
                 enterRound(target);

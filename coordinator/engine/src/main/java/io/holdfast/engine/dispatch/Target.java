@@ -253,7 +253,9 @@ final class Target {
 
     /** When the breaker lets a call through, if that is what queued tasks wait for; {@link Long#MAX_VALUE} otherwise. */
     long probeInNanos(long nowNanos) {
-        return open && !probing && allowedCalls() > 0 && hasWork() ? Math.max(0, probeAtNanos - nowNanos) : Long.MAX_VALUE;
+        return open && !probing && allowedCalls() > 0 && hasWork()
+                ? Math.max(0, probeAtNanos - nowNanos)
+                : Long.MAX_VALUE;
     }
 
     /** A call to {@code endpoint} has ended or is no longer owed. */

@@ -29,12 +29,14 @@ public final class EarlyBinding {
     Command.Begin apply(Command.Begin begin) {
         return new Command.Begin(begin.gid(), begin.mode(), begin.deadlineMillis(), begin.policy(), begin.order(),
                 begin.attributes(),
-                bound(begin.gid(), begin.branches(), index -> begin.mode() == Mode.TCC || startsAtOnce(begin.order(), index)),
+                bound(begin.gid(), begin.branches(),
+                        index -> begin.mode() == Mode.TCC || startsAtOnce(begin.order(), index)),
                 begin.lookedAt(), begin.kindTerms());
     }
 
     Command.Register apply(Command.Register register) {
-        return new Command.Register(register.gid(), bound(register.gid(), register.branches(), index -> true), register.joined(),
+        return new Command.Register(register.gid(), bound(register.gid(), register.branches(), index -> true),
+                register.joined(),
                 register.tried(), register.kind());
     }
 

@@ -112,7 +112,8 @@ class SharedParticipantTest {
 
     @ParameterizedTest
     @CsvSource({"http://Bank/pay, bank:80", "https://bank/pay, bank:443", "http://[::1]/pay, [::1]:80",
-            "bank:9000/bank.Bank/Pay, bank:9000", "branch:stock@a~b/c, branch:stock", "discovery:///bank/bank.Bank/Pay, service:bank"})
+            "bank:9000/bank.Bank/Pay, bank:9000", "branch:stock@a~b/c, branch:stock",
+            "discovery:///bank/bank.Bank/Pay, service:bank"})
     void addressNamesItsParticipant(String url, String participant) {
         assertThat(Address.participant(url)).isEqualTo(participant);
     }

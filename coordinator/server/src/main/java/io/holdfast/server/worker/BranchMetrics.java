@@ -48,7 +48,8 @@ public final class BranchMetrics implements AutoCloseable {
     /** @param backlog queries the calls that the dispatcher holds back, by branch name */
     public void start(Supplier<CompletableFuture<Map<String, Integer>>> backlog) {
         // An engine that is being replaced has no backlog.
-        var unused = timer.scheduleWithFixedDelay(() -> refresh(backlog.get().exceptionally(failure -> Map.of()).join()), 0,
+        var unused = timer.scheduleWithFixedDelay(
+                () -> refresh(backlog.get().exceptionally(failure -> Map.of()).join()), 0,
                 REFRESH_MILLIS, TimeUnit.MILLISECONDS);
     }
 

@@ -17,7 +17,8 @@ record BranchOffers(String name, List<ServiceInstance> instances) {
 
     /** Only the instances that may receive calls for the audience. */
     BranchOffers eligible(StreamPolicy policy, Audience audience) {
-        return new BranchOffers(name, instances.stream().filter(one -> policy.mayReceive(one.principal(), audience)).toList());
+        return new BranchOffers(name,
+                instances.stream().filter(one -> policy.mayReceive(one.principal(), audience)).toList());
     }
 
     /** Whether an instance belongs to a tenant. */

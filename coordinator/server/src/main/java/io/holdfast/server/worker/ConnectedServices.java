@@ -273,10 +273,11 @@ final class ConnectedServices {
                 return false;
             }
             one.fail(Trouble.NOT_CONNECTED,
-                    "no connected service provides " + one.address.target() + one.audience().describe() + (all.hasLiveInstance()
-                            ? ": start one that uses the fence and database on which the branch began. Connected: "
-                                    + all.describe()
-                            : ": start one, and check its holdfast.server setting"));
+                    "no connected service provides " + one.address.target() + one.audience().describe()
+                            + (all.hasLiveInstance()
+                                    ? ": start one that uses the fence and database on which the branch began. Connected: "
+                                            + all.describe()
+                                    : ": start one, and check its holdfast.server setting"));
             return true;
         }
         if (fence != null) {
@@ -464,7 +465,8 @@ final class ConnectedServices {
 
     Map<String, Integer> slotsByBranch() {
         Map<String, Integer> counts = new HashMap<>();
-        instances.forEach(instance -> instance.branchNames().forEach(name -> counts.merge(name, instance.slots(), Integer::sum)));
+        instances.forEach(
+                instance -> instance.branchNames().forEach(name -> counts.merge(name, instance.slots(), Integer::sum)));
         return counts;
     }
 }

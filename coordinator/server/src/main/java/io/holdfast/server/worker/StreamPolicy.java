@@ -101,7 +101,8 @@ final class StreamPolicy {
     /** Whether the tenant has a token that may offer the branch. */
     boolean tenantMayOffer(Audience audience) {
         return !audience.tenant().isEmpty() && tenantsWithServices.contains(audience.tenant())
-                && (owner(audience.branch(), "") == null || owners.containsKey(new Reservation(audience.branch(), audience.tenant())));
+                && (owner(audience.branch(), "") == null
+                        || owners.containsKey(new Reservation(audience.branch(), audience.tenant())));
     }
 
     /** A tenant's own reservation takes precedence over the server-wide one. */

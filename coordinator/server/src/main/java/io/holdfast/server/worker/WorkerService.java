@@ -42,7 +42,8 @@ public final class WorkerService extends WorkersGrpc.WorkersImplBase {
         // A stream has no fixed length; the slots limit the data in transfer.
         context.setMaxRequestLength(0);
         Session caller = Session.of(context);
-        WorkerSession session = new WorkerSession(pool, caller.principal(), why -> caller.recordDenial(ErrorCode.FORBIDDEN, why), (ServerCallStreamObserver<PoolFrame>) observer,
+        WorkerSession session = new WorkerSession(pool, caller.principal(),
+                why -> caller.recordDenial(ErrorCode.FORBIDDEN, why), (ServerCallStreamObserver<PoolFrame>) observer,
                 context.eventLoop());
         session.start();
         caller.onRevoked(context, session::revoke);

@@ -79,7 +79,8 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
 
     private record Leased(Call call, CallListener listener) {}
 
-    WorkerSession(WorkerPool pool, Principal principal, Consumer<String> auditRefusal, ServerCallStreamObserver<PoolFrame> to, ScheduledExecutorService loop) {
+    WorkerSession(WorkerPool pool, Principal principal, Consumer<String> auditRefusal,
+            ServerCallStreamObserver<PoolFrame> to, ScheduledExecutorService loop) {
         this.pool = pool;
         this.principal = principal;
         this.auditRefusal = auditRefusal;

@@ -20,7 +20,8 @@ class BranchMetricsTest {
     void seriesAreBoundedAndReservedBranchesKeepTheirs() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         NamedToken token = new NamedToken("owner", Role.SERVICE, null, Set.of(), Set.of("stock"), null, List.of());
-        LiveSettings settings = new LiveSettings(new Settings(Set.of(), Map.of("owner", token), List.of(), Map.of(), List.of(), null));
+        LiveSettings settings = new LiveSettings(
+                new Settings(Set.of(), Map.of("owner", token), List.of(), Map.of(), List.of(), null));
         WorkerPool pool = new WorkerPool((call, whenDone) -> {
         }, true);
         try (BranchMetrics metrics = new BranchMetrics(pool, settings, registry)) {

@@ -127,7 +127,8 @@ class ConnectedServicesTest {
 
         Instance(String service, String fence, int slots, String implementation) {
             super(channel, pings, WorkerHello.newBuilder().setName(service).setSlots(slots)
-                    .addBranches(OfferedBranch.newBuilder().setName("stock").setFence(fence).setImplementation(implementation)));
+                    .addBranches(OfferedBranch.newBuilder().setName("stock").setFence(fence)
+                            .setImplementation(implementation)));
         }
 
         void disconnect() {

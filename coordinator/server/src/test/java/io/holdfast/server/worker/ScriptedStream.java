@@ -35,7 +35,8 @@ class ScriptedStream implements StreamObserver<PoolFrame> {
         to = WorkersGrpc.newStub(channel).work(this);
         send(WorkerFrame.newBuilder().setHello(hello));
         pinging = pings.scheduleAtFixedRate(
-                () -> send(WorkerFrame.newBuilder().setPing(WorkerPing.newBuilder().setNumber(1))), 0, 100, TimeUnit.MILLISECONDS);
+                () -> send(WorkerFrame.newBuilder().setPing(WorkerPing.newBuilder().setNumber(1))), 0, 100,
+                TimeUnit.MILLISECONDS);
         eventually(() -> isReady || end.isDone());
     }
 

@@ -90,8 +90,9 @@ class SharedStreamsTest {
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
     SharedStreamsTest(@TempDir Path data) throws Exception {
-        ServerConfig config = ConfigLoader.load(null, Map.of(Setting.PORT, List.of("0"), Setting.DATA, List.of(data.toString()),
-                Setting.TOKEN, List.of(TestServer.TOKEN)));
+        ServerConfig config = ConfigLoader.load(null,
+                Map.of(Setting.PORT, List.of("0"), Setting.DATA, List.of(data.toString()),
+                        Setting.TOKEN, List.of(TestServer.TOKEN)));
         engine = Nodes.start(config, new DtmCallbacks(RepeatedXaCalls.around(pool, 1)));
         server = new HttpServer(config, metrics, guard, pool, Tracing.DISABLED, settings);
         server.start();
@@ -111,7 +112,8 @@ class SharedStreamsTest {
 
     private static String sha256(String text) {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException e) {
             throw new AssertionError(e);
         }
@@ -125,7 +127,8 @@ class SharedStreamsTest {
         if (tenant != null) {
             tenants.add(tenant);
         }
-        tokens.put(name, new NamedToken(name, role, tenant, Set.of(sha256(secret(name))), Set.of(reserved), null, List.of()));
+        tokens.put(name,
+                new NamedToken(name, role, tenant, Set.of(sha256(secret(name))), Set.of(reserved), null, List.of()));
         publish();
     }
 
@@ -134,7 +137,8 @@ class SharedStreamsTest {
     }
 
     private Channel as(String token) {
-        Channel channel = channels.computeIfAbsent(token, name -> NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build());
+        Channel channel = channels.computeIfAbsent(token,
+                name -> NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build());
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + secret(token));
         return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
@@ -164,7 +168,8 @@ class SharedStreamsTest {
 
     private Future<TryReply> relay(String token, String gid) {
         return CoordinatorGrpc.newFutureStub(as(token))
-                .try_(TryRequest.newBuilder().setGid(gid).setBranchId("01").setAddress(STOCK).setTimeoutMillis(30_000).build());
+                .try_(TryRequest.newBuilder().setGid(gid).setBranchId("01").setAddress(STOCK).setTimeoutMillis(30_000)
+                        .build());
     }
 
     private static void assertEnds(ScriptedStream stream, Status.Code code, String text) throws Exception {
@@ -211,7 +216,8 @@ class SharedStreamsTest {
         ScriptedStream other = open("orders", STOCK + "@a");
         saga("orders", "paying", "branch:pay");
         removed.next();
-        Future<?> load = CompletableFuture.runAsync(() -> IntStream.range(0, 200).forEach(i -> saga("orders", "g" + i, STOCK)));
+        Future<?> load = CompletableFuture
+                .runAsync(() -> IntStream.range(0, 200).forEach(i -> saga("orders", "g" + i, STOCK)));
         other.succeed(other.next());
 
         tokens.keySet().retainAll(Set.of("orders"));
@@ -285,7 +291,8 @@ class SharedStreamsTest {
 
     @Test
     void relayedTryNeedsTheRoleTheTenantAndTheRightToCall() throws Exception {
-        tokens.put("narrow", new NamedToken("narrow", Role.SERVICE, null, Set.of(sha256(secret("narrow"))), Set.of(), Set.of("pay"), List.of()));
+        tokens.put("narrow", new NamedToken("narrow", Role.SERVICE, null, Set.of(sha256(secret("narrow"))), Set.of(),
+                Set.of("pay"), List.of()));
         grant("acme", Role.SERVICE, "acme");
         grant("zeta", Role.SERVICE, "zeta");
         grant("cloud", Role.WORKER, null);
@@ -315,7 +322,8 @@ class SharedStreamsTest {
         awaitGauge("slots", 64);
         for (String gid : List.of("first", "second")) {
             tcc(gid);
-            CoordinatorGrpc.newBlockingStub(as("orders")).decide(DecideRequest.newBuilder().setGid(gid).setDecision(Decision.DECISION_CONFIRM).build());
+            CoordinatorGrpc.newBlockingStub(as("orders"))
+                    .decide(DecideRequest.newBuilder().setGid(gid).setDecision(Decision.DECISION_CONFIRM).build());
         }
         awaitGauge("waiting", 8);
         assertThat(stock.calls).hasSize(4).anyMatch(call -> call.getGid().equals("first"));

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StreamPolicyTest {
 
     private final StreamPolicy policy = new StreamPolicy(new Settings(Set.of("acme", "zeta"),
-            Map.of("stock", token("stock", null, "stock"), "acme", token("acme", "acme", "stock", "pay")), List.of(), Map.of(), List.of(), null));
+            Map.of("stock", token("stock", null, "stock"), "acme", token("acme", "acme", "stock", "pay")), List.of(),
+            Map.of(), List.of(), null));
 
     private static NamedToken token(String name, @Nullable String tenant, String... branches) {
         return new NamedToken(name, Role.SERVICE, tenant, Set.of(), Set.of(branches), null, List.of());
@@ -29,7 +30,8 @@ class StreamPolicyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SERVICE,,false,true", "WORKER,,true,false", "WORKER,acme,false,false", "VIEWER,,false,false", "OPERATOR,,false,true", "ADMIN,,true,true"})
+    @CsvSource({"SERVICE,,false,true", "WORKER,,true,false", "WORKER,acme,false,false", "VIEWER,,false,false",
+            "OPERATOR,,false,true", "ADMIN,,true,true"})
     void roleDeterminesTheKindOfStream(Role role, @Nullable String tenant, boolean urls, boolean branches) {
         Principal principal = principal("other", role, tenant);
 
@@ -38,11 +40,17 @@ class StreamPolicyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"stock,,stock,g,true", "stock,,stock,zeta:g,true", "stock,,stock,acme:g,false", "acme,acme,stock,acme:g,true",
-            "zeta,zeta,stock,zeta:g,false", "other,,pay,zeta:g,true", "other,,pay,acme:g,false", "zeta,zeta,free,zeta:g,true",
-            "zeta,zeta,free,acme:g,false", "zeta,zeta,free,zeta2:g,false", "zeta,zeta,free,g,false", "root,,holdfast-commit,g,true",
+    @CsvSource({"stock,,stock,g,true", "stock,,stock,zeta:g,true", "stock,,stock,acme:g,false",
+            "acme,acme,stock,acme:g,true",
+            "zeta,zeta,stock,zeta:g,false", "other,,pay,zeta:g,true", "other,,pay,acme:g,false",
+            "zeta,zeta,free,zeta:g,true",
+            "zeta,zeta,free,acme:g,false", "zeta,zeta,free,zeta2:g,false", "zeta,zeta,free,g,false",
+            "root,,holdfast-commit,g,true",
             "other,,holdfast-commit,g,false"})
-    void tenantAndReservationDetermineTheReceiver(String name, @Nullable String tenant, String branch, String gid, boolean receives) {
-        assertThat(policy.mayReceive(principal(name, Role.SERVICE, tenant), policy.audience(branch, gid, Attributes.NONE))).isEqualTo(receives);
+    void tenantAndReservationDetermineTheReceiver(String name, @Nullable String tenant, String branch, String gid,
+            boolean receives) {
+        assertThat(
+                policy.mayReceive(principal(name, Role.SERVICE, tenant), policy.audience(branch, gid, Attributes.NONE)))
+                .isEqualTo(receives);
     }
 }

@@ -254,7 +254,8 @@ class WorkerPoolTest {
     private CompletableFuture<Result> tryStock(int timeoutMillis) {
         CompletableFuture<Result> ended = new CompletableFuture<>();
         server.workers.callTry(new Call("g" + calls.incrementAndGet(), Mode.TCC, "01", Operation.TRY, "branch:stock",
-                Payload.of(new byte[0]), List.of(), timeoutMillis, "", "java", ""), Attributes.NONE, new CallListener() {
+                Payload.of(new byte[0]), List.of(), timeoutMillis, "", "java", ""), Attributes.NONE,
+                new CallListener() {
                     @Override
                     public void answered(WorkerResult answer) {
                         ended.complete(WireCalls.result(answer));

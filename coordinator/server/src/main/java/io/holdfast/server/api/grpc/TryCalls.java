@@ -43,7 +43,8 @@ final class TryCalls {
         this.workers = workers;
     }
 
-    CompletableFuture<TryReply> call(Session session, Coordinator coordinator, TryRequest request, TraceContext metadata) {
+    CompletableFuture<TryReply> call(Session session, Coordinator coordinator, TryRequest request,
+            TraceContext metadata) {
         TryRequest known = ProtoRequests.known(request);
         checkMayCall(session, known.getAddress());
         return operations.admitTry(coordinator, known.getGid(), known.getBranchId(), known.getAddress(),
@@ -60,7 +61,8 @@ final class TryCalls {
         BranchAddress address = BranchAddress.tryParse(url);
         if (address != null && !calls.contains(address.name())) {
             String allowed = "the branches in the token's calls: " + new TreeSet<>(calls);
-            String message = "token " + session.principal().name() + " may not call the branch " + address.name() + "; allowed: " + allowed;
+            String message = "token " + session.principal().name() + " may not call the branch " + address.name()
+                    + "; allowed: " + allowed;
             session.recordDenial(ErrorCode.FORBIDDEN, message);
             throw new ApiProblem(ErrorCode.FORBIDDEN, message, allowed, null);
         }
@@ -79,25 +81,26 @@ final class TryCalls {
                 Payload.of(request.getPayload().toByteArray()), trace.addedTo(List.of()), request.getTimeoutMillis(),
                 trace.traceparent(), "java", "");
         CallSpan span = tracing.startTry(call, admitted.transaction(), caller);
-        workers.callTry(span == null ? call : span.tracedCall(), admitted.transaction().terms().attributes(), new CallListener() {
-            @Override
-            public void answered(WorkerResult answer) {
-                reply.complete(reply(answer));
-                if (span != null) {
-                    span.end(WireCalls.result(answer));
-                }
-            }
+        workers.callTry(span == null ? call : span.tracedCall(), admitted.transaction().terms().attributes(),
+                new CallListener() {
+                    @Override
+                    public void answered(WorkerResult answer) {
+                        reply.complete(reply(answer));
+                        if (span != null) {
+                            span.end(WireCalls.result(answer));
+                        }
+                    }
 
-            @Override
-            public void ended(Result result) {
-                reply.complete(unknown(result instanceof Result.Unknown why
-                        ? why.detail()
-                        : "the service that implements the branch is shutting down"));
-                if (span != null) {
-                    span.end(result);
-                }
-            }
-        });
+                    @Override
+                    public void ended(Result result) {
+                        reply.complete(unknown(result instanceof Result.Unknown why
+                                ? why.detail()
+                                : "the service that implements the branch is shutting down"));
+                        if (span != null) {
+                            span.end(result);
+                        }
+                    }
+                });
         return reply;
     }
 
