@@ -33,7 +33,7 @@ final class Production implements ImportOption {
             Map.entry("discovery", Set.of("api", "config", "etcd")),
             Map.entry("server",
                     Set.of("api", "discovery", "protocol", "config", "core", "wire", "rpc", "engine", "files", "log",
-                            "store", "raft")),
+                            "store", "raft", "etcd")),
             Map.entry("fence", Set.of("api")),
             Map.entry("router", Set.of("api", "etcd")),
             Map.entry("move", Set.of("api", "discovery", "etcd", "protocol", "rpc", "router", "files", "config")),
