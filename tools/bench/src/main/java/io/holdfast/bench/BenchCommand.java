@@ -33,14 +33,14 @@ public final class BenchCommand implements Callable<Integer> {
 
     private static final List<Benchmark> USUAL = List.of(new CommandsBench(), new GroupBench(),
             new SagaBench(), new SlowParticipantBench(10), new DtmSagaBench(DtmSagaBench.CALLERS),
-            new TccBench(), new CallsBench(),
+            new TccBench(), new PlatformBench(), new CallsBench(),
             new RandomIdsBench(), new RestartBench(RestartBench.TURNS, true), new HeapBench(), new TimerBench());
 
     private static final int HTTP_PORT = 80;
 
     private final String serverMain;
 
-    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: commands, group, saga, slow-participant, dtm-saga, tcc, calls, random-ids, restart, heap, timer.")
+    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: commands, group, saga, slow-participant, dtm-saga, tcc, platform, calls, random-ids, restart, heap, timer.")
     private List<String> only = List.of();
 
     @Option(names = "--seconds", defaultValue = "15", paramLabel = "N", description = "Measurement time in seconds for each side of a throughput benchmark, baseline and Holdfast"

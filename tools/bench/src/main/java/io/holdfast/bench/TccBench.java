@@ -81,15 +81,14 @@ final class TccBench implements Benchmark {
                 Holdfast holdfast = Holdfast.connect(Map.of("holdfast.server",
                         "http://" + server.address().getAddress().getHostAddress() + ":"
                                 + server.address().getPort()))) {
-            Stock stock = holdfast.offer(Stock.class, new IdleStock(), Fence.none());
-            Money money = holdfast.offer(Money.class, new IdleMoney(), Fence.none());
+            Runnable purchase = purchase(holdfast);
             int warmUpMillis = run.warmUpMillis();
             for (int callers : CALLERS) {
                 Conditions conditions = Conditions.begin(run.workplace().path());
                 CpuTime cpu = CpuTime.ofThisProcess().and(server::cpuNanos);
                 Turns turns = Turns.take(new Turns.Plan(callers, run.seconds(), warmUpMillis),
                         plan -> Callers.run(plan, cpu, (caller, round) -> bare.transaction(Gids.random())),
-                        plan -> Callers.run(plan, cpu, (caller, round) -> buy(holdfast, stock, money)),
+                        plan -> Callers.run(plan, cpu, (caller, round) -> purchase.run()),
                         run.progress());
                 server.requireAlive();
                 Conditions ended = conditions.ended();
@@ -105,7 +104,14 @@ final class TccBench implements Benchmark {
         return results;
     }
 
-    private static void buy(Holdfast holdfast, Stock stock, Money money) {
+    /** Offers both branches, and returns the workload. */
+static Runnable purchase(Holdfast holdfast) {
+Stock stock = holdfast.offer(Stock.class, new IdleStock(), Fence.none());
+Money money = holdfast.offer(Money.class, new IdleMoney(), Fence.none());
+return () -> buy(holdfast, stock, money);
+}
+
+private static void buy(Holdfast holdfast, Stock stock, Money money) {
         Outcome<Void> outcome = holdfast.tcc().and(stock::reserve, "tea").and(money::charge, PRICE).run();
         if (!(outcome instanceof Outcome.Confirmed)) {
             throw new IllegalStateException("not confirmed: " + outcome);

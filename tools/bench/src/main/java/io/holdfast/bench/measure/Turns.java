@@ -4,6 +4,7 @@ import io.holdfast.bench.process.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,7 +141,12 @@ public final class Turns {
         return Median.of(ratios);
     }
 
-    public Measured floor() {
+    /** The product's CPU time per operation relative to the floor's, as the median of neighbouring turns. */
+public double cpuRatio() {
+return Median.of(IntStream.range(0, count()).mapToObj(turn -> products.get(turn).cpuMicrosPerOp() / floors.get(turn).cpuMicrosPerOp()).toList());
+}
+
+public Measured floor() {
         return median(floors);
     }
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -45,7 +46,12 @@ public final class ServerJvm implements AutoCloseable {
      * @param data      the data directory
      * @param config    lines of YAML; may be empty
      */
-    public record Start(String mainClass, Path data, List<String> config) {}
+    public record Start(String mainClass, Path data, List<String> config, Map<String, String> environment) {
+
+public Start(String mainClass, Path data, List<String> config) {
+this(mainClass, data, config, Map.of());
+}
+}
 
     private ServerJvm(Workplace workplace, Start start) throws IOException {
         this.workplace = workplace;
@@ -61,7 +67,8 @@ public final class ServerJvm implements AutoCloseable {
         ProcessBuilder builder = Launch.java(start.mainClass, arguments, output)
                 .redirectOutput(Redirect.appendTo(output.toFile()))
                 .redirectInput(Redirect.from(Path.of("/dev/null").toFile()));
-        this.startedWallMillis = System.currentTimeMillis();
+        builder.environment().putAll(start.environment);
+this.startedWallMillis = System.currentTimeMillis();
         this.startedNanos = System.nanoTime();
         this.process = Launch.start(builder, workplace);
     }

@@ -15,7 +15,11 @@ public final class DtmWire implements Closeable {
     private final KeepAlive connection;
 
     public DtmWire(InetSocketAddress server) throws IOException {
-        this.connection = new KeepAlive(server, ANSWER_MILLIS);
+this(server, "");
+}
+
+DtmWire(InetSocketAddress server, String token) throws IOException {
+        this.connection = new KeepAlive(server, ANSWER_MILLIS, token);
     }
 
     public void ping() throws IOException {
