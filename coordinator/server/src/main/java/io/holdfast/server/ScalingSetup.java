@@ -39,12 +39,13 @@ final class ScalingSetup {
             Class<?> main, LiveSettings live, MeterRegistry registry) {
         WorkersConfig workers = settings.workers();
         ScalingSchedule schedule = new ScalingSchedule(live, InstantSource.system());
-schedule.monitor(registry, Math.max(workers.mostLocal(), workers.maxExternal()));
-if (workers.maxExternal() > 0) {
-return new Autoscaler(pool, () -> waiting(running), schedule::workers, ScalingBounds.between(workers.minExternal(), workers.maxExternal()),
-new ExternalWorkers(() -> isLeader(running), () -> pool.workers().size(), registry));
-}
-if (!workers.startsLocal()) {
+        schedule.monitor(registry, Math.max(workers.mostLocal(), workers.maxExternal()));
+        if (workers.maxExternal() > 0) {
+            return new Autoscaler(pool, () -> waiting(running), schedule::workers,
+                    ScalingBounds.between(workers.minExternal(), workers.maxExternal()),
+                    new ExternalWorkers(() -> isLeader(running), () -> pool.workers().size(), registry));
+        }
+        if (!workers.startsLocal()) {
             return null;
         }
         List<String> arguments = new ArrayList<>(
@@ -72,12 +73,12 @@ if (!workers.startsLocal()) {
     }
 
     private static boolean isLeader(RunningEngine running) {
-ClusterPart cluster = running.cluster();
-return cluster == null || cluster.leadership().place() instanceof Leadership.Place.Here;
-}
+        ClusterPart cluster = running.cluster();
+        return cluster == null || cluster.leadership().place() instanceof Leadership.Place.Here;
+    }
 
-private static OptionalInt waiting(RunningEngine running) {
-if (!isLeader(running)) {
+    private static OptionalInt waiting(RunningEngine running) {
+        if (!isLeader(running)) {
             return OptionalInt.of(0);
         }
         try {

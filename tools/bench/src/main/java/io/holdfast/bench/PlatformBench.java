@@ -57,10 +57,13 @@ final class PlatformBench implements Benchmark {
         Path settings = Files.writeString(directory.resolve("settings.yaml"), SETTINGS.formatted(sha256(token)));
         try (SmallServer collector = new SmallServer(() -> (target, body) -> "");
                 ServerJvm plain = run.server(directory.resolve("plain")).awaitListening();
-                ServerJvm shared = ServerJvm.start(run.workplace(), new ServerJvm.Start(run.serverMain(), directory.resolve("shared"),
-                        List.of("token: " + UUID.randomUUID(), "settings: " + settings.toAbsolutePath()),
-                        Map.of("OTEL_EXPORTER_OTLP_ENDPOINT", url(collector.address()), "OTEL_TRACES_SAMPLER", "parentbased_traceidratio",
-                                "OTEL_TRACES_SAMPLER_ARG", "0.01"))).awaitListening()) {
+                ServerJvm shared = ServerJvm.start(run.workplace(),
+                        new ServerJvm.Start(run.serverMain(), directory.resolve("shared"),
+                                List.of("token: " + UUID.randomUUID(), "settings: " + settings.toAbsolutePath()),
+                                Map.of("OTEL_EXPORTER_OTLP_ENDPOINT", url(collector.address()), "OTEL_TRACES_SAMPLER",
+                                        "parentbased_traceidratio",
+                                        "OTEL_TRACES_SAMPLER_ARG", "0.01")))
+                        .awaitListening()) {
             return List.of(sagas(run, plain, shared, token), tccs(run, plain, shared, token));
         } finally {
             run.workplace().discard(directory);
@@ -70,31 +73,42 @@ final class PlatformBench implements Benchmark {
     private static BenchResult sagas(Run run, ServerJvm plain, ServerJvm shared, String token) throws Exception {
         Gids gids = new Gids();
         try (Participants participants = new Participants();
-                PerCaller<SagaSubmitter> anonymous = new PerCaller<>(SAGA_CALLERS, () -> participants.submitter(plain.address()));
-                PerCaller<SagaSubmitter> tenant = new PerCaller<>(SAGA_CALLERS, () -> participants.submitter(shared.address(), token))) {
+                PerCaller<SagaSubmitter> anonymous = new PerCaller<>(SAGA_CALLERS,
+                        () -> participants.submitter(plain.address()));
+                PerCaller<SagaSubmitter> tenant = new PerCaller<>(SAGA_CALLERS,
+                        () -> participants.submitter(shared.address(), token))) {
             return compare(run, "saga", SAGA_CALLERS,
-                    plan -> Callers.run(plan, cpu(plain), (caller, round) -> anonymous.of(caller).submitAndWait(gids.next())),
-                    plan -> Callers.run(plan, cpu(shared), (caller, round) -> tenant.of(caller).submitAndWait("acme:" + gids.next())));
+                    plan -> Callers.run(plan, cpu(plain),
+                            (caller, round) -> anonymous.of(caller).submitAndWait(gids.next())),
+                    plan -> Callers.run(plan, cpu(shared),
+                            (caller, round) -> tenant.of(caller).submitAndWait("acme:" + gids.next())));
         }
     }
 
     private static BenchResult tccs(Run run, ServerJvm plain, ServerJvm shared, String token) throws Exception {
         try (Holdfast anonymous = Holdfast.connect(Map.of("holdfast.server", url(plain.address())));
-                Holdfast tenant = Holdfast.connect(Map.of("holdfast.server", url(shared.address()), "holdfast.token", token))) {
+                Holdfast tenant = Holdfast
+                        .connect(Map.of("holdfast.server", url(shared.address()), "holdfast.token", token))) {
             Runnable baseline = TccBench.purchase(anonymous);
             Runnable configured = TccBench.purchase(tenant);
-            return compare(run, "tcc", TCC_CALLERS, plan -> Callers.run(plan, cpu(plain), (caller, round) -> baseline.run()),
+            return compare(run, "tcc", TCC_CALLERS,
+                    plan -> Callers.run(plan, cpu(plain), (caller, round) -> baseline.run()),
                     plan -> Callers.run(plan, cpu(shared), (caller, round) -> configured.run()));
         }
     }
 
-    private static BenchResult compare(Run run, String workload, int callers, Turns.Turn baseline, Turns.Turn configured) throws Exception {
+    private static BenchResult compare(Run run, String workload, int callers, Turns.Turn baseline,
+            Turns.Turn configured) throws Exception {
         Conditions conditions = Conditions.begin(run.workplace().path());
-        Turns turns = Turns.take(new Turns.Plan(callers, run.seconds(), run.warmUpMillis()), baseline, configured, run.progress());
+        Turns turns = Turns.take(new Turns.Plan(callers, run.seconds(), run.warmUpMillis()), baseline, configured,
+                run.progress());
         return new BenchResult("platform-" + workload,
-                new Figure(turns.floor().cpuMicrosPerOp(), "us", "CPU time per transaction of " + workload + "-" + callers),
-                new Figure(turns.product().cpuMicrosPerOp(), "us", "the same with roles, tenants, a flow rule and traces"),
-                turns.cpuRatio(), Map.of(), new Goal("ratio at most " + MAX_RATIO, turns.cpuRatio() <= MAX_RATIO), conditions.ended());
+                new Figure(turns.floor().cpuMicrosPerOp(), "us",
+                        "CPU time per transaction of " + workload + "-" + callers),
+                new Figure(turns.product().cpuMicrosPerOp(), "us",
+                        "the same with roles, tenants, a flow rule and traces"),
+                turns.cpuRatio(), Map.of(), new Goal("ratio at most " + MAX_RATIO, turns.cpuRatio() <= MAX_RATIO),
+                conditions.ended());
     }
 
     private static CpuTime cpu(ServerJvm server) {
@@ -106,6 +120,7 @@ final class PlatformBench implements Benchmark {
     }
 
     private static String sha256(String text) throws NoSuchAlgorithmException {
-        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+        return HexFormat.of()
+                .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
     }
 }

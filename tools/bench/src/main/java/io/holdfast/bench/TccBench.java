@@ -105,13 +105,13 @@ final class TccBench implements Benchmark {
     }
 
     /** Offers both branches, and returns the workload. */
-static Runnable purchase(Holdfast holdfast) {
-Stock stock = holdfast.offer(Stock.class, new IdleStock(), Fence.none());
-Money money = holdfast.offer(Money.class, new IdleMoney(), Fence.none());
-return () -> buy(holdfast, stock, money);
-}
+    static Runnable purchase(Holdfast holdfast) {
+        Stock stock = holdfast.offer(Stock.class, new IdleStock(), Fence.none());
+        Money money = holdfast.offer(Money.class, new IdleMoney(), Fence.none());
+        return () -> buy(holdfast, stock, money);
+    }
 
-private static void buy(Holdfast holdfast, Stock stock, Money money) {
+    private static void buy(Holdfast holdfast, Stock stock, Money money) {
         Outcome<Void> outcome = holdfast.tcc().and(stock::reserve, "tea").and(money::charge, PRICE).run();
         if (!(outcome instanceof Outcome.Confirmed)) {
             throw new IllegalStateException("not confirmed: " + outcome);

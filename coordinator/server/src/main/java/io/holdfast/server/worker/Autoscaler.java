@@ -21,7 +21,7 @@ public final class Autoscaler implements AutoCloseable {
     private final WorkerPool pool;
     private final Supplier<OptionalInt> waiting;
     private final IntSupplier scheduled;
-private final ScalingRule rule;
+    private final ScalingRule rule;
     private final WorkerProvider provider;
     private final ScheduledExecutorService looks = Executors
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("holdfast-scaling").factory());
@@ -31,10 +31,11 @@ private final ScalingRule rule;
      * @param scheduled the minimum that the schedule currently requires
      * @param provider starts and stops the workers; closed with this object
      */
-    public Autoscaler(WorkerPool pool, Supplier<OptionalInt> waiting, IntSupplier scheduled, ScalingBounds bounds, WorkerProvider provider) {
+    public Autoscaler(WorkerPool pool, Supplier<OptionalInt> waiting, IntSupplier scheduled, ScalingBounds bounds,
+            WorkerProvider provider) {
         this.pool = pool;
         this.waiting = waiting;
-this.scheduled = scheduled;
+        this.scheduled = scheduled;
         this.rule = new ScalingRule(bounds);
         this.provider = provider;
     }
@@ -46,9 +47,9 @@ this.scheduled = scheduled;
     private void look() {
         try {
             long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-provider.inherited().ifPresent(workers -> rule.adopt(now, workers));
-int before = rule.wanted();
-rule.schedule(now, scheduled.getAsInt());
+            provider.inherited().ifPresent(workers -> rule.adopt(now, workers));
+            int before = rule.wanted();
+            rule.schedule(now, scheduled.getAsInt());
             OptionalInt seen = waiting.get();
             if (seen.isEmpty()) {
                 // Without a figure the number stays the same; dead workers are still replaced.

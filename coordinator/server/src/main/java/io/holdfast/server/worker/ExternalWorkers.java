@@ -24,7 +24,8 @@ public final class ExternalWorkers implements WorkerProvider {
     public ExternalWorkers(BooleanSupplier isLeader, IntSupplier connected, MeterRegistry registry) {
         this.isLeader = isLeader;
         this.connected = connected;
-        this.gauge = MultiGauge.builder("holdfast.workers.wanted").description("Workers that an external autoscaler should run").register(registry);
+        this.gauge = MultiGauge.builder("holdfast.workers.wanted")
+                .description("Workers that an external autoscaler should run").register(registry);
     }
 
     @Override
@@ -36,7 +37,8 @@ public final class ExternalWorkers implements WorkerProvider {
     @Override
     public void provide(int workers) {
         wanted.set(workers);
-        gauge.register(samplesAsLeader < SETTLING_SAMPLES ? List.of() : List.of(MultiGauge.Row.of(Tags.empty(), wanted)));
+        gauge.register(
+                samplesAsLeader < SETTLING_SAMPLES ? List.of() : List.of(MultiGauge.Row.of(Tags.empty(), wanted)));
     }
 
     @Override

@@ -65,8 +65,8 @@ final class NodeLink implements AutoCloseable {
     private volatile @Nullable Stream stream;
     private final AtomicInteger underWay = new AtomicInteger();
     /** When the last of the calls that have begun times out. */
-private volatile long busyUntilNanos = System.nanoTime();
-private boolean draining;
+    private volatile long busyUntilNanos = System.nanoTime();
+    private boolean draining;
     private boolean flushIsDue;
     private long retryMillis = FIRST_RETRY_MILLIS;
     private String lastProblem = "";
@@ -107,11 +107,11 @@ private boolean draining;
     }
 
     /** Whether a call is in progress and may still be within its timeout. */
-boolean isBusy() {
-return underWay.get() > 0 && System.nanoTime() - busyUntilNanos < 0;
-}
+    boolean isBusy() {
+        return underWay.get() > 0 && System.nanoTime() - busyUntilNanos < 0;
+    }
 
-int underWay() {
+    int underWay() {
         return underWay.get();
     }
 
@@ -202,10 +202,10 @@ int underWay() {
             return;
         }
         underWay.incrementAndGet();
-long timesOutNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(call.timeoutMillis());
-if (timesOutNanos - busyUntilNanos > 0) {
-busyUntilNanos = timesOutNanos;
-}
+        long timesOutNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(call.timeoutMillis());
+        if (timesOutNanos - busyUntilNanos > 0) {
+            busyUntilNanos = timesOutNanos;
+        }
         participants.call(call, result -> onLoop(() -> {
             underWay.decrementAndGet();
             done(from, id, result);

@@ -24,7 +24,7 @@ public final class ScalingRule {
     private long shrankAtMillis = Long.MIN_VALUE;
     private long holdMillis;
     private int wanted;
-private int minimum;
+    private int minimum;
 
     /**
      * One observation.
@@ -38,7 +38,7 @@ private int minimum;
     public ScalingRule(ScalingBounds bounds) {
         this.bounds = bounds;
         this.wanted = bounds.least();
-this.minimum = bounds.least();
+        this.minimum = bounds.least();
         this.holdMillis = bounds.firstHold().toMillis();
         this.keptMillis = Math.max(Math.max(millis(bounds.busyFor()), millis(bounds.busyCpuFor())),
                 Math.max(millis(bounds.idleFor()), millis(bounds.idleCpuFor())));
@@ -54,19 +54,19 @@ this.minimum = bounds.least();
     }
 
     /** Sets the scheduled minimum, within the bounds. A higher one applies immediately; after a lower one the number shrinks as usual. */
-public void schedule(long atMillis, int workers) {
-minimum = Math.clamp(workers, bounds.least(), bounds.most());
-if (wanted < minimum) {
-change(atMillis, minimum);
-}
-}
+    public void schedule(long atMillis, int workers) {
+        minimum = Math.clamp(workers, bounds.least(), bounds.most());
+        if (wanted < minimum) {
+            change(atMillis, minimum);
+        }
+    }
 
-/** Continues from a number that another node has chosen. */
-public void adopt(long atMillis, int workers) {
-change(atMillis, Math.clamp(workers, minimum, bounds.most()));
-}
+    /** Continues from a number that another node has chosen. */
+    public void adopt(long atMillis, int workers) {
+        change(atMillis, Math.clamp(workers, minimum, bounds.most()));
+    }
 
-/** Adds a sample. Samples come in order, at least one per second. */
+    /** Adds a sample. Samples come in order, at least one per second. */
     public void see(Sample sample) {
         if (!samples.isEmpty() && sample.atMillis - samples.getLast().atMillis > PAUSE_MILLIS) {
             samples.clear();

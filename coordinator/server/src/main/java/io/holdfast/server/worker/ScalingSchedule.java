@@ -33,19 +33,23 @@ public final class ScalingSchedule {
 
     /** Publishes the required instances of each branch, and warns of entries that exceed the maximum number of workers. */
     public void monitor(MeterRegistry registry, int maxWorkers) {
-        MultiGauge instances = MultiGauge.builder("holdfast.instances.wanted").description("Instances of a Java service that the schedule requires").register(registry);
+        MultiGauge instances = MultiGauge.builder("holdfast.instances.wanted")
+                .description("Instances of a Java service that the schedule requires").register(registry);
         settings.onChange(current -> {
-            instances.register(current.schedule().stream().flatMap(entry -> Stream.ofNullable(entry.branch())).distinct()
+            instances.register(current.schedule().stream().flatMap(entry -> Stream.ofNullable(entry.branch()))
+                    .distinct()
                     .map(branch -> MultiGauge.Row.of(Tags.of("branch", branch), () -> required(branch))).toList());
             current.schedule().stream().filter(entry -> entry.branch() == null && entry.count() > maxWorkers)
-                    .forEach(entry -> LOG.atWarn().addKeyValue("scheduled", entry.count()).addKeyValue("maximum", maxWorkers)
+                    .forEach(entry -> LOG.atWarn().addKeyValue("scheduled", entry.count())
+                            .addKeyValue("maximum", maxWorkers)
                             .log("the schedule exceeds the maximum number of workers: raise workers.local.max or workers.elsewhere.most"));
         });
     }
 
     private int required(@Nullable String branch) {
         Instant now = clock.instant();
-        return settings.current().schedule().stream().filter(entry -> Objects.equals(entry.branch(), branch) && entry.isActive(now))
+        return settings.current().schedule().stream()
+                .filter(entry -> Objects.equals(entry.branch(), branch) && entry.isActive(now))
                 .mapToInt(ScheduleEntry::count).max().orElse(0);
     }
 }

@@ -19,7 +19,7 @@ public final class Worker implements AutoCloseable {
 
     private static final long POLL_MILLIS = 100;
 
-private final List<NodeLink> links;
+    private final List<NodeLink> links;
 
     /**
      * @param name         for people
@@ -58,9 +58,9 @@ private final List<NodeLink> links;
                 .allOf(links.stream().map(NodeLink::drain).toArray(CompletableFuture[]::new));
         try {
             do {
-done.copy().completeOnTimeout(null, POLL_MILLIS, TimeUnit.MILLISECONDS).get();
-} while (links.stream().anyMatch(NodeLink::isBusy));
-done.get(graceMillis, TimeUnit.MILLISECONDS);
+                done.copy().completeOnTimeout(null, POLL_MILLIS, TimeUnit.MILLISECONDS).get();
+            } while (links.stream().anyMatch(NodeLink::isBusy));
+            done.get(graceMillis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             return links.stream().mapToInt(NodeLink::underWay).sum();
         } catch (ExecutionException e) {

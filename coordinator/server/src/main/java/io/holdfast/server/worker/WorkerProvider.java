@@ -13,11 +13,11 @@ public interface WorkerProvider extends AutoCloseable {
     void provide(int workers);
 
     /** The number of running workers while this node does not control them; otherwise empty. Called before each {@link #provide}. */
-default OptionalInt inherited() {
-return OptionalInt.empty();
-}
+    default OptionalInt inherited() {
+        return OptionalInt.empty();
+    }
 
-/** Stops all workers. */
+    /** Stops all workers. */
     @Override
     void close();
 }

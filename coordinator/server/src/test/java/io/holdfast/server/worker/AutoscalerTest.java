@@ -20,20 +20,21 @@ class AutoscalerTest {
     private final AtomicReference<OptionalInt> waiting = new AtomicReference<>(OptionalInt.of(0));
 
     private Autoscaler between(int least, int most) {
-        return new Autoscaler(pool, () -> waiting.get(), () -> 0, ScalingBounds.between(least, most), new WorkerProvider() {
-            @Override
-            public void provide(int workers) {
-                provided.add(workers);
-                if (provided.size() == 1) {
-                    throw new IllegalStateException("the first time it fails");
-                }
-            }
+        return new Autoscaler(pool, () -> waiting.get(), () -> 0, ScalingBounds.between(least, most),
+                new WorkerProvider() {
+                    @Override
+                    public void provide(int workers) {
+                        provided.add(workers);
+                        if (provided.size() == 1) {
+                            throw new IllegalStateException("the first time it fails");
+                        }
+                    }
 
-            @Override
-            public void close() {
-                closed.set(true);
-            }
-        });
+                    @Override
+                    public void close() {
+                        closed.set(true);
+                    }
+                });
     }
 
     @Test

@@ -38,7 +38,8 @@ class ScalingScheduleTest {
             "from: 2026-11-11 19:30, to: 2026-11-12 02:00, zone: Asia/Shanghai | 2026-11-11T11:30:00Z | 2026-11-11T18:00:00Z",
             "daily: 19:30-04:00, zone: Europe/Berlin | 2026-03-28T18:30:00Z | 2026-03-29T02:00:00Z",
             "daily: 19:30-04:00, zone: Europe/Berlin | 2026-10-24T17:30:00Z | 2026-10-25T03:00:00Z"})
-    void workersArriveAtTheStartAndLeaveWithinFiveMinutesOfTheEnd(String period, Instant start, Instant end) throws Exception {
+    void workersArriveAtTheStartAndLeaveWithinFiveMinutesOfTheEnd(String period, Instant start, Instant end)
+            throws Exception {
         plan(period + ", workers: 324");
         now = start.minusSeconds(120);
         assertThat(wantedAt(start.minusSeconds(1))).isEqualTo(86);
@@ -63,7 +64,8 @@ class ScalingScheduleTest {
     @ParameterizedTest
     @CsvSource({"10", "60", "180", "300"})
     void scheduleAddsNoChangesUnderASawTooth(int periodSeconds) {
-        assertThat(changesUnderSawTooth(periodSeconds, 4)).isPositive().isLessThanOrEqualTo(changesUnderSawTooth(periodSeconds, 0));
+        assertThat(changesUnderSawTooth(periodSeconds, 4)).isPositive()
+                .isLessThanOrEqualTo(changesUnderSawTooth(periodSeconds, 0));
     }
 
     @Test

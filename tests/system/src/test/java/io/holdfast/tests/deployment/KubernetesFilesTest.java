@@ -51,8 +51,8 @@ class KubernetesFilesTest {
         }
         // Each group makes its own, and git must never take it.
         there.add(TOKEN);
-// It needs KEDA, so it is applied separately.
-assertThat(there.remove(DeploymentFiles.KUBERNETES.resolve("workers/scaledobject.yaml"))).isTrue();
+        // It needs KEDA, so it is applied separately.
+        assertThat(there.remove(DeploymentFiles.KUBERNETES.resolve("workers/scaledobject.yaml"))).isTrue();
         assertThat(Kustomization.of(DeploymentFiles.THREE_NODES_AND_WORKERS).named()).isEqualTo(there);
         assertThat(Files.readAllLines(DeploymentFiles.ROOT.resolve(".gitignore")))
                 .contains("/ops/kubernetes/overlays/*/token");

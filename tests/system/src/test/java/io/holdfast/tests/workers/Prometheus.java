@@ -25,7 +25,8 @@ final class Prometheus implements AutoCloseable {
                 global: {scrape_interval: 2s}
                 scrape_configs: [{job_name: holdfast, static_configs: [{targets: %s}]}]
                 """.formatted(servers.stream().map(url -> "'" + URI.create(url).getAuthority() + "'").toList()));
-        process = new ProcessBuilder(Components.required("run scripts/components.sh", "prometheus").toString(), "--config.file=" + config,
+        process = new ProcessBuilder(Components.required("run scripts/components.sh", "prometheus").toString(),
+                "--config.file=" + config,
                 "--storage.tsdb.path=" + directory.resolve("prometheus"), "--web.listen-address=" + address)
                 .redirectErrorStream(true).redirectOutput(directory.resolve("prometheus.log").toFile()).start();
         ServerProcess.neverOutlives(process);
@@ -33,9 +34,11 @@ final class Prometheus implements AutoCloseable {
 
     /** Evaluates a query. The result is also empty while Prometheus starts. */
     List<Integer> values(String query) {
-        URI url = URI.create("http://" + address + "/api/v1/query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));
+        URI url = URI.create(
+                "http://" + address + "/api/v1/query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));
         try (InputStream response = url.toURL().openStream()) {
-            return Answers.JSON.readTree(response).findValues("value").stream().map(sample -> sample.path(1).asInt()).toList();
+            return Answers.JSON.readTree(response).findValues("value").stream().map(sample -> sample.path(1).asInt())
+                    .toList();
         } catch (IOException e) {
             return List.of();
         }

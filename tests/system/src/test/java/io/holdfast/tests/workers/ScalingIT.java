@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ScalingIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(4);
-    private static final Path SCALED_OBJECT = Path.of(System.getProperty("holdfast.root", "../.."), "ops/kubernetes/workers/scaledobject.yaml");
+    private static final Path SCALED_OBJECT = Path.of(System.getProperty("holdfast.root", "../.."),
+            "ops/kubernetes/workers/scaledobject.yaml");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     @SuppressWarnings("NullAway.Init") // set by JUnit
@@ -38,7 +39,8 @@ class ScalingIT {
 
     private void schedule(int workers) throws Exception {
         Files.writeString(directory.resolve("settings.yaml"),
-                "schedule:\n- {from: 2020-01-01 00:00, to: 2120-01-01 00:00, zone: UTC, workers: " + workers + "}\nversion: 1\n");
+                "schedule:\n- {from: 2020-01-01 00:00, to: 2120-01-01 00:00, zone: UTC, workers: " + workers
+                        + "}\nversion: 1\n");
     }
 
     private ServerProcess server(String workers) throws Exception {
@@ -103,7 +105,8 @@ class ScalingIT {
     @Test
     void kedaQuerySurvivesLeaderChangesAndIsEmptyWithoutNodes() throws Exception {
         String query = new YAMLMapper().readTree(SCALED_OBJECT.toFile()).at("/spec/triggers/0/metadata/query").asText();
-        try (ServerGroup cluster = new ServerGroup(directory, 3, settings() + "workers: {elsewhere: {least: 1, most: 324}}\n");
+        try (ServerGroup cluster = new ServerGroup(directory, 3,
+                settings() + "workers: {elsewhere: {least: 1, most: 324}}\n");
                 Prometheus prometheus = new Prometheus(directory, cluster.urls())) {
             schedule(324);
             for (int change = 0; change < 3; change++) {
@@ -121,21 +124,25 @@ class ScalingIT {
             try (WorkerProcess _ = WorkerProcess.start(directory, "one", nodes, 8);
                     WorkerProcess _ = WorkerProcess.start(directory, "two", nodes, 8)) {
                 schedule(1);
-                Eventually.holds("all nodes have both workers", LIMIT, () -> prometheus.values("sum(holdfast_workers)").equals(List.of(6)));
+                Eventually.holds("all nodes have both workers", LIMIT,
+                        () -> prometheus.values("sum(holdfast_workers)").equals(List.of(6)));
                 cluster.get(leader).sigkill();
                 awaitWanted(prometheus, query, cluster.get(cluster.awaitOtherLeader(leader)), 2);
             }
             cluster.servers().forEach(ServerProcess::close);
-            Eventually.holds("the query has no result", LIMIT, () -> prometheus.values("sum(up)").equals(List.of(0)) && prometheus.values(query).isEmpty());
+            Eventually.holds("the query has no result", LIMIT,
+                    () -> prometheus.values("sum(up)").equals(List.of(0)) && prometheus.values(query).isEmpty());
         }
     }
 
-    private static void awaitWanted(Prometheus prometheus, String query, ServerProcess leader, int wanted) throws Exception {
+    private static void awaitWanted(Prometheus prometheus, String query, ServerProcess leader, int wanted)
+            throws Exception {
         String ofLeader = "holdfast_workers_wanted{instance='" + URI.create(leader.url()).getAuthority() + "'}";
         Eventually.holds("only the leader requests " + wanted, LIMIT, () -> {
             List<Integer> result = prometheus.values(query);
             assertThat(result).allMatch(value -> value >= wanted);
-            return result.equals(List.of(wanted)) && prometheus.values(ofLeader).equals(result) && prometheus.values("holdfast_workers_wanted").size() == 1;
+            return result.equals(List.of(wanted)) && prometheus.values(ofLeader).equals(result)
+                    && prometheus.values("holdfast_workers_wanted").size() == 1;
         });
     }
 }

@@ -142,11 +142,12 @@ public final class Turns {
     }
 
     /** The product's CPU time per operation relative to the floor's, as the median of neighbouring turns. */
-public double cpuRatio() {
-return Median.of(IntStream.range(0, count()).mapToObj(turn -> products.get(turn).cpuMicrosPerOp() / floors.get(turn).cpuMicrosPerOp()).toList());
-}
+    public double cpuRatio() {
+        return Median.of(IntStream.range(0, count())
+                .mapToObj(turn -> products.get(turn).cpuMicrosPerOp() / floors.get(turn).cpuMicrosPerOp()).toList());
+    }
 
-public Measured floor() {
+    public Measured floor() {
         return median(floors);
     }
 

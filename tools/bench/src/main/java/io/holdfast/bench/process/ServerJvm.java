@@ -48,10 +48,10 @@ public final class ServerJvm implements AutoCloseable {
      */
     public record Start(String mainClass, Path data, List<String> config, Map<String, String> environment) {
 
-public Start(String mainClass, Path data, List<String> config) {
-this(mainClass, data, config, Map.of());
-}
-}
+        public Start(String mainClass, Path data, List<String> config) {
+            this(mainClass, data, config, Map.of());
+        }
+    }
 
     private ServerJvm(Workplace workplace, Start start) throws IOException {
         this.workplace = workplace;
@@ -68,7 +68,7 @@ this(mainClass, data, config, Map.of());
                 .redirectOutput(Redirect.appendTo(output.toFile()))
                 .redirectInput(Redirect.from(Path.of("/dev/null").toFile()));
         builder.environment().putAll(start.environment);
-this.startedWallMillis = System.currentTimeMillis();
+        this.startedWallMillis = System.currentTimeMillis();
         this.startedNanos = System.nanoTime();
         this.process = Launch.start(builder, workplace);
     }

@@ -15,10 +15,10 @@ public final class DtmWire implements Closeable {
     private final KeepAlive connection;
 
     public DtmWire(InetSocketAddress server) throws IOException {
-this(server, "");
-}
+        this(server, "");
+    }
 
-DtmWire(InetSocketAddress server, String token) throws IOException {
+    DtmWire(InetSocketAddress server, String token) throws IOException {
         this.connection = new KeepAlive(server, ANSWER_MILLIS, token);
     }
 

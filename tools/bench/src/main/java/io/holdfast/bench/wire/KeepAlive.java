@@ -16,18 +16,18 @@ public final class KeepAlive implements Closeable {
     private final Socket socket = new Socket();
     private final MessageReader in;
     private final OutputStream out;
-private final String authorization;
+    private final String authorization;
 
     /** An answer. */
     public record Answer(int status, String body) {}
 
     public KeepAlive(InetSocketAddress server, int answerMillis) throws IOException {
-this(server, answerMillis, "");
-}
+        this(server, answerMillis, "");
+    }
 
-/** @param token is sent with each POST; empty for none */
-KeepAlive(InetSocketAddress server, int answerMillis, String token) throws IOException {
-authorization = token.isEmpty() ? "" : "authorization: Bearer " + token + "\r\n";
+    /** @param token is sent with each POST; empty for none */
+    KeepAlive(InetSocketAddress server, int answerMillis, String token) throws IOException {
+        authorization = token.isEmpty() ? "" : "authorization: Bearer " + token + "\r\n";
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(answerMillis);
@@ -46,7 +46,8 @@ authorization = token.isEmpty() ? "" : "authorization: Bearer " + token + "\r\n"
 
     public Answer post(String path, String json) throws IOException {
         return send(
-                "POST " + path + " HTTP/1.1\r\nhost: localhost\r\n" + authorization + "content-type: application/json\r\ncontent-length: "
+                "POST " + path + " HTTP/1.1\r\nhost: localhost\r\n" + authorization
+                        + "content-type: application/json\r\ncontent-length: "
                         + json.getBytes(StandardCharsets.UTF_8).length + "\r\n\r\n" + json);
     }
 

@@ -42,7 +42,8 @@ public final class Participants implements Closeable {
         if (target.startsWith(SECOND)) {
             int from = target.indexOf(GID) + GID.length();
             int to = target.indexOf('&', from);
-            CompletableFuture<Void> done = waiting.remove(target.substring(from, to < 0 ? target.length() : to).replace("%3A", ":"));
+            CompletableFuture<Void> done = waiting
+                    .remove(target.substring(from, to < 0 ? target.length() : to).replace("%3A", ":"));
             if (done != null) {
                 done.complete(null);
             }
@@ -53,11 +54,11 @@ public final class Participants implements Closeable {
     /** Submits Sagas to {@code server}, for one caller. */
     public SagaSubmitter submitter(InetSocketAddress server) throws IOException {
         return submitter(server, "");
-}
+    }
 
-/** @param token empty for none */
-public SagaSubmitter submitter(InetSocketAddress server, String token) throws IOException {
-DtmWire wire = new DtmWire(server, token);
+    /** @param token empty for none */
+    public SagaSubmitter submitter(InetSocketAddress server, String token) throws IOException {
+        DtmWire wire = new DtmWire(server, token);
         String url = "http://127.0.0.1:" + this.server.address().getPort();
         String steps = "[{\"action\":\"" + url + "/first\",\"compensate\":\"" + url + "/back\"},{\"action\":\"" + url
                 + "/second\",\"compensate\":\"" + url + "/back\"}]";

@@ -33,7 +33,8 @@ public final class GrpcEndpoints {
     private final @Nullable AccessToken token;
     private final HelloReplies hellos;
 
-    public GrpcEndpoints(Entrance entrance, NativeApi api, WorkerPool workers, @Nullable AccessToken token, HelloReplies hellos,
+    public GrpcEndpoints(Entrance entrance, NativeApi api, WorkerPool workers, @Nullable AccessToken token,
+            HelloReplies hellos,
             int maxMessageBytes) {
         this.token = token;
         this.hellos = hellos;
