@@ -366,3 +366,103 @@ tests:
       - expr: 'count(ALERTS{alertname="HoldfastCallsFail"})'
         eval_time: 100m
         exp_samples: []
+  - name: HoldfastSettingsRefused
+    interval: 1m
+    input_series:
+      - series: 'holdfast_settings_refused{job="holdfast",instance="a"}'
+        values: '0+0x60 1+0x120'
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastSettingsRefused"})'
+        eval_time: 60m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastSettingsRefused"})'
+        eval_time: 80m
+        exp_samples:
+          - labels: '{}'
+            value: 1
+  - name: HoldfastSettingsStale
+    interval: 1m
+    input_series:
+      - series: 'holdfast_settings_age_seconds{job="holdfast",instance="a"}'
+        values: '0+0x60 60+60x120'
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastSettingsStale"})'
+        eval_time: 60m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastSettingsStale"})'
+        eval_time: 80m
+        exp_samples:
+          - labels: '{}'
+            value: 1
+  - name: HoldfastJwtKeysStale
+    interval: 1m
+    input_series:
+      - series: 'holdfast_jwt_keys_age_seconds{job="holdfast",instance="a"}'
+        values: '0+0x60 60+60x120'
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastJwtKeysStale"})'
+        eval_time: 60m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastJwtKeysStale"})'
+        eval_time: 80m
+        exp_samples:
+          - labels: '{}'
+            value: 1
+  - name: HoldfastAccessDenied
+    interval: 1m
+    input_series:
+      - series: 'holdfast_access_denied_total{job="holdfast",instance="a",code="forbidden"}'
+        values: '0+0x60 60+60x120'
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastAccessDenied"})'
+        eval_time: 60m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastAccessDenied"})'
+        eval_time: 80m
+        exp_samples:
+          - labels: '{}'
+            value: 1
+  - name: HoldfastFlowRuleRefusing
+    interval: 1m
+    input_series:
+      - series: 'holdfast_rule_begins_total{job="holdfast",instance="a",result="refused",rule="r"}'
+        values: '0+0x60 60+60x120'
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastFlowRuleRefusing"})'
+        eval_time: 60m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastFlowRuleRefusing"})'
+        eval_time: 80m
+        exp_samples:
+          - labels: '{}'
+            value: 1
+  - name: HoldfastBranchUnavailable
+    interval: 1m
+    input_series:
+      - series: 'holdfast_branch_waiting{job="holdfast",instance="a",branch="stock"}'
+        values: '3+0x180'
+      - series: 'holdfast_branch_slots{job="holdfast",instance="a",branch="stock"}'
+        values: '8+0x60 0+0x120'
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastBranchUnavailable"})'
+        eval_time: 60m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastBranchUnavailable"})'
+        eval_time: 80m
+        exp_samples:
+          - labels: '{}'
+            value: 1
+  - name: HoldfastSpansLost
+    interval: 1m
+    input_series:
+      - series: 'holdfast_spans_total{job="holdfast",instance="a",result="dropped"}'
+        values: '0+0x60 60+60x120'
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastSpansLost"})'
+        eval_time: 60m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastSpansLost"})'
+        eval_time: 80m
+        exp_samples:
+          - labels: '{}'
+            value: 1

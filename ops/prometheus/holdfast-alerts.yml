@@ -324,3 +324,103 @@ groups:
             Check the consumer of stdout and stderr, such as the log shipper, the container runtime or a suspended
             terminal.
           runbook: docs/on-call.md#holdfastoutputunread
+  - name: holdfast-platform
+    rules:
+      - alert: HoldfastSettingsRefused
+        expr: >-
+          holdfast_settings_refused == 1 or holdfast_settings_unsaved == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ $labels.instance }} cannot apply or save its settings
+          meaning: >-
+            Recent changes, including revoked tokens, are not in force or may not survive a restart.
+          action: >-
+            Read the cause in the log or in GET /api/v1/settings, and correct the document or the data directory.
+          runbook: docs/on-call.md#holdfastsettingsrefused
+      - alert: HoldfastSettingsStale
+        expr: >-
+          holdfast_settings_age_seconds > 300
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ $labels.instance }} cannot read its settings
+          meaning: >-
+            The source has been unreadable for {{ $value | humanizeDuration }}. The node misses all changes.
+          action: >-
+            Restore the file, or the key and the connection to etcd.
+          runbook: docs/on-call.md#holdfastsettingsstale
+      - alert: HoldfastJwtKeysStale
+        expr: >-
+          holdfast_jwt_keys_age_seconds > 300
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ $labels.instance }} cannot download the identity provider's keys
+          meaning: >-
+            JWTs with a new key are rejected. Services with static tokens are not affected.
+          action: >-
+            Check jwt.jwksUri and the identity provider.
+          runbook: docs/on-call.md#holdfastjwtkeysstale
+      - alert: HoldfastAccessDenied
+        expr: >-
+          rate(holdfast_access_denied_total[5m]) > 0.1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ $labels.instance }} keeps denying requests
+          meaning: >-
+            {{ $value | humanize }} requests per second fail as {{ $labels.code }}.
+          action: >-
+            Find the token and address in the audit log.
+          runbook: docs/on-call.md#holdfastaccessdenied
+      - alert: HoldfastFlowRuleRefusing
+        expr: >-
+          rate(holdfast_rule_begins_total{result="refused"}[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            The flow rule {{ $labels.rule }} is refusing transactions
+          meaning: >-
+            {{ $value | humanize }} new transactions per second are refused. Running transactions continue.
+          action: >-
+            Check the caller and its participants, or raise the rule's count.
+          runbook: docs/on-call.md#holdfastflowrulerefusing
+      - alert: HoldfastBranchUnavailable
+        expr: >-
+          holdfast_branch_waiting > 0 and holdfast_branch_slots == 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            No instance provides the branch {{ $labels.branch }}
+          meaning: >-
+            {{ $value }} calls are waiting, and their transactions keep their reservations.
+          action: >-
+            Start the service, and check that its token may offer the branch.
+          runbook: docs/on-call.md#holdfastbranchunavailable
+      - alert: HoldfastSpansLost
+        expr: >-
+          rate(holdfast_spans_total{result!="exported"}[5m]) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            {{ $labels.instance }} is losing spans
+          meaning: >-
+            Traces are incomplete. Transaction processing is not affected.
+          action: >-
+            Check the collector, or lower the sampling ratio.
+          runbook: docs/on-call.md#holdfastspanslost

@@ -32,12 +32,21 @@ class MetricsIT {
     private static final Path PAGE = MonitoringFiles.ROOT.resolve("docs/reference/metrics.md");
     private static final Duration LIMIT = Duration.ofSeconds(60);
     /** Excludes the metrics of the migration controller, which is a separate process. */
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| `(holdfast_(?!move_)[a-z_]+)` \\|");
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| `(holdfast_(?!move_)[a-z_]+)(?:\\{[a-z,]+})?` \\|");
     private static final Pattern OF_A_TIMER = Pattern.compile("(_seconds)_(?:bucket|count|sum|max)$");
 
     @Test
     void alarmsDashboardAndPageKnowTheMetricsOfARunningServer(@TempDir Path place) throws Exception {
-        try (ServerProcess server = ServerProcess.start(place.resolve("data"), FreePort.choose());
+        Path settings = Files.writeString(place.resolve("settings.yaml"), """
+                tenants: [acme]
+                flow-rules: [{resource: "*", count: 100}]
+                schedule: [{daily: 01:00-02:00, zone: UTC, branch: stock, instances: 2}]
+                version: 1
+                """);
+        Path config = Files.writeString(place.resolve("holdfast.yaml"),
+                "workers: {elsewhere: {most: 2}}\nsettings: " + settings);
+        try (ServerProcess server = ServerProcess.start(place.resolve("data"), FreePort.choose(), "--config",
+                config.toString());
                 Participant participant = new Participant(0, call -> 200);
                 ApiWire api = new ApiWire(server.url())) {
             server.awaitListening();
