@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The HTTP server of one participant, on the loopback interface. */
 public final class ParticipantServer implements AutoCloseable {
-    /** Longer than the three seconds that clients and coordinator wait. */
-    private static final Duration HANG = Duration.ofSeconds(4);
+    /** Longer than the three seconds that clients and coordinator wait, plus the second until Armeria reports a closed connection. */
+    private static final Duration HANG = Duration.ofMillis(4_500);
     private static final Duration LONGEST_REQUEST = Duration.ofSeconds(30);
 
     private final Server server;
