@@ -34,6 +34,8 @@ class MixedOrdersIT {
         try (OtlpReceiver receiver = new OtlpReceiver()) {
             Map<String, String> environment = new HashMap<>(receiver.environment());
             environment.put("HOLDFAST_TRANSACTION_LOG_LEVEL", "DEBUG");
+            // Without packaged jars, the server would inherit the log configuration of the tests.
+            environment.put("JAVA_TOOL_OPTIONS", "-Dlogback.configurationFile=logback.xml");
             JsonNode report = DemoProcess.start(directory, environment, "--kinds=mixed", "--seconds=100", "--rate=10",
                     "--faults=off", "--kills=0", "--seed=7", "--keep-logs").awaitSuccess(Duration.ofMinutes(9));
 
