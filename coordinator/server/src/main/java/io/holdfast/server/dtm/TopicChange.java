@@ -1,12 +1,14 @@
 package io.holdfast.server.dtm;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.api.internal.TenantNames;
 import io.holdfast.config.Principal;
 import io.holdfast.protocol.dtm.DtmIds;
 import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.access.Session;
 import io.holdfast.server.audit.AuditEvent;
+import io.holdfast.server.participant.ReservedNames;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -24,10 +26,11 @@ record TopicChange(Session session, String command, DtmHandlers.Handler next) im
     @Override
     public CompletableFuture<DtmResult> answer(DtmRequest request) throws DtmProblem {
         String topic = DtmIds.topic(request.body());
-        String url = PRIVATE_URL_PARTS.matcher(request.body().text("url", DtmBranches.MAX_URL_CHARS)).replaceAll("");
+        String subscriber = request.body().text("url", DtmBranches.MAX_URL_CHARS);
+        String url = PRIVATE_URL_PARTS.matcher(subscriber).replaceAll("");
         AuditEvent event = session.event(command, List.of(), null,
                 "topic " + topic + (url.isEmpty() ? "" : ", subscriber " + url));
-        String denial = denial(session.principal(), topic);
+        String denial = denial(session.principal(), topic, subscriber);
         if (!denial.isEmpty()) {
             session.recordDenial(event, ErrorCode.FORBIDDEN, denial);
             throw new DtmProblem(ErrorCode.FORBIDDEN, denial, null);
@@ -39,11 +42,17 @@ record TopicChange(Session session, String command, DtmHandlers.Handler next) im
         });
     }
 
-    private static String denial(Principal principal, String topic) {
+    private static String denial(Principal principal, String topic, String subscriber) {
         String tenant = principal.tenant();
         if (tenant != null && !TenantNames.owns(tenant, topic)) {
             return "topic " + topic + " does not belong to tenant " + tenant + "; allowed: a topic that starts with \""
                     + TenantNames.prefix(tenant) + '"';
+        }
+        // A publisher without a tenant would call this address unchecked.
+        if (tenant != null && (BranchAddress.hasOriginOrRoute(subscriber) || ReservedNames.occurInQuery(subscriber))) {
+            return "a subscriber of tenant " + tenant
+                    + " may not select a database or identify a call; allowed: a branch"
+                    + " without an origin or route, or a URL whose parameters have " + ReservedNames.ALLOWED;
         }
         return principal.isOperator() || principal.topics().stream().anyMatch(topic::startsWith)
                 ? ""

@@ -34,7 +34,7 @@ final class CallRequest {
     /**
      * Our parameters. If the participant's URL already contains one with an old value, that one is removed, so that it is not read first.
      */
-    private static final Set<String> OWN_PARAMETERS = Set.of("gid", "trans_type", "branch_id", "op");
+    static final Set<String> OWN_PARAMETERS = Set.of("gid", "trans_type", "branch_id", "op");
 
     private static final Pattern TOKEN = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+");
     /** The headers of most calls. */

@@ -53,6 +53,8 @@ final class JsonRpcExchange {
             throw new IllegalArgumentException("the payload is no JSON object, so it cannot be sent over JSON-RPC");
         }
         String operation = DtmWords.operation(call.wire(), call.operation());
+        // Ours must come last: Go matches names without regard to case, and keeps the last value.
+        params.remove(CallRequest.OWN_PARAMETERS);
         params.put("gid", call.gid()).put("trans_type", DtmWords.transType(call.mode(), call.wire()))
                 .put("branch_id", call.branchId()).put("op", operation);
         ObjectNode body = JSON.createObjectNode().put("jsonrpc", "2.0")

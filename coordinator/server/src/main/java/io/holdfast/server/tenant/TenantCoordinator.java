@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.internal.TenantNames;
-import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
@@ -27,8 +26,10 @@ final class TenantCoordinator implements Coordinator {
     private final Coordinator next;
     private final String tenant;
     private final String prefix;
+    private final RoutingCheck routing;
 
-    TenantCoordinator(Coordinator next, String tenant) {
+    TenantCoordinator(Coordinator next, String tenant, RoutingCheck routing) {
+        this.routing = routing;
         this.next = next;
         this.tenant = tenant;
         this.prefix = TenantNames.prefix(tenant);
@@ -42,8 +43,6 @@ final class TenantCoordinator implements Coordinator {
     public CompletableFuture<Reply> submit(Command command) {
         return switch (command) {
             case Command.Begin begin -> begin(begin);
-            case Command.Register register when owns(register.gid()) ->
-                submitWithBranches(register, register.branches());
             case Command.OfKind change -> submitIfOwned(change.gid(), command);
             case Command.Operate operate -> submitIfOwned(operate.gid(), command);
             case Command.Heartbeat heartbeat -> heartbeat(heartbeat);
@@ -55,7 +54,7 @@ final class TenantCoordinator implements Coordinator {
     }
 
     private CompletableFuture<Reply> submitIfOwned(String gid, Command command) {
-        return owns(gid) ? next.submit(command) : completedFuture(Reply.notFound(gid));
+        return owns(gid) ? submitChecked(command) : completedFuture(Reply.notFound(gid));
     }
 
     private CompletableFuture<Reply> begin(Command.Begin begin) {
@@ -64,24 +63,19 @@ final class TenantCoordinator implements Coordinator {
         }
         String key = begin.attributes().businessKey();
         if (key.isEmpty()) {
-            return submitWithBranches(begin, begin.branches());
+            return submitChecked(begin);
         }
         if (!owns(key) && !DtmGidCase.hasFoldedKey(begin)) {
             return forbidden("business key", key);
         }
-        return submitWithBranches(begin, begin.branches()).thenApply(reply -> hideForeignHolder(key, reply));
+        return submitChecked(begin).thenApply(reply -> hideForeignHolder(key, reply));
     }
 
-    /** A Java participant runs a branch as the tenant in its ID, if it has one. */
-    private CompletableFuture<Reply> submitWithBranches(Command command, List<BranchSpec> branches) {
-        for (BranchSpec branch : branches) {
-            String switched = TenantNames.ofBranchId(branch.branchId());
-            if (switched != null && !switched.equals(tenant)) {
-                return completedFuture(Reply.refused(ErrorCode.FORBIDDEN, "branch " + branch.branchId()
-                        + " would run as another tenant; allowed: branches of tenant " + tenant, null));
-            }
-        }
-        return next.submit(command);
+    private CompletableFuture<Reply> submitChecked(Command command) {
+        String refusal = routing.refusal(command);
+        return refusal == null
+                ? next.submit(command)
+                : completedFuture(Reply.refused(ErrorCode.FORBIDDEN, refusal, null));
     }
 
     /** A caller without a tenant may have given this tenant's business key to a foreign gid. */

@@ -2,9 +2,12 @@ package io.holdfast.server.tenant;
 
 import io.holdfast.engine.Coordinator;
 import io.holdfast.server.settings.LiveSettings;
+import io.holdfast.server.settings.NamedToken;
 import io.holdfast.server.settings.Settings;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +21,8 @@ public final class Tenants {
     /** Guarded by {@link LiveSettings}, which runs one listener at a time. */
     private Set<String> declared;
     private boolean isCounting;
+    /** By tenant. */
+    private volatile Map<String, Set<String>> reservedBranches = Map.of();
 
     public Tenants(LiveSettings settings, MeterRegistry registry) {
         this.settings = settings;
@@ -36,6 +41,7 @@ public final class Tenants {
 
     private void apply(Coordinator engine, Settings next) {
         Set<String> tenants = next.tenants();
+        reservedBranches = reservationsIn(next);
         metrics.declare(tenants);
         if (isCounting ? !tenants.equals(declared) : needsCounts(next)) {
             isCounting = true;
@@ -47,6 +53,17 @@ public final class Tenants {
         if (!added.isEmpty()) {
             var unused = new ReusedNameCheck(engine, added, System.currentTimeMillis()).start();
         }
+    }
+
+    private static Map<String, Set<String>> reservationsIn(Settings settings) {
+        Map<String, Set<String>> reserved = new HashMap<>();
+        for (NamedToken token : settings.tokens().values()) {
+            String tenant = token.tenant();
+            if (tenant != null) {
+                reserved.computeIfAbsent(tenant, name -> new HashSet<>()).addAll(token.branches());
+            }
+        }
+        return reserved;
     }
 
     private static boolean needsCounts(Settings settings) {
@@ -62,6 +79,12 @@ public final class Tenants {
     public Coordinator viewFor(Coordinator next, @Nullable String tenant) {
         // Counting comes after isolation, so that one tenant's requests cannot change another's metrics.
         Coordinator counted = settings.current().tenants().isEmpty() ? next : metrics.countingBegins(next);
-        return tenant == null ? counted : new TenantCoordinator(counted, tenant);
+        return tenant == null
+                ? counted
+                : new TenantCoordinator(counted, tenant, new RoutingCheck(tenant, branch -> reserves(tenant, branch)));
+    }
+
+    private boolean reserves(String tenant, String branch) {
+        return reservedBranches.getOrDefault(tenant, Set.of()).contains(branch);
     }
 }

@@ -21,23 +21,6 @@ record BranchOffers(String name, List<ServiceInstance> instances) {
                 instances.stream().filter(one -> policy.mayReceive(one.principal(), audience)).toList());
     }
 
-    /** Whether an instance belongs to a tenant. */
-    boolean hasDedicatedInstance() {
-        for (int i = 0; i < instances.size(); i++) {
-            if (instances.get(i).isDedicated()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** The tenant's own instances if there are any, otherwise the shared ones. */
-    BranchOffers preferred() {
-        return hasDedicatedInstance()
-                ? new BranchOffers(name, instances.stream().filter(ServiceInstance::isDedicated).toList())
-                : this;
-    }
-
     /** Only the instances with this fence; the empty fence selects those that have none. */
     BranchOffers with(String fence) {
         return new BranchOffers(name, instances.stream().filter(one -> one.fences(name).contains(fence)).toList());

@@ -182,12 +182,7 @@ final class ConnectedServices {
         if (audience.sender() != null) {
             return "token " + audience.sender();
         }
-        if (!current.tenantMayOffer(audience)) {
-            return "";
-        }
-        BranchOffers eligible = BranchOffers.of(address.name(), instances).eligible(current, audience);
-        BranchOffers offers = address.fence().isEmpty() ? eligible : eligible.with(address.fence());
-        return offers.instances().isEmpty() || offers.hasDedicatedInstance() ? partitionOf(audience.tenant()) : "";
+        return current.isReservedByTenant(audience) ? partitionOf(audience.tenant()) : "";
     }
 
     private static String partitionOf(@Nullable String tenant) {
@@ -226,7 +221,7 @@ final class ConnectedServices {
             // The sender is not known here, so the first delivery binds the check.
             return "";
         }
-        BranchOffers offers = offers(branchName, gid, Attributes.NONE).preferred();
+        BranchOffers offers = offers(branchName, gid, Attributes.NONE);
         List<String> fences = offers.fences();
         return fences.size() == 1 && offers.hasLiveInstance() ? fences.getFirst() : "";
     }
@@ -284,7 +279,7 @@ final class ConnectedServices {
             return send(one, offers);
         }
         if (one.isPhaseOne()) {
-            return chooseFence(one, offers.preferred());
+            return chooseFence(one, offers);
         }
         new EachFence(offers.fences(), one.call.operation(), (each, listener) -> {
             Delivery part = new Delivery(one.call, one.address, one.attributes, listener);
@@ -305,7 +300,7 @@ final class ConnectedServices {
         if (!one.acquirePermit()) {
             return false;
         }
-        if (sendToFreest(one, offers.preferred())) {
+        if (sendToFreest(one, offers)) {
             return true;
         }
         one.releasePermit();

@@ -47,11 +47,6 @@ final class ServiceInstance {
         return session.principal();
     }
 
-    /** Whether it serves only one tenant. */
-    boolean isDedicated() {
-        return principal().tenant() != null;
-    }
-
     /** Its capacity, which all its branches share; 0 while it accepts no calls. */
     int slots() {
         return isLive() ? session.figures().slots() : 0;

@@ -8,7 +8,6 @@ import io.holdfast.core.Attributes;
 import io.holdfast.server.settings.NamedToken;
 import io.holdfast.server.settings.Settings;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -25,7 +24,6 @@ final class StreamPolicy {
 
     private final boolean knowsSenders;
     private final Set<String> tenants;
-    private final Set<String> tenantsWithServices = new HashSet<>();
     private final Map<Reservation, String> owners = new HashMap<>();
 
     StreamPolicy(Settings settings) {
@@ -38,9 +36,6 @@ final class StreamPolicy {
         for (NamedToken token : settings.tokens().values()) {
             String tenant = Objects.requireNonNullElse(token.tenant(), "");
             token.branches().forEach(branch -> owners.put(new Reservation(branch, tenant), token.name()));
-            if (mayOfferBranches(token.role())) {
-                tenantsWithServices.add(tenant);
-            }
         }
     }
 
@@ -71,6 +66,12 @@ final class StreamPolicy {
                 return "branch " + address.name() + " is reserved for token " + owner + ", so token " + principal.name()
                         + " may not offer it: use that token, or rename the branch";
             }
+            // Only a reservation keeps the tenant's calls from a shared service while this instance is absent.
+            if (owner == null && principal.tenant() != null && !address.name().equals(BranchAddress.COMMIT_CHECK)) {
+                return "token " + principal.name()
+                        + " has a tenant, so it may offer only branches that it reserves: add "
+                        + address.name() + " to its branches in the settings";
+            }
         }
         return null;
     }
@@ -95,14 +96,13 @@ final class StreamPolicy {
             return false;
         }
         String only = audience.sender() != null ? audience.sender() : owner(audience.branch(), audience.tenant());
-        return only == null || only.equals(principal.name());
+        return only == null ? principal.tenant() == null : only.equals(principal.name());
     }
 
-    /** Whether the tenant has a token that may offer the branch. */
-    boolean tenantMayOffer(Audience audience) {
-        return !audience.tenant().isEmpty() && tenantsWithServices.contains(audience.tenant())
-                && (owner(audience.branch(), "") == null
-                        || owners.containsKey(new Reservation(audience.branch(), audience.tenant())));
+    /** Whether the calls go to the tenant's own instances. */
+    boolean isReservedByTenant(Audience audience) {
+        return !audience.tenant().isEmpty()
+                && owners.containsKey(new Reservation(audience.branch(), audience.tenant()));
     }
 
     /** A tenant's own reservation takes precedence over the server-wide one. */

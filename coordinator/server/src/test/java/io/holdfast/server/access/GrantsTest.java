@@ -68,6 +68,15 @@ class GrantsTest {
     }
 
     @Test
+    void tenantCannotSubscribeWithARouteOrAGid() {
+        for (String url : List.of("branch:stock/zeta", "http://127.0.0.1/pay%3FGID%3Dzeta:1")) {
+            TestServer.Answer denied = server.get("/api/dtmsvr/subscribe?topic=acme:a&url=" + url, as("acme-service"));
+            assertThat(denied.status()).isEqualTo(403);
+            assertThat(denied.message()).contains("a subscriber of tenant acme");
+        }
+    }
+
+    @Test
     void viewerSeesNeitherPayloadsNorWorkflowInputsAndResults() {
         String secret = "card4111";
         accept("submit",

@@ -76,6 +76,13 @@ class JsonRpcParticipantsTest {
     }
 
     @Test
+    void theGidFollowsAnyOtherSpellingInThePayload() throws Exception {
+        call("native", "{\"gid\":\"zeta:1\",\"GID\":\"zeta:1\"}");
+
+        assertThat(received.take()).contains("{\"GID\":\"zeta:1\",\"gid\":\"g\",");
+    }
+
+    @Test
     void thePayloadAndTheIdsBecomeTheParametersOfTheMethod() throws Exception {
         assertThat(call("dtm-json-rpc", "{\"amount\":1.10,\"n\":12345678901234567890,\"op\":\"x\"}"))
                 .isEqualTo(new Result.Success(false));
@@ -83,8 +90,8 @@ class JsonRpcParticipantsTest {
 
         assertThat(received).containsExactly(
                 "POST /rpc?v=2&method=shop.pay b {\"jsonrpc\":\"2.0\",\"id\":\"g/01/action\",\"method\":\"shop.pay\","
-                        + "\"params\":{\"amount\":1.10,\"n\":12345678901234567890,\"op\":\"action\",\"gid\":\"g\","
-                        + "\"trans_type\":\"saga\",\"branch_id\":\"01\"}}",
+                        + "\"params\":{\"amount\":1.10,\"n\":12345678901234567890,\"gid\":\"g\","
+                        + "\"trans_type\":\"saga\",\"branch_id\":\"01\",\"op\":\"action\"}}",
                 "POST /rpc?v=2&method=shop.pay b {\"jsonrpc\":\"2.0\",\"id\":\"g/01/action\",\"method\":\"shop.pay\","
                         + "\"params\":{\"gid\":\"g\",\"trans_type\":\"saga\",\"branch_id\":\"01\",\"op\":\"action\"}}");
     }

@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.config.Principal;
+import io.holdfast.config.Role;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.SagaOrder;
@@ -22,6 +26,7 @@ import io.holdfast.server.config.ConfigLoader;
 import io.holdfast.server.config.Setting;
 import io.holdfast.server.node.Nodes;
 import io.holdfast.server.settings.LiveSettings;
+import io.holdfast.server.settings.NamedToken;
 import io.holdfast.server.settings.Settings;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -88,6 +93,74 @@ class TenantsTest {
         assertRefused(begin(acme, "acme:1", "", foreign), ErrorCode.FORBIDDEN);
         assertThat(begin(acme, "acme:1", "", branch("stock.1:tenant:acme:"))).isInstanceOf(Reply.Done.class);
         assertRefused(acme.submit(new Command.Register("acme:1", List.of(foreign))).join(), ErrorCode.FORBIDDEN);
+    }
+
+    @Test
+    void tenantSelectsTheDatabaseOnlyOfItsOwnBranches() {
+        settings.update(new Settings(Set.of("acme", "zeta"),
+                Map.of("acme", reserving("acme", "pay"), "zeta", reserving("zeta", "stock")), List.of(), Map.of(),
+                List.of(), null));
+        begin(all, "acme:open", "", branch("01"));
+        for (String address : List.of("branch:stock/zeta", "branch:stock~zeta", "branch:stock@a/zeta")) {
+            assertAddressRefused(address);
+            assertForbidden(new Command.Bind("acme:open", "01", address));
+        }
+        assertForbidden(new Command.Bind("acme:open", "01", "branch:stock@other"));
+        BranchSpec check = at("branch:holdfast-commit/db");
+        assertForbidden(new Command.Register("acme:open", List.of(check)));
+
+        assertThat(List.of(begin(acme, "acme:1", "", check), begin(acme, "acme:2", "", at("branch:pay~db")),
+                acme.submit(new Command.Bind("acme:2", "02", "branch:pay/db")).join(),
+                all.submit(new Command.Bind("acme:open", "01", "branch:stock/db")).join()))
+                .hasOnlyElementsOfType(Reply.Done.class);
+        settings.update(declaring("acme"));
+        assertAddressRefused("branch:pay/db");
+    }
+
+    @Test
+    void tenantCannotSupplyTheIdentifiersOfACall() {
+        begin(all, "acme:open", "");
+        for (String name : List.of("gid", "GID", "%67id", "a=1;gid", "a=1&op", "gid[0]", "[gid]", "branch.id",
+                "trans_type", "%")) {
+            assertAddressRefused("http://bank/pay?" + name + "=zeta:1");
+        }
+        for (String name : List.of("gid", "Dtm-Gid", "holdfast_gid", "Grpc-Metadata-dtm-op", "dtm-branch_id")) {
+            List<Attributes.Header> headers = List.of(new Attributes.Header(name, "zeta:1"));
+            Command.CallChanges changes = new Command.CallChanges(0, 0, headers);
+            assertForbidden(beginWith(headers));
+            assertForbidden(new Command.Decide("acme:open", Decision.CANCEL, "", List.of(), changes, List.of(), null));
+            assertForbidden(Command.Resolve.confirm("acme:open", TransactionKind.MESSAGE, changes, 0));
+        }
+        assertThat(begin(acme, "acme:1", "", at("http://bank/gid?shop=gid&orgid=1"))).isInstanceOf(Reply.Done.class);
+    }
+
+    private void assertAddressRefused(String address) {
+        for (BranchSpec branch : List.of(new BranchSpec("02", address, "branch:stock", Payload.EMPTY),
+                new BranchSpec("02", "branch:stock", address, Payload.EMPTY))) {
+            assertRefused(begin(acme, "acme:new", "", branch), ErrorCode.FORBIDDEN);
+            assertForbidden(new Command.Register("acme:open", List.of(branch)));
+        }
+        Callback callback = new Callback(address, 1_000);
+        assertForbidden(new Command.Prepare("acme:open", callback, List.of()));
+        assertForbidden(beginWith(List.of()).as(new KindTerms.Workflow(callback, "")));
+        assertForbidden(beginWith(List.of()).as(new KindTerms.Message(callback, 0, 0, 0)));
+    }
+
+    private void assertForbidden(Command command) {
+        assertRefused(acme.submit(command).join(), ErrorCode.FORBIDDEN);
+    }
+
+    private static Command.Begin beginWith(List<Attributes.Header> headers) {
+        return new Command.Begin("acme:new", Mode.TCC, 1_000, CallPolicy.NATIVE, SagaOrder.SEQUENTIAL,
+                new Attributes("native", "", "", "", headers, false, List.of()), List.of());
+    }
+
+    private static BranchSpec at(String address) {
+        return new BranchSpec("02", address, address, Payload.EMPTY);
+    }
+
+    private static NamedToken reserving(String tenant, String branch) {
+        return new NamedToken(tenant, Role.SERVICE, tenant, Set.of(), Set.of(branch), null, List.of());
     }
 
     @Test

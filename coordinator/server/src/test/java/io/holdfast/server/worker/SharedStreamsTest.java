@@ -239,7 +239,7 @@ class SharedStreamsTest {
         ScriptedStream shared = open("shared", STOCK + "@shared");
         List<ScriptedStream> streams = new ArrayList<>();
         for (int i = 0; i < 127; i++) {
-            grant("t" + i, Role.SERVICE, "t" + i);
+            grant("t" + i, Role.SERVICE, "t" + i, "stock");
             streams.add(open("t" + i, STOCK + "@db" + i % 2));
         }
 
@@ -252,7 +252,43 @@ class SharedStreamsTest {
 
         assertThat(shared.next().getGid()).isEqualTo("undeclared:g");
         assertThat(streams).allMatch(stream -> stream.calls.isEmpty());
-        assertThat(pool.branches("t0")).isEqualTo(Map.of("stock", 2));
+        assertThat(pool.branches("t0")).isEqualTo(Map.of("stock", 1));
+    }
+
+    @Test
+    void tenantMustReserveItsBranchSoThatNoCancelGoesToASharedService() throws Exception {
+        ScriptedStream shared = open("shared", STOCK + "@none");
+        grant("acme", Role.SERVICE, "acme");
+        assertEnds(open("acme", STOCK + "@none"), Status.Code.PERMISSION_DENIED, "add stock to its branches");
+        assertThat(open("acme", "branch:holdfast-commit@a").end).isNotDone();
+
+        grant("acme", Role.SERVICE, "acme", "stock");
+        ScriptedStream own = open("acme", STOCK + "@none");
+        tcc("acme:g");
+        Future<TryReply> reply = relay("acme", "acme:g");
+        own.succeed(own.next());
+        assertThat(reply.get().hasDone()).isTrue();
+        own.complete();
+        eventually(() -> pool.branches("acme").get("stock") == null);
+        CoordinatorGrpc.newBlockingStub(as("acme"))
+                .decide(DecideRequest.newBuilder().setGid("acme:g").setDecision(Decision.DECISION_CANCEL).build());
+        awaitGauge("waiting", 1);
+
+        assertThat(open("acme", STOCK + "@none").next().getGid()).isEqualTo("acme:g");
+        assertThat(shared.calls).isEmpty();
+    }
+
+    @Test
+    void tenantCannotSendARouteToASharedService() throws Exception {
+        grant("acme", Role.SERVICE, "acme");
+        ScriptedStream shared = open("shared", STOCK + "@a");
+        tcc("acme:g");
+
+        assertThatThrownBy(() -> saga("acme", "acme:s", STOCK + "/zeta")).hasMessageContaining("PERMISSION_DENIED");
+        assertThatThrownBy(() -> CoordinatorGrpc.newBlockingStub(as("acme")).try_(TryRequest.newBuilder()
+                .setGid("acme:g").setBranchId("01").setAddress(STOCK + "/zeta").setTimeoutMillis(1_000).build()))
+                .hasMessageContaining("register the branch before its Try");
+        assertThat(shared.calls).isEmpty();
     }
 
     @Test

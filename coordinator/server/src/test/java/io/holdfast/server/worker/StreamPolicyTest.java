@@ -43,7 +43,7 @@ class StreamPolicyTest {
     @CsvSource({"stock,,stock,g,true", "stock,,stock,zeta:g,true", "stock,,stock,acme:g,false",
             "acme,acme,stock,acme:g,true",
             "zeta,zeta,stock,zeta:g,false", "other,,pay,zeta:g,true", "other,,pay,acme:g,false",
-            "zeta,zeta,free,zeta:g,true",
+            "zeta,zeta,free,zeta:g,false",
             "zeta,zeta,free,acme:g,false", "zeta,zeta,free,zeta2:g,false", "zeta,zeta,free,g,false",
             "root,,holdfast-commit,g,true",
             "other,,holdfast-commit,g,false"})

@@ -69,7 +69,7 @@ class SharedCoordinatorIT {
                   acme-gateway: {role: service, tenant: acme, sha256: "%s"}
                   zeta-shop: {role: service, tenant: zeta, sha256: "%s"}
                   carts: {role: service, sha256: "%s"}
-                  checkout: {role: service, tenant: acme, sha256: "%s"}
+                  checkout: {role: service, tenant: acme, branches: [checkout], sha256: "%s"}
                 flow-rules:
                 - {resource: carts, grade: THREAD, count: 1}
                 - {resource: checkout, grade: THREAD, count: 50}
