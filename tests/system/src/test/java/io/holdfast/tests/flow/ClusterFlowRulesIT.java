@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,42 +39,42 @@ class ClusterFlowRulesIT {
     private record Attempt(long sentMillis, long answeredMillis, int status) {}
 
     private final Queue<Attempt> attempts = new ConcurrentLinkedQueue<>();
+    private final SoftAssertions softly = new SoftAssertions();
 
     @Test
     void rateFollowsEtcdAndSurvivesTheLeader(@TempDir Path directory) throws Exception {
         Components.require(EtcdServer.programs());
         try (OwnSite site = OwnSite.create("etcd"); ShopClient client = new ShopClient()) {
             EtcdServer etcd = EtcdServer.start(site);
-            etcd.put(KEY, settings(0, 1));
+            etcd.put(KEY, settings(2 * RATE + 5, 1));
             try (ServerGroup group = new ServerGroup(directory, Collections.nCopies(3, Place.HERE),
                     "token: " + ShopClient.ROOT + "\nsettings: " + etcd.address() + "\n", ShopClient.ROOT);
                     ExecutorService senders = Executors.newVirtualThreadPerTaskExecutor();
                     ScheduledExecutorService ticks = Executors.newSingleThreadScheduledExecutor()) {
                 List<String> urls = group.urls();
-                for (String url : urls) {
-                    Eventually.holds("each node names the rule", TIMEOUT,
-                            () -> client.post(url + TRANSACTIONS, "{}").body()
-                                    .contains("\"rule\":\"shop/default/QPS\""));
-                }
                 AtomicInteger sent = new AtomicInteger();
                 var unused = ticks.scheduleAtFixedRate(
                         () -> senders.execute(() -> begin(client, urls.get(sent.getAndIncrement() % urls.size()))), 0,
                         1_000 / (2 * RATE), TimeUnit.MILLISECONDS);
-                observe(10);
+                observe(20);
 
-                newRateAppliesWithinASecond(etcd);
                 addedTokenRefusesNothing(etcd, client, urls.getFirst());
+                newRateAppliesWithinASecond(etcd, client, urls);
                 newLeaderContinues(etcd, group);
+                softly.assertAll();
             }
         }
     }
 
-    private void newRateAppliesWithinASecond(EtcdServer etcd) throws Exception {
-        etcd.put(KEY, settings(2 * RATE + 5, 1));
-        long millis = Eventually.holds("a begin passes", TIMEOUT, () -> !admittedSince(0).isEmpty());
+    private void newRateAppliesWithinASecond(EtcdServer etcd, ShopClient client, List<String> urls) throws Exception {
+        etcd.put(KEY, settings(0, 600));
+        long millis = Eventually.holds("the new rate applies", TIMEOUT,
+                () -> client.post(urls.getFirst() + TRANSACTIONS, "{}").body().contains("the limit is 0 "));
         System.out.println("new rate after " + millis + " ms");
-        assertThat(millis).isLessThan(1_000);
-        observe(10);
+        softly.assertThat(millis).isLessThan(1_000);
+        for (String url : urls) {
+            assertThat(client.post(url + TRANSACTIONS, "{}").body()).contains("\"rule\":\"shop/default/QPS\"");
+        }
     }
 
     /** With the long warm-up, a rule that lost its state would refuse two thirds of the load. */
@@ -88,7 +89,8 @@ class ClusterFlowRulesIT {
                     .statusCode() == expected);
         }
         observe(3);
-        assertThat(attempts).filteredOn(one -> one.sentMillis >= start).map(Attempt::status).containsOnly(201);
+        long failed = attempts.stream().filter(one -> one.sentMillis >= start && one.status != 201).count();
+        softly.assertThat(failed).as("failed begins").isZero();
     }
 
     private void newLeaderContinues(EtcdServer etcd, ServerGroup group) throws Exception {
@@ -113,8 +115,8 @@ class ClusterFlowRulesIT {
             }
         }
         System.out.println("after the failover: " + afterFailover + " begins in 3 s; largest excess " + excess);
-        assertThat(afterFailover).isGreaterThan(3 * RATE * 9 / 10);
-        assertThat(excess).as("begins above the rate in any interval").isLessThanOrEqualTo(RATE);
+        softly.assertThat(afterFailover).isGreaterThan(3 * RATE * 9 / 10);
+        softly.assertThat(excess).as("begins above the rate in any interval").isLessThanOrEqualTo(RATE);
     }
 
     private void begin(ShopClient client, String url) {
