@@ -66,7 +66,7 @@ class JwtVerifierTest {
         live.update(SettingsParser.parse("test",
                 """
                         tenants: [acme]
-                        jwt: {issuer: login, audience: holdfast, jwksUri: "http://127.0.0.1:%d/", roleClaim: realm.roles, tenantClaim: org}
+                        jwt: {issuer: login, audience: holdfast, jwksUri: "http://127.0.0.1:%s/", roleClaim: realm.roles, tenantClaim: org}
                         version: 1"""
                         .formatted(provider.getAddress().getPort()))
                 .settings());

@@ -175,7 +175,7 @@ class SettingsIT {
     private static String document(int tokens) throws Exception {
         StringBuilder text = new StringBuilder("tokens:\n");
         for (int i = 0; i < tokens; i++) {
-            text.append("  s%d: {role: service, sha256: %s}\n".formatted(i, hash(i)));
+            text.append("  s%s: {role: service, sha256: %s}\n".formatted(i, hash(i)));
         }
         return text + "version: 1\n";
     }

@@ -229,7 +229,7 @@ class TenantsIT {
         List<String> tenants = Stream.concat(TENANTS.stream(), Stream.of(additional)).toList();
         StringBuilder yaml = new StringBuilder("tenants: " + tenants + "\ntokens:\n");
         for (int i = 0; i < tenants.size(); i++) {
-            yaml.append("  office-%d: {role: operator, tenant: %s, sha256: '%s'}\n".formatted(i, tenants.get(i),
+            yaml.append("  office-%s: {role: operator, tenant: %s, sha256: '%s'}\n".formatted(i, tenants.get(i),
                     sha256(token(tenants.get(i)))));
         }
         yaml.append("  subscriber: {role: service, tenant: Brand.2, topics: ['Brand.2:orders'], sha256: '%s'}\n"

@@ -65,7 +65,7 @@ class ParticipantLimitIT {
 
     private static void limit(Path settings, Participant participant, int maxCalls) throws Exception {
         Files.writeString(settings, """
-                participants: {"%s": {maxConcurrentCalls: %d}}
+                participants: {"%s": {maxConcurrentCalls: %s}}
                 version: 1
                 """.formatted(URI.create(participant.url()).getAuthority(), maxCalls));
     }

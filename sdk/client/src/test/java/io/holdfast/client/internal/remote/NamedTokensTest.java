@@ -186,7 +186,7 @@ class NamedTokensTest {
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addService(new FakeNode(tenant)).build().start();
         ClientRuntime client = ClientRuntime.connect(Map.of("holdfast.server", "http://127.0.0.1:" + server.getPort(),
-                "holdfast.token", "hf_%064d".formatted(server.getPort())));
+                "holdfast.token", "hf_" + "0".repeat(59) + server.getPort()));
         cleanUp.add(client::close);
         cleanUp.add(server::shutdownNow);
         // Connects first, so that a slow start does not outlast the wait for Hello.
