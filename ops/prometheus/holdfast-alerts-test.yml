@@ -325,6 +325,22 @@ tests:
         exp_samples:
           - labels: '{}'
             value: 1
+  - name: HoldfastRefusing ignores flow rules
+    interval: 1m
+    input_series:
+      - series: 'holdfast_http_request_seconds_count{job="holdfast",instance="a",endpoint="begin",status="429"}'
+        values: '0+5x60 350+50x60'
+      - series: 'holdfast_rule_begins_total{job="holdfast",instance="a",rule="orders/default/QPS",result="refused"}'
+        values: '0+5x120'
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastRefusing"})'
+        eval_time: 60m
+        exp_samples: []
+      - expr: 'count(ALERTS{alertstate="firing",alertname="HoldfastRefusing"})'
+        eval_time: 75m
+        exp_samples:
+          - labels: '{}'
+            value: 1
   - name: HoldfastManyConnections
     interval: 1m
     input_series:

@@ -281,6 +281,9 @@ groups:
         expr: >-
           sum by (job, instance) (rate({__name__=~"holdfast_http_request_seconds_count|holdfast_grpc_request_seconds_count"
           ,status=~"429|RESOURCE_EXHAUSTED"}[5m])) > 0
+          unless sum by (job, instance) (rate({__name__=~"holdfast_http_request_seconds_count|holdfast_grpc_request_seconds_count"
+          ,status=~"429|RESOURCE_EXHAUSTED"}[5m]))
+          <= on (job) group_left () 1.1 * sum by (job) (rate(holdfast_rule_begins_total{result="refused"}[5m]))
         for: 2m
         labels:
           severity: critical
