@@ -1,5 +1,6 @@
 package io.holdfast.core;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -64,6 +65,16 @@ public record Attributes(String wire, String traceparent, String businessKey, St
             }
         }
         return "";
+    }
+
+    /** Replaces a label. An empty value removes it. */
+    public Attributes withLabel(String name, String value) {
+        List<Label> others = new ArrayList<>(labels);
+        others.removeIf(label -> label.name().equals(name));
+        if (!value.isEmpty()) {
+            others.add(new Label(name, value));
+        }
+        return new Attributes(wire, traceparent, businessKey, customData, headers, waitResult, others);
     }
 
     /** One header for participants. */

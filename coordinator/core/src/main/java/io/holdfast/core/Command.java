@@ -75,6 +75,10 @@ public sealed interface Command {
                     imported);
         }
 
+        public Begin with(Attributes others) {
+            return new Begin(gid, mode, deadlineMillis, policy, order, others, branches, lookedAt, kindTerms, imported);
+        }
+
         public Begin as(KindTerms terms) {
             return new Begin(gid, mode, deadlineMillis, policy, order, attributes, branches, lookedAt, terms, imported);
         }

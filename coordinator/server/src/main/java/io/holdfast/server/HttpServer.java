@@ -10,7 +10,6 @@ import io.holdfast.config.AccessPolicy;
 import io.holdfast.config.ConfigException;
 import io.holdfast.config.tls.ServerCertificate;
 import io.holdfast.engine.Coordinator;
-import io.holdfast.engine.operations.EarlyBinding;
 import io.holdfast.server.access.AccessControl;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.api.grpc.GrpcEndpoints;
@@ -175,7 +174,7 @@ public final class HttpServer implements AutoCloseable {
         tenants = new Tenants(settings, metrics.registry());
         flow = new FlowControl(settings, tenants.unfinished(), metrics.registry(), FlowClock.SYSTEM,
                 config.token() != null);
-        CoordinatorStack stack = new CoordinatorStack(settings.isConfigured(), tenants, flow);
+        CoordinatorStack stack = new CoordinatorStack(settings.isConfigured(), tenants, flow, workers);
         Entrance entrance = new Entrance(lifecycle, traffic, bodies, metrics, errors,
                 new DirectEndpoints(), tracing);
         DtmCallOrder callOrder = new DtmCallOrder(config.dtmCalls().order());
@@ -187,8 +186,7 @@ public final class HttpServer implements AutoCloseable {
                 callOrder).bind(builder);
         backups = new BackupEndpoints(config);
         backups.bind(builder, traffic, metrics);
-        NativeApi api = new NativeApi(lifecycle, guard, config.limits().maxBranches(),
-                new EarlyBinding(workers::onlyFence));
+        NativeApi api = new NativeApi(lifecycle, guard, config.limits().maxBranches());
         new RestEndpoints(entrance, api, config.workers().isPaused()).bind(builder);
         hellos = new HelloReplies(config.token());
         new GrpcEndpoints(entrance, api, workers, config.token(), hellos, config.maxRequestBytes()).bind(builder, dtm);

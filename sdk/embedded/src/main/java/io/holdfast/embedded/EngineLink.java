@@ -26,7 +26,6 @@ import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Beginning;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.engine.operations.Decisions;
-import io.holdfast.engine.operations.EarlyBinding;
 import io.holdfast.engine.operations.NativeOperations;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +45,7 @@ public class EngineLink implements Link {
     private static final Duration MAX_WAIT = Duration.ofMillis(Bounds.MAX_WAIT_MILLIS);
 
     private final NativeOperations operations = new NativeOperations(AddressCheck.SYNTAX_ONLY,
-            EngineOptions.DEFAULT.limits().maxBranches(), EarlyBinding.NONE);
+            EngineOptions.DEFAULT.limits().maxBranches());
     private final Runner runner;
     private final BranchCalls calls;
     private final Runnable whenClosed;

@@ -45,11 +45,9 @@ public final class NativeOperations {
 
     private final AddressCheck addresses;
     private final int maxBranches;
-    private final EarlyBinding earlyBinding;
 
-    public NativeOperations(AddressCheck addresses, int maxBranches, EarlyBinding earlyBinding) {
+    public NativeOperations(AddressCheck addresses, int maxBranches) {
         this.addresses = addresses;
-        this.earlyBinding = earlyBinding;
         this.maxBranches = maxBranches;
     }
 
@@ -66,7 +64,7 @@ public final class NativeOperations {
     public CompletableFuture<Reply.Done> begin(Coordinator coordinator, Beginning beginning) {
         Command.Begin begin = beginning.command(beginning.gid().isEmpty() ? coordinator.newGid() : "", maxBranches);
         return addresses.check(begin.gid(), begin.branches())
-                .thenCompose(nothing -> submit(coordinator, canBind(coordinator) ? earlyBinding.apply(begin) : begin))
+                .thenCompose(nothing -> submit(coordinator, begin))
                 .thenApply(done -> {
                     BranchSpec other = done.changed()
                             ? null
@@ -109,17 +107,7 @@ public final class NativeOperations {
         }
         List<BranchSpec> specs = NewBranch.specs(branches);
         return addresses.check(gid, specs)
-                .thenCompose(nothing -> register(coordinator, new Command.Register(gid, specs, joined, tried)));
-    }
-
-    private CompletableFuture<Reply.Done> register(Coordinator coordinator, Command.Register register) {
-        Command.Register bound = canBind(coordinator) ? earlyBinding.apply(register) : register;
-        return coordinator.submit(bound).thenCompose(reply -> {
-            // The first copy of a repeated request may have been bound differently.
-            boolean mayBeRepeated = reply instanceof Reply.Refused refused
-                    && refused.code() == ErrorCode.BRANCH_CONFLICT && !bound.equals(register);
-            return mayBeRepeated ? submit(coordinator, register) : CompletableFuture.completedFuture(done(reply));
-        });
+                .thenCompose(nothing -> submit(coordinator, new Command.Register(gid, specs, joined, tried)));
     }
 
     /**
@@ -143,11 +131,6 @@ public final class NativeOperations {
             }
             return done;
         });
-    }
-
-    /** Older rules reject the repetition of a registration whose address was completed. */
-    private static boolean canBind(Coordinator coordinator) {
-        return coordinator.activeVersion() >= Command.Bind.SINCE_VERSION;
     }
 
     /** Completes with the address that is now recorded for the branch. */

@@ -6,15 +6,12 @@ import io.holdfast.config.AccessPolicy;
 import io.holdfast.config.OperationClass;
 import io.holdfast.config.Principal;
 import io.holdfast.config.Role;
-import io.holdfast.core.Attributes;
-import io.holdfast.core.Attributes.Label;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.engine.operations.ApiProblem;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -27,13 +24,12 @@ public final class AuthorizedCoordinator extends ForwardingCoordinator {
 
     private final Principal principal;
     private final boolean isRoot;
-    private final List<Label> serviceLabel;
 
     public AuthorizedCoordinator(Coordinator next, Principal principal) {
         super(principal.role() == Role.VIEWER ? new RedactingCoordinator(next) : next);
         this.principal = principal;
         this.isRoot = principal.equals(Principal.ROOT);
-        this.serviceLabel = isRoot ? List.of() : List.of(new Label(Principal.SERVICE_LABEL, principal.name()));
+
     }
 
     @Override
@@ -74,17 +70,7 @@ public final class AuthorizedCoordinator extends ForwardingCoordinator {
 
     /** Replaces a label that the caller has sent, because quotas and the delivery of commit checks rely on it. */
     private Command.Begin labelled(Command.Begin begin) {
-        Attributes given = begin.attributes();
-        List<Label> labels = serviceLabel;
-        if (!given.labels().isEmpty()) {
-            labels = new ArrayList<>(given.labels());
-            labels.removeIf(label -> label.name().equals(Principal.SERVICE_LABEL));
-            labels.addAll(serviceLabel);
-        }
-        return new Command.Begin(begin.gid(), begin.mode(), begin.deadlineMillis(), begin.policy(), begin.order(),
-                new Attributes(given.wire(), given.traceparent(), given.businessKey(), given.customData(),
-                        given.headers(), given.waitResult(), labels),
-                begin.branches(), begin.lookedAt(), begin.kindTerms(), begin.imported());
+        return begin.with(begin.attributes().withLabel(Principal.SERVICE_LABEL, isRoot ? "" : principal.name()));
     }
 
     private static CompletableFuture<Reply> forbidden(String message, @Nullable String allowed) {

@@ -6,7 +6,6 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
-import io.holdfast.engine.operations.EarlyBinding;
 import io.holdfast.engine.operations.NativeOperations;
 import io.holdfast.engine.operations.OperatorCommand;
 import io.holdfast.server.access.Session;
@@ -25,11 +24,10 @@ public final class NativeApi {
     private final Lifecycle lifecycle;
     private final NativeOperations operations;
 
-    public NativeApi(Lifecycle lifecycle, AddressGuard guard, int maxBranches, EarlyBinding earlyBinding) {
+    public NativeApi(Lifecycle lifecycle, AddressGuard guard, int maxBranches) {
         this.lifecycle = lifecycle;
         this.operations = new NativeOperations(
-                (gid, branches) -> guard.check(gid, branches).thenAccept(NativeApi::throwIfRejected), maxBranches,
-                earlyBinding);
+                (gid, branches) -> guard.check(gid, branches).thenAccept(NativeApi::throwIfRejected), maxBranches);
     }
 
     private static void throwIfRejected(@Nullable AddressRejected rejected) {

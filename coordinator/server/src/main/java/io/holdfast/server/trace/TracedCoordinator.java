@@ -47,9 +47,7 @@ final class TracedCoordinator extends ForwardingCoordinator {
         Span span = spans.start(spans.builder(kind.wireName() + " begin", SpanKind.SERVER), parent);
         Attributes traced = new Attributes(given.wire(), Spans.traceparent(span), given.businessKey(),
                 given.customData(), given.headers(), given.waitResult(), given.labels());
-        CompletableFuture<Reply> result = next.submit(new Command.Begin(begin.gid(), begin.mode(),
-                begin.deadlineMillis(), begin.policy(), begin.order(), traced, begin.branches(), begin.lookedAt(),
-                begin.kindTerms()));
+        CompletableFuture<Reply> result = next.submit(begin.with(traced));
         if (span.isRecording()) {
             var unused = result.whenComplete((reply, failure) -> {
                 // A retry without trace context would only add a second root.

@@ -182,7 +182,7 @@ final class ConnectedServices {
         if (audience.sender() != null) {
             return "token " + audience.sender();
         }
-        return current.isReservedByTenant(audience) ? partitionOf(audience.tenant()) : "";
+        return audience.isDedicated() ? partitionOf(audience.tenant()) : "";
     }
 
     private static String partitionOf(@Nullable String tenant) {
@@ -216,12 +216,12 @@ final class ConnectedServices {
     }
 
     /** The fence that all eligible instances of a branch share; empty if they have none or several, or if none accepts calls. */
-    String onlyFence(String gid, String branchName) {
+    String onlyFence(String gid, String branchName, Attributes attributes) {
         if (policy.restrictsDelivery() && branchName.equals(BranchAddress.COMMIT_CHECK)) {
-            // The sender is not known here, so the first delivery binds the check.
+            // The first delivery binds the check.
             return "";
         }
-        BranchOffers offers = offers(branchName, gid, Attributes.NONE);
+        BranchOffers offers = offers(branchName, gid, attributes);
         List<String> fences = offers.fences();
         return fences.size() == 1 && offers.hasLiveInstance() ? fences.getFirst() : "";
     }
@@ -446,7 +446,8 @@ final class ConnectedServices {
         Map<String, Integer> counts = new TreeMap<>();
         for (ServiceInstance instance : instances) {
             for (String name : instance.branchNames()) {
-                if (tenant == null || current.mayReceive(instance.principal(), new Audience(name, tenant, null))) {
+                if (tenant == null
+                        || current.mayReceive(instance.principal(), current.audienceOfNewTransactions(name, tenant))) {
                     counts.merge(name, 1, Integer::sum);
                 }
             }

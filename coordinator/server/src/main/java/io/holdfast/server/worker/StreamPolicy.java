@@ -25,6 +25,7 @@ final class StreamPolicy {
     private final boolean knowsSenders;
     private final Set<String> tenants;
     private final Map<Reservation, String> owners = new HashMap<>();
+    private final Map<String, DedicatedBranches> dedicatedByTenant = new HashMap<>();
 
     StreamPolicy(Settings settings) {
         this(settings, true);
@@ -36,6 +37,9 @@ final class StreamPolicy {
         for (NamedToken token : settings.tokens().values()) {
             String tenant = Objects.requireNonNullElse(token.tenant(), "");
             token.branches().forEach(branch -> owners.put(new Reservation(branch, tenant), token.name()));
+            if (!tenant.isEmpty()) {
+                dedicatedByTenant.merge(tenant, new DedicatedBranches(token.branches()), DedicatedBranches::plus);
+            }
         }
     }
 
@@ -81,28 +85,42 @@ final class StreamPolicy {
         return knowsSenders;
     }
 
+    /** Whether the gid belongs to a declared tenant. */
+    boolean hasTenant(String gid) {
+        return !tenants.isEmpty() && tenants.contains(TenantNames.of(gid));
+    }
+
+    /** The branches that a transaction which begins now runs on its tenant's own instances. */
+    DedicatedBranches dedicatedBranches(String gid) {
+        return dedicatedByTenant.getOrDefault(TenantNames.of(gid), DedicatedBranches.NONE);
+    }
+
+    Audience audienceOfNewTransactions(String branch, String tenant) {
+        return new Audience(branch, tenant, owners.containsKey(new Reservation(branch, tenant)), null);
+    }
+
     Audience audience(String branch, String gid, Attributes attributes) {
-        String prefix = tenants.isEmpty() ? "" : TenantNames.of(gid);
-        String tenant = tenants.contains(prefix) ? prefix : "";
+        boolean isDedicated = DedicatedBranches.of(attributes).names().contains(branch);
+        String tenant = isDedicated || hasTenant(gid) ? TenantNames.of(gid) : "";
         if (!knowsSenders || !branch.equals(BranchAddress.COMMIT_CHECK)) {
-            return new Audience(branch, tenant, null);
+            return new Audience(branch, tenant, isDedicated, null);
         }
         String sender = attributes.label(Principal.SERVICE_LABEL);
-        return new Audience(branch, tenant, sender.isEmpty() ? Principal.ROOT.name() : sender);
+        return new Audience(branch, tenant, false, sender.isEmpty() ? Principal.ROOT.name() : sender);
     }
 
     boolean mayReceive(Principal principal, Audience audience) {
         if (principal.tenant() != null && !audience.tenant().equals(principal.tenant())) {
             return false;
         }
-        String only = audience.sender() != null ? audience.sender() : owner(audience.branch(), audience.tenant());
-        return only == null ? principal.tenant() == null : only.equals(principal.name());
-    }
-
-    /** Whether the calls go to the tenant's own instances. */
-    boolean isReservedByTenant(Audience audience) {
-        return !audience.tenant().isEmpty()
-                && owners.containsKey(new Reservation(audience.branch(), audience.tenant()));
+        if (audience.sender() != null) {
+            return audience.sender().equals(principal.name());
+        }
+        if (audience.isDedicated()) {
+            return principal.name().equals(owners.get(new Reservation(audience.branch(), audience.tenant())));
+        }
+        String owner = owner(audience.branch(), "");
+        return owner == null ? principal.tenant() == null : owner.equals(principal.name());
     }
 
     /** A tenant's own reservation takes precedence over the server-wide one. */

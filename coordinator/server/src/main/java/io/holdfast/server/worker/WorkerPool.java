@@ -1,6 +1,7 @@
 package io.holdfast.server.worker;
 
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.config.Principal;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
@@ -141,9 +142,9 @@ public final class WorkerPool implements Participants {
         services.recordIn(coordinator);
     }
 
-    /** The fence that all eligible instances of a branch share; empty if they have none or several, or if none accepts calls. */
-    public String onlyFence(String gid, String branchName) {
-        return services.onlyFence(gid, branchName);
+    /** Decorates a caller's coordinator, so that the branches it records reach the right instances. */
+    public Coordinator admitBranches(Coordinator next, Principal caller) {
+        return new BranchAdmission(next, services, caller);
     }
 
     /** Finds the session with the most free slots and reserves one; null if there is none. */

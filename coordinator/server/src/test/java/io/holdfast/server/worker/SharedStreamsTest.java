@@ -20,6 +20,7 @@ import io.holdfast.rpc.v1.DecideRequest;
 import io.holdfast.rpc.v1.Decision;
 import io.holdfast.rpc.v1.Mode;
 import io.holdfast.rpc.v1.OfferedBranch;
+import io.holdfast.rpc.v1.RegisterRequest;
 import io.holdfast.rpc.v1.TryReply;
 import io.holdfast.rpc.v1.TryRequest;
 import io.holdfast.rpc.v1.WorkerHello;
@@ -166,6 +167,11 @@ class SharedStreamsTest {
         CoordinatorGrpc.newBlockingStub(as("orders")).begin(begin(gid, STOCK).build());
     }
 
+    private void cancel(String gid) {
+        CoordinatorGrpc.newBlockingStub(as("acme"))
+                .decide(DecideRequest.newBuilder().setGid(gid).setDecision(Decision.DECISION_CANCEL).build());
+    }
+
     private Future<TryReply> relay(String token, String gid) {
         return CoordinatorGrpc.newFutureStub(as(token))
                 .try_(TryRequest.newBuilder().setGid(gid).setBranchId("01").setAddress(STOCK).setTimeoutMillis(30_000)
@@ -270,12 +276,51 @@ class SharedStreamsTest {
         assertThat(reply.get().hasDone()).isTrue();
         own.complete();
         eventually(() -> pool.branches("acme").get("stock") == null);
-        CoordinatorGrpc.newBlockingStub(as("acme"))
-                .decide(DecideRequest.newBuilder().setGid("acme:g").setDecision(Decision.DECISION_CANCEL).build());
+        cancel("acme:g");
         awaitGauge("waiting", 1);
 
         assertThat(open("acme", STOCK + "@none").next().getGid()).isEqualTo("acme:g");
         assertThat(shared.calls).isEmpty();
+    }
+
+    @Test
+    void transactionKeepsItsServiceWhenTheReservationChanges() throws Exception {
+        grant("acme", Role.SERVICE, "acme");
+        ScriptedStream shared = open("shared", STOCK + "@none");
+        tcc("acme:before");
+        grant("acme", Role.SERVICE, "acme", "stock");
+        ScriptedStream own = open("acme", STOCK + "@none");
+        tcc("acme:during");
+        cancel("acme:before");
+        assertThat(shared.succeed(shared.next()).getGid()).isEqualTo("acme:before");
+
+        grant("acme", Role.SERVICE, "acme");
+        own.end.get();
+        cancel("acme:during");
+        awaitGauge("waiting", 1);
+        grant("acme", Role.SERVICE, "acme", "stock");
+        assertThat(open("acme", STOCK + "@none").next().getGid()).isEqualTo("acme:during");
+        assertThat(own.calls).isEmpty();
+        assertThat(shared.calls).isEmpty();
+    }
+
+    @Test
+    void localBranchIsRefusedIfAnotherServiceWouldReceiveItsCancel() {
+        String local = STOCK + "@none";
+        grant("acme", Role.SERVICE, "acme");
+        assertThatThrownBy(() -> saga("acme", "acme:s", local)).hasMessageContaining("may not run the branch stock");
+        tcc("acme:before");
+        saga("shared", "acme:accepted", local);
+
+        grant("acme", Role.SERVICE, "acme", "stock");
+        assertThatThrownBy(() -> saga("shared", "acme:s", local)).hasMessageContaining("may not run the branch stock");
+        assertThatThrownBy(() -> CoordinatorGrpc.newBlockingStub(as("acme"))
+                .register(RegisterRequest.newBuilder().setGid("acme:before")
+                        .addBranches(Branch.newBuilder().setBranchId("02").setForwardUrl(local).setBackwardUrl(local))
+                        .build()))
+                .hasMessageContaining("had not reserved");
+        saga("shared", "acme:accepted", local);
+        saga("acme", "acme:s", local);
     }
 
     @Test

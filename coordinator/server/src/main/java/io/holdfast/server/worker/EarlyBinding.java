@@ -1,4 +1,4 @@
-package io.holdfast.engine.operations;
+package io.holdfast.server.worker;
 
 import io.holdfast.api.Mode;
 import io.holdfast.api.internal.BranchAddress;
@@ -7,35 +7,32 @@ import io.holdfast.core.Command;
 import io.holdfast.core.SagaOrder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BinaryOperator;
 import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Adds the fence to a branch at its registration if only one database offers it, which saves the log write of {@link Command.Bind}. Only
  * branches that run at once are bound this way: the database may be gone by the time a later step of a Saga starts.
  */
-public final class EarlyBinding {
+final class EarlyBinding {
 
-    /** Leaves all addresses as they are; participants bind their branches when they are first called. */
-    public static final EarlyBinding NONE = new EarlyBinding((gid, name) -> "");
+    private final UnaryOperator<String> onlyFence;
 
-    private final BinaryOperator<String> onlyFence;
-
-    /** @param onlyFence takes a gid and a branch name, and returns the fence that all eligible instances share, or the empty string */
-    public EarlyBinding(BinaryOperator<String> onlyFence) {
+    /** @param onlyFence takes a branch name and returns the fence that all eligible instances share, or the empty string */
+    EarlyBinding(UnaryOperator<String> onlyFence) {
         this.onlyFence = onlyFence;
     }
 
     Command.Begin apply(Command.Begin begin) {
         return new Command.Begin(begin.gid(), begin.mode(), begin.deadlineMillis(), begin.policy(), begin.order(),
                 begin.attributes(),
-                bound(begin.gid(), begin.branches(),
+                bound(begin.branches(),
                         index -> begin.mode() == Mode.TCC || startsAtOnce(begin.order(), index)),
                 begin.lookedAt(), begin.kindTerms());
     }
 
     Command.Register apply(Command.Register register) {
-        return new Command.Register(register.gid(), bound(register.gid(), register.branches(), index -> true),
+        return new Command.Register(register.gid(), bound(register.branches(), index -> true),
                 register.joined(),
                 register.tried(), register.kind());
     }
@@ -46,20 +43,20 @@ public final class EarlyBinding {
                 : index == 0;
     }
 
-    private List<BranchSpec> bound(String gid, List<BranchSpec> specs, IntPredicate runsAtOnce) {
+    private List<BranchSpec> bound(List<BranchSpec> specs, IntPredicate runsAtOnce) {
         List<BranchSpec> bound = new ArrayList<>(specs.size());
         for (int i = 0; i < specs.size(); i++) {
-            bound.add(runsAtOnce.test(i) ? bound(gid, specs.get(i)) : specs.get(i));
+            bound.add(runsAtOnce.test(i) ? bound(specs.get(i)) : specs.get(i));
         }
         return bound;
     }
 
-    private BranchSpec bound(String gid, BranchSpec spec) {
+    private BranchSpec bound(BranchSpec spec) {
         BranchAddress address = BranchAddress.tryParse(spec.forwardUrl());
         if (address == null || !address.fence().isEmpty() || !spec.backwardUrl().equals(spec.forwardUrl())) {
             return spec;
         }
-        String url = address.withFence(onlyFence.apply(gid, address.name())).toString();
+        String url = address.withFence(onlyFence.apply(address.name())).toString();
         return new BranchSpec(spec.branchId(), url, url, spec.payload());
     }
 }
