@@ -78,7 +78,8 @@ public final class Tenants {
      */
     public Coordinator viewFor(Coordinator next, @Nullable String tenant) {
         // Counting comes after isolation, so that one tenant's requests cannot change another's metrics.
-        Coordinator counted = settings.current().tenants().isEmpty() ? next : metrics.countingBegins(next);
+        Set<String> tenants = settings.current().tenants();
+        Coordinator counted = tenants.isEmpty() ? next : new NestedTenantCheck(metrics.countingBegins(next), tenants);
         return tenant == null
                 ? counted
                 : new TenantCoordinator(counted, tenant, new RoutingCheck(tenant, branch -> reserves(tenant, branch)));

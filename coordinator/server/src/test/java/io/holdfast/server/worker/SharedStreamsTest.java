@@ -324,6 +324,21 @@ class SharedStreamsTest {
     }
 
     @Test
+    void nestedTransactionCannotLoseItsTenant() {
+        var orders = CoordinatorGrpc.newBlockingStub(as("orders"));
+        orders.begin(begin("pay-1", STOCK).setParentGid("acme:1").build());
+        grant("acme", Role.SERVICE, "acme");
+        grant("zeta", Role.SERVICE, "zeta");
+
+        for (String gid : List.of("pay-1", "pay-2")) {
+            assertThatThrownBy(() -> orders.begin(begin(gid, STOCK).setParentGid("zeta:1").build()))
+                    .hasMessageContaining("such as zeta:" + gid);
+        }
+        orders.begin(begin("pay-1", STOCK).setParentGid("acme:1").build());
+        orders.begin(begin("zeta:pay-1", STOCK).setParentGid("zeta:1").build());
+    }
+
+    @Test
     void tenantCannotSendARouteToASharedService() throws Exception {
         grant("acme", Role.SERVICE, "acme");
         ScriptedStream shared = open("shared", STOCK + "@a");

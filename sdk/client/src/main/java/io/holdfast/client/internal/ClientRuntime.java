@@ -228,9 +228,23 @@ public final class ClientRuntime extends Client {
         try {
             link.find(complete);
         } catch (RefusedException e) {
-            return e.code() == ErrorCode.NOT_FOUND && link.identity().canSee(gid) ? gid : complete;
+            return e.code() == ErrorCode.NOT_FOUND && link.identity().canSee(gid)
+                    ? outsideTenant(gid, complete)
+                    : complete;
         } catch (NoAnswerException e) {
             // The request that follows reports it.
+        }
+        return complete;
+    }
+
+    /** With the coordinator's own token, existing programs rely on reaching any complete gid. */
+    private String outsideTenant(String gid, String complete) {
+        if (!link.identity().isNamed()) {
+            return gid;
+        }
+        if (mayKnow(gid)) {
+            throw new IllegalArgumentException("there is no transaction " + complete + ", and " + gid
+                    + " is outside the current tenant. To reach it, select its tenant, or none");
         }
         return complete;
     }
@@ -303,7 +317,12 @@ public final class ClientRuntime extends Client {
 
     @Override
     public Outcome<Void> ask(String id) {
-        Outcome<Void> outcome = learned(query(existing(id)));
+        return statusOf(existing(id));
+    }
+
+    /** Takes a complete gid, whatever tenant is current. */
+    public Outcome<Void> statusOf(String gid) {
+        Outcome<Void> outcome = learned(query(gid));
         if (outcome instanceof Outcome.Pending) {
             WorkflowRules.waitBetweenSteps();
         }

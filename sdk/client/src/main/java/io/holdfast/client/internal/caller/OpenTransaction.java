@@ -590,7 +590,9 @@ public final class OpenTransaction {
             if (terms.isNamed() && cause instanceof UnavailableException unavailable
                     && (unavailable.rule() == null || Scope.current() instanceof BranchScope)) {
                 return new Outcomes.Pending<>(gid,
-                        (unavailable.rule() == null ? "the coordinator is unreachable" : unavailable.getMessage())
+                        (unavailable.getCause() instanceof RefusedException
+                                ? unavailable.getMessage()
+                                : "the coordinator is unreachable")
                                 + ", and an earlier attempt may have been made");
             }
             if (terms.isNamed() && cause != null && client.mayKnow(gid)) {

@@ -52,7 +52,7 @@ public final class RetriedCall {
 
     private boolean isCancelled(String gid) {
         ClientRuntime client = begun.get(gid);
-        return client != null && client.ask(gid) instanceof Outcome.Cancelled;
+        return client != null && client.statusOf(gid) instanceof Outcome.Cancelled;
     }
 
     /** For a framework whose attempts cannot be wrapped: the transactions of this thread belong to the call until {@link #exit}. */

@@ -104,7 +104,7 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
             if (reads != null) {
                 LibraryLabels.addIfPossible(labels, RecordedReads.LABEL, reads);
             }
-            branch.startingSaga(id, () -> client.ask(id));
+            branch.startingSaga(id, () -> client.statusOf(id));
         }
         try {
             client.surroundings().beforeWaiting();

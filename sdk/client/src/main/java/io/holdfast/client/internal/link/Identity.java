@@ -16,6 +16,11 @@ public interface Identity {
         return null;
     }
 
+    /** Whether the token is one of several, so that the coordinator has the transactions of other teams too. */
+    default boolean isNamed() {
+        return false;
+    }
+
     /** Whether "not found" proves that a transaction does not exist. The coordinator also reports it for those of other tenants. */
     default boolean canSee(String gid) {
         return true;

@@ -39,6 +39,9 @@ public final class Tenants {
     /** Set while this thread runs code that began with a tenant, so that the default one means a switch and not a thread without any. */
     private final ThreadLocal<Boolean> beganWithTenant = ThreadLocal.withInitial(() -> false);
 
+    /** The tenant that {@link #joining} has selected on this thread. */
+    private final ThreadLocal<@Nullable String> joinedTenant = new ThreadLocal<>();
+
     public void use(TenantSource application) {
         try {
             restores = application.getClass().getMethod("callAs", String.class, Callable.class)
@@ -100,6 +103,12 @@ public final class Tenants {
      */
     private @Nullable String switched() {
         String tenant = restorable();
+        String joined = joinedTenant.get();
+        if (joined != null && !joined.equals(tenant) && isDefault(tenant)) {
+            throw new IllegalStateException("this request has joined a transaction of tenant " + joined
+                    + ", but the application has reset the tenant,"
+                    + " so it may have read another database. Keep the current tenant in request filters, or send it with the request");
+        }
         if (!restores || !beganWithTenant.get()) {
             return isDefault(tenant) ? null : tenant;
         }
@@ -139,6 +148,21 @@ public final class Tenants {
             return callAs(tenant, () -> watching(delivery));
         } finally {
             OF_BRANCH.set(outer);
+        }
+    }
+
+    /** Runs code that has joined another service's transaction as that transaction's tenant, unless the application has selected one. */
+    public <T extends @Nullable Object> T joining(String gid, Callable<T> code) throws Exception {
+        String tenant = BranchTenant.ofGid(gid);
+        if (!restores || tenant == null || joinedTenant.get() != null || beganWithTenant.get()
+                || !isDefault(ofApplication())) {
+            return code.call();
+        }
+        joinedTenant.set(tenant);
+        try {
+            return callAs(tenant, code);
+        } finally {
+            joinedTenant.remove();
         }
     }
 

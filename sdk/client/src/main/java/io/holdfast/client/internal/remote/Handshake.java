@@ -66,6 +66,11 @@ final class Handshake implements Identity {
     }
 
     @Override
+    public boolean isNamed() {
+        return mayHaveTenant;
+    }
+
+    @Override
     public boolean canSee(String gid) {
         if (!mayHaveTenant) {
             return true;

@@ -16,10 +16,13 @@ import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.api.internal.ContextKeys;
 import io.holdfast.client.Outcome;
+import io.holdfast.client.TenantSource;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Surroundings;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.participant.CoordinatorTransactions;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.IncomingRequest;
 import io.holdfast.client.internal.propagation.JoinHeader;
 import io.holdfast.rpc.v1.CoordinatorGrpc.CoordinatorImplBase;
@@ -27,6 +30,7 @@ import io.holdfast.rpc.v1.GetRequest;
 import io.holdfast.rpc.v1.HelloReply;
 import io.holdfast.rpc.v1.HelloRequest;
 import io.holdfast.rpc.v1.Transaction;
+import io.holdfast.rpc.v1.TransactionSummary;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -35,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -131,6 +136,61 @@ class NamedTokensTest {
     }
 
     @Test
+    void queryNeverFallsBackToATransactionOutsideTheTenant() throws IOException {
+        ClientRuntime zeta = ClientRuntime.over(client("").link(), Map.of("holdfast.server", "http://127.0.0.1:1"),
+                new Surroundings() {
+                    @Override
+                    public String tenant() {
+                        return "zeta";
+                    }
+                });
+        cleanUp.add(zeta::close);
+        for (String gid : List.of("known", "acme:known")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> zeta.status(gid)).withMessageContaining("outside");
+            assertThatIllegalArgumentException().isThrownBy(() -> zeta.cancel(gid)).withMessageContaining("outside");
+        }
+        assertThatThrownBy(() -> zeta.status("1")).isInstanceOf(NoTransactionException.class)
+                .hasMessageContaining("zeta:1");
+    }
+
+    @Test
+    void joinedHandlerRunsAsTheTenantOfItsTransaction() throws IOException {
+        ThreadLocal<String> current = ThreadLocal.withInitial(() -> "default");
+        ClientRuntime shared = client("");
+        shared.useTenants(new TenantSource() {
+            @Override
+            public String tenant() {
+                return current.get();
+            }
+
+            @Override
+            public <T extends @Nullable Object> T callAs(String tenant, Callable<T> work) throws Exception {
+                current.set(tenant);
+                try {
+                    return work.call();
+                } finally {
+                    current.remove();
+                }
+            }
+        });
+        IncomingRequest request = receive(shared, headers(client("acme"), "acme:1"));
+
+        request.handle(() -> {
+            assertThat(current.get()).isEqualTo("acme");
+            current.remove();
+            assertThatThrownBy(() -> shared.tenants().branchId("stock.1", "acme"))
+                    .hasMessageContaining("has reset the tenant");
+        });
+        // A reactive server has no handler thread.
+        Object before = CurrentScope.replace(request.scope());
+        try {
+            shared.tcc().run(() -> assertThat(current.get()).isEqualTo("acme")).get();
+        } finally {
+            CurrentScope.set(before);
+        }
+    }
+
+    @Test
     void notFoundProvesNothingUntilTheTenantIsKnown() throws IOException {
         helloFailure = Status.UNAVAILABLE;
         ClientRuntime acme = client("acme");
@@ -215,6 +275,13 @@ class NamedTokensTest {
 
         @Override
         public void get(GetRequest request, StreamObserver<Transaction> observer) {
+            if (List.of("known", "acme:known").contains(request.getGid())) {
+                observer.onNext(
+                        Transaction.newBuilder().setSummary(TransactionSummary.newBuilder().setGid(request.getGid())
+                                .setModeValue(1).setStateValue(1)).build());
+                observer.onCompleted();
+                return;
+            }
             Metadata trailers = new Metadata();
             getTrailers.forEach(
                     (name, value) -> trailers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));

@@ -1,0 +1,47 @@
+package io.holdfast.server.tenant;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.internal.TenantNames;
+import io.holdfast.core.Command;
+import io.holdfast.core.Reply;
+import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.ForwardingCoordinator;
+import io.holdfast.engine.operations.Beginning;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Rejects a transaction without a tenant inside one that has a tenant. Its participants would use their default database, and two tenants
+ * that chose the same gid would share one transaction.
+ */
+final class NestedTenantCheck extends ForwardingCoordinator {
+
+    private final Set<String> tenants;
+
+    NestedTenantCheck(Coordinator next, Set<String> tenants) {
+        super(next);
+        this.tenants = tenants;
+    }
+
+    @Override
+    public CompletableFuture<Reply> submit(Command command) {
+        if (!(command instanceof Command.Begin begin)) {
+            return next.submit(command);
+        }
+        String parent = begin.attributes().label(Beginning.PARENT_LABEL);
+        String tenant = TenantNames.of(parent);
+        if (!tenants.contains(tenant) || tenants.contains(TenantNames.of(begin.gid()))) {
+            return next.submit(begin);
+        }
+        // The parent may have begun it before the tenant was declared.
+        return next.find(begin.gid())
+                .thenCompose(known -> known != null
+                        && known.transaction().terms().attributes().label(Beginning.PARENT_LABEL).equals(parent)
+                                ? next.submit(begin)
+                                : CompletableFuture.completedFuture(Reply.refused(ErrorCode.INVALID,
+                                        "gid " + begin.gid() + " has no tenant, but is nested in " + parent
+                                                + "; allowed: a gid with a declared tenant, such as "
+                                                + TenantNames.prefix(tenant) + begin.gid(),
+                                        null)));
+    }
+}
