@@ -34,6 +34,9 @@ final class CoordinatorStack {
         stack = workers.admitBranches(stack, principal);
 
         stack = tenants.viewFor(stack, principal.tenant());
+        if (principal.equals(Principal.TRUSTED_NETWORK)) {
+            stack = tenants.withoutCredentials(stack);
+        }
 
         return hasSettings ? new AuthorizedCoordinator(stack, principal) : stack;
     }

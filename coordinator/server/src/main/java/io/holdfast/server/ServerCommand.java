@@ -4,6 +4,7 @@ import io.holdfast.config.ConfigException;
 import io.holdfast.discovery.Discovery;
 import io.holdfast.discovery.DiscoveryOptions;
 import io.holdfast.engine.StorageException;
+import io.holdfast.server.cluster.SettingsCatchUp;
 import io.holdfast.server.config.ConfigLoader;
 import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.config.Setting;
@@ -226,6 +227,7 @@ public final class ServerCommand implements Callable<Integer> {
             Thread.ofPlatform().name("holdfast-start").start(starting);
             try (HttpServer server = open(settings, metrics, guard, workers, tracing, live, starting);
                     RunningEngine running = await(starting);
+                    SettingsCatchUp catchUp = new SettingsCatchUp(reloader, running.cluster(), settings.token());
                     Autoscaler scaling = ScalingSetup.of(settings, server.url(), running, workers, main, live,
                             metrics.registry());
                     BranchMetrics branches = new BranchMetrics(workers, live, metrics.registry());
@@ -234,6 +236,7 @@ public final class ServerCommand implements Callable<Integer> {
                             running::silentMillis))) {
                 server.offerBackups(running.backupSource());
                 server.join(running.cluster());
+                catchUp.start();
                 server.serve(running.coordinator(), running.metrics());
                 stop.onHangup(() -> {
                     reloader.refresh();

@@ -37,6 +37,11 @@ public final class Address {
         return authority + (url.toLowerCase(Locale.ROOT).startsWith("https:") ? ":443" : ":80");
     }
 
+    /** The {@link #participant}, but for all ports of its host. */
+    static String withoutPort(String url) {
+        return participant(url).replaceFirst(":\\d+$", "");
+    }
+
     /** What follows host and port, without the query. */
     static String path(String url) {
         if (isBranch(url)) {

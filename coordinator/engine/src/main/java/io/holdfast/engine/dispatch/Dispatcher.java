@@ -11,6 +11,7 @@ import io.holdfast.core.Text;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Clock;
 import io.holdfast.engine.Coordinator.PendingCall;
+import io.holdfast.engine.ErrorTexts;
 import io.holdfast.engine.Participants;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.StorageException;
@@ -135,7 +136,7 @@ public final class Dispatcher {
     private Target limited(Target target) {
         target.limitTo(limits.isEmpty()
                 ? null
-                : limits.getOrDefault(Address.participant(target.url), limits.get(Address.authority(target.url))));
+                : limits.getOrDefault(Address.participant(target.url), limits.get(Address.withoutPort(target.url))));
         return target;
     }
 
@@ -628,7 +629,7 @@ public final class Dispatcher {
      * log.
      */
     private static String loggable(String said) {
-        return WellFormed.repaired(Text.clip(said));
+        return WellFormed.repaired(Text.clip(ErrorTexts.redact(said)));
     }
 
     private void noteError(Task task, String errorClass) {

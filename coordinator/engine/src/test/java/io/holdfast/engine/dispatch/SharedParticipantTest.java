@@ -86,6 +86,15 @@ class SharedParticipantTest {
     }
 
     @Test
+    void hostCoversAllItsPorts() {
+        bench.limits = Map.of("bank", 2);
+        owe("http://bank:8080/pay", "a", 10);
+        owe("http://bank:8081/pay", "b", 10);
+
+        assertThat(bench.settle().started).hasSize(2);
+    }
+
+    @Test
     void limitedCallsDoNotAskForMoreWorkers() {
         bench.limits = Map.of(BANK, 5);
         owe("http://" + BANK, "g", 100);

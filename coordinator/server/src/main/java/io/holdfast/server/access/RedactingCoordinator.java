@@ -6,12 +6,13 @@ import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.ForwardingCoordinator;
+import io.holdfast.server.api.Secrets;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Removes business data from query results: payloads, workflow results, and dtm's custom data, which holds the input of a workflow. */
+/** Removes business data from query results: payloads, header values, workflow results, and dtm's custom data, which holds the input of a workflow. */
 final class RedactingCoordinator extends ForwardingCoordinator {
 
     RedactingCoordinator(Coordinator next) {
@@ -65,7 +66,9 @@ final class RedactingCoordinator extends ForwardingCoordinator {
         Attributes given = full.attributes();
         return new TransactionSpec(full.gid(), full.mode(), full.createdSequence(), full.createdWallMillis(),
                 full.deadlineMillis(), full.deadlineAtMillis(), full.policy(), full.order(),
-                new Attributes(given.wire(), given.traceparent(), given.businessKey(), "", full.callHeaders(),
+                new Attributes(given.wire(), given.traceparent(), given.businessKey(), "",
+                        full.callHeaders().stream().map(header -> new Attributes.Header(header.name(), Secrets.HIDDEN))
+                                .toList(),
                         given.waitResult(), given.labels()),
                 full.kindTerms() instanceof KindTerms.Workflow workflow
                         ? new KindTerms.Workflow(workflow.callback(), "", workflow.resumed())

@@ -65,7 +65,7 @@ public final class ForwardToLeader implements RequestFilter {
     private static final String GRPC_UNAVAILABLE = "14";
     /** Requests that each node answers for itself. */
     private static final Set<String> OWN = Set.of("/api/ping", "/api/metrics", "/api/v1/cluster",
-            WorkerEndpoints.WORKERS, WorkerEndpoints.BRANCHES, SettingsEndpoints.PATH);
+            WorkerEndpoints.WORKERS, WorkerEndpoints.BRANCHES, SettingsEndpoints.PATH, SettingsEndpoints.COPY_PATH);
     private static final String OWN_BACKUPS = "/api/v1/backups/";
     private static final String OWN_CLUSTER = "/api/v1/cluster/";
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);

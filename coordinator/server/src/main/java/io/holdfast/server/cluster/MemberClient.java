@@ -11,6 +11,8 @@ import io.holdfast.config.tls.Trust;
 import io.holdfast.engine.group.GroupId;
 import io.holdfast.protocol.Answers;
 import io.holdfast.server.config.ClusterConfig;
+import io.holdfast.server.ops.SettingsEndpoints;
+import io.holdfast.server.settings.SettingsCopy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -19,6 +21,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -134,6 +137,16 @@ public final class MemberClient implements AutoCloseable {
         } catch (IllegalArgumentException | ConfigException e) {
             throw new IOException(api + ": " + e.getMessage(), e);
         }
+    }
+
+    /** @throws IOException if the node does not respond, or has no settings */
+    SettingsCopy settings(URI api) throws IOException, InterruptedException {
+        HttpResponse<String> response = answer(request(api, SettingsEndpoints.COPY_PATH, ANSWER_LIMIT));
+        JsonNode body = Answers.JSON.readTree(response.body());
+        if (response.statusCode() != OK || !body.path("text").isTextual()) {
+            throw new IOException(api + " has no settings: status " + response.statusCode());
+        }
+        return new SettingsCopy(body.path("text").asText(), Instant.ofEpochMilli(body.path("readAtMillis").asLong()));
     }
 
     private static @Nullable Foundation foundation(JsonNode said) {

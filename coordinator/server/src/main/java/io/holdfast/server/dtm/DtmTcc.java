@@ -13,6 +13,7 @@ import io.holdfast.core.Reply;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Text;
 import io.holdfast.core.Transaction;
+import io.holdfast.engine.ErrorTexts;
 import io.holdfast.protocol.dtm.CallOrder;
 import io.holdfast.protocol.dtm.DtmIds;
 import io.holdfast.protocol.dtm.DtmProblem;
@@ -174,7 +175,7 @@ final class DtmTcc {
         String gid = DtmIds.gid(request.body());
         String transType = request.transType();
         String given = request.body().anyText("rollback_reason");
-        String reason = Text.clip(given);
+        String reason = Text.clip(ErrorTexts.redact(given));
         boolean waits = request.body().flag("wait_result");
         long patience = DtmOptions.patienceMillis(request.body());
         return DtmStored.find(request.coordinator(), gid).thenCompose(stored -> {

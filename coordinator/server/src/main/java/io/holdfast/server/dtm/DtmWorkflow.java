@@ -19,6 +19,7 @@ import io.holdfast.core.Text;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.WorkflowStep;
 import io.holdfast.core.WorkflowSteps;
+import io.holdfast.engine.ErrorTexts;
 import io.holdfast.protocol.dtm.DtmBody;
 import io.holdfast.protocol.dtm.DtmIds;
 import io.holdfast.protocol.dtm.DtmProblem;
@@ -195,7 +196,7 @@ final class DtmWorkflow {
         end.requireOnlyTexts();
         Command.Resolve resolve = new Command.Resolve(gid, TransactionKind.WORKFLOW,
                 DtmStep.succeeded(end, "req_extra.status") ? Decision.CONFIRM : Decision.CANCEL,
-                Text.clip(end.anyText("rollback_reason")), Command.CallChanges.NONE, 0,
+                Text.clip(ErrorTexts.redact(end.anyText("rollback_reason"))), Command.CallChanges.NONE, 0,
                 end.text("result", MAX_RESULT_CHARS));
         if (resolve.decision() == Decision.CANCEL) {
             return resolve(request, resolve);

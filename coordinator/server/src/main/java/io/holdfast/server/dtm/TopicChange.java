@@ -10,6 +10,8 @@ import io.holdfast.server.access.Session;
 import io.holdfast.server.audit.AuditEvent;
 import io.holdfast.server.participant.ReservedNames;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
@@ -53,6 +55,12 @@ record TopicChange(Session session, String command, DtmHandlers.Handler next) im
             return "a subscriber of tenant " + tenant
                     + " may not select a database or identify a call; allowed: a branch"
                     + " without an origin or route, or a URL whose parameters have " + ReservedNames.ALLOWED;
+        }
+        BranchAddress branch = BranchAddress.tryParse(subscriber);
+        Set<String> calls = principal.calls();
+        if (branch != null && calls != null && !calls.contains(branch.name())) {
+            return "token " + principal.name() + " may not call the branch " + branch.name()
+                    + "; allowed: the branches in the token's calls: " + new TreeSet<>(calls);
         }
         return principal.isOperator() || principal.topics().stream().anyMatch(topic::startsWith)
                 ? ""

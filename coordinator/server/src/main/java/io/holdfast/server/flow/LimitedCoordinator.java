@@ -84,10 +84,9 @@ final class LimitedCoordinator extends ForwardingCoordinator {
                         .thenApply(page -> !page.transactions().isEmpty());
     }
 
-    /** The baggage names the outermost transaction, which may finish before the direct parent. */
     private CompletableFuture<Boolean> isNested(Command.Begin begin) {
         return either(isUnfinishedParent(begin.attributes().label(Beginning.PARENT_LABEL), begin),
-                () -> isUnfinishedParent(Baggage.correlationId(TraceContext.of(begin.attributes()).baggage(), ""),
+                () -> isUnfinishedParent(Baggage.parentId(TraceContext.of(begin.attributes()).baggage()),
                         begin));
     }
 

@@ -48,7 +48,7 @@ public final class ServerOperations {
             .with(BACKUP, Set.of(GET, POST), REST, "backups/:name")
             .with(MONITORING, GET, REST, "workers", "cluster")
             .with(WORKER, POST, "/holdfast.v1.Workers/", "Work")
-            .with(MEMBERSHIP, GET, REST, "cluster/cut")
+            .with(MEMBERSHIP, GET, REST, "cluster/cut", "cluster/settings")
             .with(MEMBERSHIP, POST, REST, "cluster/members", "cluster/members/:id/lead")
             .with(MEMBERSHIP, DELETE, REST, "cluster/members/:id");
 

@@ -12,6 +12,7 @@ import io.holdfast.server.settings.Fingerprints;
 import io.holdfast.server.settings.FlowRule;
 import io.holdfast.server.settings.LiveSettings;
 import io.holdfast.server.settings.Settings;
+import io.holdfast.server.settings.SettingsCopy;
 import io.holdfast.server.settings.SettingsDocument;
 import io.holdfast.server.settings.SourceStatus;
 import java.time.Instant;
@@ -22,6 +23,8 @@ public final class SettingsEndpoints {
 
     /** Each node responds for itself. */
     public static final String PATH = "/api/v1/settings";
+    /** The document itself, for other nodes. */
+    public static final String COPY_PATH = "/api/v1/cluster/settings";
 
     private final LiveSettings live;
     private final boolean hasToken;
@@ -34,9 +37,18 @@ public final class SettingsEndpoints {
     public void bind(ServerBuilder server, ServerMetrics metrics) {
         server.service(Route.builder().path(PATH).methods(HttpMethod.GET).build(),
                 metrics.measured("settings", (context, request) -> Answers.response(HttpStatus.OK, body())));
+        server.service(Route.builder().path(COPY_PATH).methods(HttpMethod.GET).build(),
+                (context, request) -> Answers.response(HttpStatus.OK, copy()));
         metrics.gauge("holdfast.settings.refused", () -> live.status().refusal() == null ? 0 : 1);
         metrics.gauge("holdfast.settings.unsaved", () -> live.status().isUnsaved() ? 1 : 0);
         metrics.gauge("holdfast.settings.age.seconds", () -> live.status().ageSeconds(Instant.now()));
+    }
+
+    private ObjectNode copy() {
+        SettingsCopy copy = live.status().copy();
+        return copy == null
+                ? Answers.object()
+                : Answers.object().put("text", copy.text()).put("readAtMillis", copy.readAt().toEpochMilli());
     }
 
     private ObjectNode body() {

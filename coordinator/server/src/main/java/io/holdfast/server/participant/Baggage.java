@@ -4,14 +4,18 @@ import io.holdfast.engine.Participants.Call;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Reads and writes W3C baggage and its member {@value #CORRELATION_ID}, the gid of the outermost transaction. */
 public final class Baggage {
 
     public static final String HEADER = "baggage";
     public static final String CORRELATION_ID = "txn.correlation_id";
+    /** The transaction that makes a call, unless it is the outermost one. */
+    private static final String PARENT_ID = "txn.parent_id";
 
     /** Many HTTP servers reject more than 8 KiB of headers, and a rejected Confirm would be retried forever. */
     private static final int MAX_CHARS = 2_048;
@@ -23,9 +27,18 @@ public final class Baggage {
 
     /** Returns the correlation id in {@code baggage}, or {@code fallback} if it has no valid one. */
     public static String correlationId(String baggage, String fallback) {
-        if (baggage.contains(CORRELATION_ID)) {
+        return id(baggage, CORRELATION_ID, fallback);
+    }
+
+    /** Returns the gid of the transaction whose call carried {@code baggage}; empty if it is unknown. */
+    public static String parentId(String baggage) {
+        return id(baggage, PARENT_ID, correlationId(baggage, ""));
+    }
+
+    private static String id(String baggage, String name, String fallback) {
+        if (baggage.contains(name)) {
             for (String member : baggage.split(",", -1)) {
-                String id = isCorrelationId(member) ? decodedValue(member) : "";
+                String id = hasName(member, name) ? decodedValue(member) : "";
                 if (!id.isEmpty() && id.codePointCount(0, id.length()) <= MAX_ID_CHARS
                         && id.chars().noneMatch(Character::isISOControl)) {
                     return id;
@@ -40,13 +53,22 @@ public final class Baggage {
         if (gid.isEmpty() || !correlationId(baggage, "").isEmpty()) {
             return baggage;
         }
-        String member = CORRELATION_ID + "=" + URLEncoder.encode(gid, StandardCharsets.UTF_8).replace("+", "%20");
+        return with(baggage, CORRELATION_ID, gid);
+    }
+
+    private static String with(String baggage, String name, String gid) {
+        String member = name + "=" + URLEncoder.encode(gid, StandardCharsets.UTF_8).replace("+", "%20");
         return baggage.isBlank() ? member : baggage + "," + member;
     }
 
     /** The baggage to send with a call. An outermost transaction does not store its own gid as baggage. */
     public static String of(Call call) {
-        return correlated(TraceContext.header(call.headers(), HEADER), call.gid());
+        String stored = TraceContext.header(call.headers(), HEADER);
+        if (correlationId(stored, call.gid()).equals(call.gid())) {
+            return correlated(stored, call.gid());
+        }
+        return with(Arrays.stream(stored.split(",", -1)).filter(member -> !hasName(member, PARENT_ID))
+                .collect(Collectors.joining(",")), PARENT_ID, call.gid());
     }
 
     /** Returns the well-formed members that fit the size limit, without the correlation id. */
@@ -55,16 +77,16 @@ public final class Baggage {
         for (String given : baggage.split(",", -1)) {
             String member = given.strip();
             if (kept.length() + member.length() < MAX_CHARS && MEMBER.matcher(member).matches()
-                    && !isCorrelationId(member)) {
+                    && !hasName(member, CORRELATION_ID)) {
                 kept.add(member);
             }
         }
         return kept.toString();
     }
 
-    private static boolean isCorrelationId(String member) {
+    private static boolean hasName(String member, String name) {
         int equals = member.indexOf('=');
-        return equals > 0 && member.substring(0, equals).strip().equals(CORRELATION_ID);
+        return equals > 0 && member.substring(0, equals).strip().equals(name);
     }
 
     private static String decodedValue(String member) {

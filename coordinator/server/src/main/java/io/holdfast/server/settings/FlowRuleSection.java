@@ -23,6 +23,9 @@ record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnost
     /** Below the server's request timeout. */
     private static final int MAX_QUEUEING_MILLIS = 30_000;
 
+    /** A queued begin is charged on arrival, so a longer queue could exceed the one-second burst of another rule. */
+    private static final int MAX_OVERLAPPING_QUEUEING_MILLIS = 1_000;
+
     List<FlowRule> read(List<Field> entries) {
         Map<String, FlowRule> rules = new LinkedHashMap<>();
         for (Field entry : entries) {
@@ -31,9 +34,33 @@ record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnost
                 throw entry.error(
                         "the rule " + rule.name() + " is defined twice; allowed: one per resource, limitApp and grade");
             }
+            rules.values().forEach(other -> requireCompatible(entry, rule, other));
             warnIfIneffective(entry, rule);
         }
         return List.copyOf(rules.values());
+    }
+
+    private static void requireCompatible(Field entry, FlowRule rule, FlowRule other) {
+        if ((queuesLong(rule) || queuesLong(other)) && !rule.equals(other) && rule.grade() == other.grade()
+                && overlap(rule, other)) {
+            throw entry.error("the rules " + other.name() + " and " + rule.name()
+                    + " apply to the same transactions, so the queue of one could exceed the rate of the other;"
+                    + " allowed: a maxQueueingTimeMs of at most " + MAX_OVERLAPPING_QUEUEING_MILLIS + " in both");
+        }
+    }
+
+    private static boolean queuesLong(FlowRule rule) {
+        return rule.controlBehavior().queues() && rule.maxQueueingTimeMs() > MAX_OVERLAPPING_QUEUEING_MILLIS;
+    }
+
+    private static boolean overlap(FlowRule rule, FlowRule other) {
+        List<String> apps = List.of(rule.limitApp(), other.limitApp());
+        if (rule.resource().equals(other.resource())) {
+            return apps.contains(FlowRule.DEFAULT_APP);
+        }
+        return List.of(rule.resource(), other.resource()).contains(FlowRule.ANY_RESOURCE)
+                && (rule.limitApp().equals(other.limitApp()) || apps.contains(FlowRule.DEFAULT_APP)
+                        || apps.contains(FlowRule.OTHER_APP));
     }
 
     private FlowRule rule(Field entry) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -23,6 +24,7 @@ public final class SettingsParser {
     private static final int MAX_TENANTS = 1_000;
     /** Far more than a node can have in flight. */
     private static final int MAX_CONCURRENT_CALLS = 1_000_000;
+    private static final int MAX_PORT = 65_535;
     private static final Pattern HOST = Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+])(:[1-9]\\d{0,4})?");
     private static final Pattern DISCOVERY_TARGET = Pattern.compile("service:[!-~]+");
 
@@ -112,7 +114,9 @@ public final class SettingsParser {
 
     private static String participant(Field key) {
         String text = key.text();
-        if (HOST.matcher(text).matches() || DISCOVERY_TARGET.matcher(text).matches()) {
+        Matcher host = HOST.matcher(text);
+        if (host.matches() && (host.group(2) == null || Integer.parseInt(host.group(2).substring(1)) <= MAX_PORT)
+                || DISCOVERY_TARGET.matcher(text).matches()) {
             return text.toLowerCase(Locale.ROOT);
         }
         BranchAddress branch = BranchAddress.tryParse(text);

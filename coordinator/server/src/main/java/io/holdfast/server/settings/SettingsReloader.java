@@ -7,7 +7,9 @@ import io.holdfast.server.audit.AuditEvent;
 import io.holdfast.server.audit.AuditLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -36,7 +38,8 @@ public final class SettingsReloader implements AutoCloseable {
     private SettingsSource.@Nullable Feed feed;
     private @Nullable SettingsDocument document;
     private @Nullable String lastText;
-    private @Nullable String unsavedText;
+    private @Nullable SettingsCopy inForce;
+    private boolean isUnsaved;
     private @Nullable String refusal;
     private @Nullable String failure;
     private Instant readAt;
@@ -65,7 +68,7 @@ public final class SettingsReloader implements AutoCloseable {
      * Loads the first settings, from the source or else from the copy.
      *
      * @param source null for a server without settings
-     * @throws InvalidSettingsException if the document is invalid and there is no usable copy
+     * @throws InvalidSettingsException if the document is invalid or unreadable, and there is no usable copy
      */
     public static SettingsReloader start(@Nullable SettingsSource source, Path data, boolean hasToken,
             InstantSource clock)
@@ -106,14 +109,13 @@ public final class SettingsReloader implements AutoCloseable {
             return;
         }
         try {
-            apply(copy.toString(), TextFile.read(copy));
+            apply(copy.toString(), new SettingsCopy(TextFile.read(copy), Files.getLastModifiedTime(copy).toInstant()));
             LOG.atWarn().addKeyValue("file", copy).log("starting with the last valid settings");
         } catch (IOException | ConfigException e) {
-            if (refusal != null) {
-                throw new InvalidSettingsException(refusal);
-            }
-            LOG.atError().addKeyValue("file", copy).addKeyValue("why", e.getMessage())
-                    .log("starting without settings, because there is no usable copy: named tokens are refused");
+            // With empty settings, this node would ignore tenants and reservations when it leads.
+            throw new InvalidSettingsException(refusal != null
+                    ? refusal
+                    : "cannot read the settings, and " + copy + " has no usable copy: " + failure);
         }
         publish();
     }
@@ -130,9 +132,9 @@ public final class SettingsReloader implements AutoCloseable {
         if (!text.equals(lastText)) {
             lastText = text;
             try {
-                apply(name, text);
+                apply(name, new SettingsCopy(text, readAt));
                 refusal = null;
-                unsavedText = text;
+                isUnsaved = true;
             } catch (RuntimeException e) {
                 refusal = e instanceof ConfigException
                         ? String.valueOf(e.getMessage())
@@ -142,6 +144,24 @@ public final class SettingsReloader implements AutoCloseable {
                 audit.refused(event(name, ""), refusal);
             }
         }
+        save();
+        publish();
+    }
+
+    /**
+    * Applies another node's document if it is newer and the source provides none.
+    *
+    * @throws ConfigException if this release refuses it
+    */
+    public synchronized void adopt(String node, SettingsCopy offered) {
+        if (isClosed || inForce == null || !live.status().mayBeOutdated(clock.instant())
+                || !offered.readAt().isAfter(inForce.readAt())) {
+            return;
+        }
+        apply("node " + node, offered);
+        // The source takes precedence when it is back, even with unchanged text.
+        lastText = null;
+        isUnsaved = true;
         save();
         publish();
     }
@@ -158,8 +178,8 @@ public final class SettingsReloader implements AutoCloseable {
         publish();
     }
 
-    private void apply(String origin, String text) {
-        SettingsDocument next = SettingsParser.parse(origin, text, hasToken);
+    private void apply(String origin, SettingsCopy given) {
+        SettingsDocument next = SettingsParser.parse(origin, given.text(), hasToken);
         if (document == null || !document.sha256().equals(next.sha256())) {
             String changes = SettingsChanges.between(live.current(), next.settings());
             live.update(next.settings());
@@ -167,16 +187,18 @@ public final class SettingsReloader implements AutoCloseable {
             next.warnings().forEach(LOG::warn);
         }
         document = next;
+        inForce = given;
     }
 
     /** A full disk must not prevent a revocation, so the copy is written afterwards, and retried. */
     private void save() {
-        if (unsavedText == null) {
+        if (!isUnsaved || inForce == null) {
             return;
         }
         try {
-            DurableFiles.replace(copy, unsavedText.getBytes(StandardCharsets.UTF_8));
-            unsavedText = null;
+            DurableFiles.replace(copy, inForce.text().getBytes(StandardCharsets.UTF_8));
+            Files.setLastModifiedTime(copy, FileTime.from(inForce.readAt()));
+            isUnsaved = false;
         } catch (IOException e) {
             if (!live.status().isUnsaved()) {
                 LOG.atError().addKeyValue("why", e.toString())
@@ -186,7 +208,7 @@ public final class SettingsReloader implements AutoCloseable {
     }
 
     private void publish() {
-        live.report(new SourceStatus(document, refusal, failure, readAt, unsavedText != null));
+        live.report(new SourceStatus(document, inForce, refusal, failure, readAt, isUnsaved));
         firstRead.countDown();
     }
 

@@ -40,27 +40,38 @@ final class TokenSection {
             if (Principal.RESERVED_NAMES.contains(name)) {
                 throw entry.key().error("the name is reserved for the server; choose another one");
             }
-            if (diagnostics.checkFields(entry.value(), "role", "tenant", "sha256", "branches", "calls", "topics")) {
-                tokens.put(name, token(name, entry.value()));
-            } else {
+            boolean isKnown = diagnostics.checkFields(entry.value(), "role", "tenant", "sha256", "branches", "calls",
+                    "topics");
+            tokens.put(name, token(name, entry.value(), isKnown));
+            if (!isKnown) {
                 diagnostics.warn(entry.key(), "the token is disabled, because an unknown field may restrict it");
             }
         }
         return tokens;
     }
 
-    private NamedToken token(String name, Field token) {
+    /** A token without hashes keeps its reservations, so that no other service receives its calls. */
+    private NamedToken token(String name, Field token, boolean isEnabled) {
         Role role = Role.named(token.required("role").text().toLowerCase(Locale.ROOT));
         if (role == null) {
             throw token.required("role").invalid("service, worker, viewer, operator, admin");
         }
+        requireRole(token, "topics", role == Role.SERVICE, "service");
+        requireRole(token, "tenant", role != Role.WORKER, "service, viewer, operator, admin");
         String tenant = token.optional("tenant").map(field -> field.name(tenants::contains, "a name listed in tenants"))
                 .orElse(null);
-        return new NamedToken(name, role, tenant, hashes(name, token.required("sha256")), branches(name, tenant, token),
+        return new NamedToken(name, role, tenant, isEnabled ? hashes(name, token.required("sha256")) : Set.of(),
+                branches(name, tenant, token),
                 token.optional("calls")
                         .map(calls -> calls.list().stream().map(Field::branchName).collect(Collectors.toSet()))
                         .orElse(null),
                 token.listAt("topics").stream().map(Field::text).toList());
+    }
+
+    private static void requireRole(Field token, String field, boolean applies, String roles) {
+        if (!applies && token.optional(field).isPresent()) {
+            throw token.required(field).error("cannot restrict this role; allowed roles: " + roles);
+        }
     }
 
     private Set<String> hashes(String name, Field list) {
@@ -80,7 +91,7 @@ final class TokenSection {
             hashes.add(hash);
         }
         if (hashes.isEmpty()) {
-            throw list.error("needs at least one hash");
+            diagnostics.warn(list, "the token is disabled, because it has no hash");
         }
         return hashes;
     }

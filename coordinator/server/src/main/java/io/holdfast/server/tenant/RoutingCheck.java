@@ -9,10 +9,14 @@ import io.holdfast.core.KindTerms;
 import io.holdfast.server.participant.ReservedNames;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the branch IDs, addresses and headers with which a tenant could direct a shared participant to foreign data. Thread-safe. */
 final class RoutingCheck {
+
+    /** dtm's Python barrier puts IDs into SQL without escaping them. */
+    private static final Pattern QUOTING = Pattern.compile("['\"\\\\]");
 
     private final String tenant;
     private final Predicate<String> isReserved;
@@ -38,6 +42,9 @@ final class RoutingCheck {
     }
 
     private @Nullable String ofBegin(Command.Begin begin) {
+        if (QUOTING.matcher(begin.gid()).find()) {
+            return quoted(begin.gid());
+        }
         String refusal = ofBranches(begin.branches(), true);
         if (refusal == null && begin.kindTerms() instanceof KindTerms.Owned owned) {
             refusal = ofAddress(owned.callback().url(), false);
@@ -47,6 +54,9 @@ final class RoutingCheck {
 
     private @Nullable String ofBranches(List<BranchSpec> branches, boolean isSender) {
         for (BranchSpec branch : branches) {
+            if (QUOTING.matcher(branch.branchId()).find()) {
+                return quoted(branch.branchId());
+            }
             String switched = TenantNames.ofBranchId(branch.branchId());
             if (switched != null && !switched.equals(tenant)) {
                 return "branch " + branch.branchId() + " would run as another tenant; allowed: branches of tenant "
@@ -88,5 +98,9 @@ final class RoutingCheck {
             }
         }
         return null;
+    }
+
+    private static String quoted(String id) {
+        return "the ID " + id + " is unsafe for shared participants; allowed: IDs without quotes and backslashes";
     }
 }

@@ -21,7 +21,7 @@ public final class Tenants {
     /** Guarded by {@link LiveSettings}, which runs one listener at a time. */
     private Set<String> declared;
     private boolean isCounting;
-    /** By tenant. */
+    /** Has an entry for each tenant that has a token. */
     private volatile Map<String, Set<String>> reservedBranches = Map.of();
 
     public Tenants(LiveSettings settings, MeterRegistry registry) {
@@ -83,6 +83,11 @@ public final class Tenants {
         return tenant == null
                 ? counted
                 : new TenantCoordinator(counted, tenant, new RoutingCheck(tenant, branch -> reserves(tenant, branch)));
+    }
+
+    /** Restricts the view of a caller that is admitted only by its address. */
+    public Coordinator withoutCredentials(Coordinator view) {
+        return reservedBranches.isEmpty() ? view : new AnonymousCoordinator(view, reservedBranches.keySet());
     }
 
     private boolean reserves(String tenant, String branch) {

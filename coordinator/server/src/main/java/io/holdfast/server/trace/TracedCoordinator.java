@@ -8,6 +8,7 @@ import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.ForwardingCoordinator;
+import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.server.participant.TraceContext;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanBuilder;
@@ -91,8 +92,11 @@ final class TracedCoordinator extends ForwardingCoordinator {
     }
 
     private static void end(Span span, @Nullable Reply reply, @Nullable Throwable failure) {
+        ApiProblem problem = failure == null ? null : ApiProblem.from(failure);
         if (reply instanceof Reply.Refused refused) {
             Spans.fail(span, refused.code());
+        } else if (problem != null) {
+            Spans.fail(span, problem.code());
         } else if (failure != null) {
             span.setStatus(StatusCode.ERROR, failure.toString());
         }

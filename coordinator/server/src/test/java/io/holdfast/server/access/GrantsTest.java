@@ -68,6 +68,22 @@ class GrantsTest {
     }
 
     @Test
+    void callsAreCheckedAtSubscription() {
+        assertThat(server.get("/api/dtmsvr/subscribe?topic=a&url=branch:pay", as("orders")).message())
+                .contains("may not call the branch pay");
+    }
+
+    @Test
+    void viewerSeesNoCredentialsInReasonsOrHeaders() {
+        accept("prepare", "{'gid':'t','trans_type':'tcc','branch_headers':{'X-Auth':'s3cret'}}", "service");
+        accept("abort", "{'gid':'t','trans_type':'tcc','rollback_reason':'EOF: dtm=http%3A%2F%2Fgo%3As3cret%40host'}",
+                "service");
+
+        assertThat(server.get("/api/dtmsvr/query?gid=t", as("viewer")).text()).contains("EOF", "X-Auth")
+                .doesNotContain("s3cret");
+    }
+
+    @Test
     void tenantCannotSubscribeWithARouteOrAGid() {
         for (String url : List.of("branch:stock/zeta", "http://127.0.0.1/pay%3FGID%3Dzeta:1")) {
             TestServer.Answer denied = server.get("/api/dtmsvr/subscribe?topic=acme:a&url=" + url, as("acme-service"));

@@ -80,15 +80,18 @@ class SettingsParserTest {
     @Test
     void newerFieldsAreSkippedButDisableCredentials() {
         SettingsDocument document = parse("""
-                tokens: {a: {role: admin, sha256: HASH, until: noon}}
+                tokens: {a: {role: admin, sha256: HASH, branches: [stock], until: noon}}
                 jwt: {mfa: true}
                 flow-rules: [{resource: a, count: 1, burst: 2}]
                 version: 2""");
 
-        assertThat(document.settings().tokens()).isEmpty();
+        assertThat(document.settings().tokens().values())
+                .containsExactly(new NamedToken("a", Role.ADMIN, null, Set.of(), Set.of("stock"), null, List.of()));
+        assertThat(parse("tokens: {a: {role: admin, sha256: [], branches: [stock]}}\nversion: 1").settings().tokens())
+                .isEqualTo(document.settings().tokens());
         assertThat(document.settings().jwt()).isNull();
         assertThat(document.settings().flowRules()).hasSize(1);
-        assertThat(document.warnings()).anyMatch(warning -> warning.contains("no token is named a"));
+        assertThat(document.warnings()).anyMatch(warning -> warning.contains("the token is disabled"));
     }
 
     @Test
@@ -114,6 +117,9 @@ class SettingsParserTest {
             flow-rules: [{resource: a, count: 1.500}] | thousands
             flow-rules: [{resource: a, count: 1,500}] | unknown field
             flow-rules: [{resource: a, count: 1}, {resource: a, count: 2}] | a/default/QPS
+            tokens: {a: {role: operator, sha256: HASH, topics: [a]}} | cannot restrict this role
+            flow-rules: [{resource: a, count: 2, controlBehavior: 2, maxQueueingTimeMs: 6000}, {resource: "*", count: 5}] | same transactions
+            participants: {"bank:99999": {maxConcurrentCalls: 1}} | HOST[:PORT]
             participants: {"http://bank": {maxConcurrentCalls: 1}} | HOST[:PORT]
             jwt: {issuer: a, audience: b, jwksUri: "http://login.example"} | https
             jwt: {issuer: a, audience: b, jwksUri: "https://login.example", roles: {a: admin}} | jwt.roles.a

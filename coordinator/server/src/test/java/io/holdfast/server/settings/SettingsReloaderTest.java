@@ -58,10 +58,8 @@ class SettingsReloaderTest {
     }
 
     @Test
-    void firstStartToleratesAMissingDocumentButNotAnInvalidOne() throws Exception {
-        try (SettingsReloader reloader = start()) {
-            assertThat(reloader.live().current()).isEqualTo(Settings.EMPTY);
-        }
+    void firstStartRequiresAValidDocument() throws Exception {
+        assertThatThrownBy(this::start).hasMessageContainingAll("no usable copy", "no such file");
         Files.writeString(file(), "tenants: [a]");
         assertThatThrownBy(this::start).hasMessageContaining("version is missing");
     }
@@ -76,6 +74,23 @@ class SettingsReloaderTest {
             Files.delete(obstacle);
             await(reloader, status -> !status.isUnsaved());
             assertThat(data.resolve(SettingsReloader.COPY)).hasSameTextualContentAs(file());
+        }
+    }
+
+    @Test
+    void anotherNodesCopyAppliesOnlyIfItIsNewerAndTheSourceFails() throws Exception {
+        SettingsCopy newer = new SettingsCopy("tenants: [b]\nversion: 1", now.plusSeconds(2));
+        Files.writeString(file(), "tenants: [a]\nversion: 1");
+        try (SettingsReloader reloader = start()) {
+            reloader.adopt("n2", newer);
+            assertThat(reloader.live().current().tenants()).containsExactly("a");
+            Files.delete(file());
+            await(reloader, status -> status.failure() != null);
+            reloader.adopt("n2", newer);
+        }
+        try (SettingsReloader reloader = start()) {
+            reloader.adopt("n3", new SettingsCopy("tenants: [c]\nversion: 1", now.plusSeconds(1)));
+            assertThat(reloader.live().current().tenants()).containsExactly("b");
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.server.tenant;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
@@ -115,6 +116,26 @@ class TenantsTest {
                 .hasOnlyElementsOfType(Reply.Done.class);
         settings.update(declaring("acme"));
         assertAddressRefused("branch:pay/db");
+    }
+
+    @Test
+    void omittingATokenDoesNotLiftIsolation() {
+        settings.update(new Settings(Set.of("acme", "zeta"), Map.of("acme", reserving("acme", "pay")), List.of(),
+                Map.of(), List.of(), null));
+        Coordinator anonymous = tenants.withoutCredentials(all);
+        begin(acme, "acme:1", "");
+
+        List.<Runnable>of(() -> anonymous.find("acme:1").join(), () -> cancel(anonymous, "acme:1"),
+                () -> begin(anonymous, "acme:2", ""),
+                () -> begin(anonymous, "g", "acme:key"), () -> anonymous.values("dtm-topics", "acme:a", 1).join())
+                .forEach(request -> assertThatThrownBy(request::run).hasMessageContaining("a trusted network may not"));
+        assertThat(begin(anonymous, "zeta:1", "")).isInstanceOf(Reply.Done.class);
+    }
+
+    @Test
+    void tenantCannotQuoteInIds() {
+        assertRefused(begin(acme, "acme:o'brien", ""), ErrorCode.FORBIDDEN);
+        assertRefused(begin(acme, "acme:1", "", branch("1\\")), ErrorCode.FORBIDDEN);
     }
 
     @Test

@@ -112,7 +112,7 @@ class TracingTest {
     void aCallContinuesTheTraceOfTheCaller() throws Exception {
         try (TracedServer server = start()) {
             saga(server, "g", "traceparent", TRACEPARENT, "tracestate", "a=1", "baggage",
-                    "user=7,txn.correlation_id=trip%201", "X-Trace-ID", "req-1");
+                    "user=7,txn.parent_id=leg,txn.correlation_id=trip%201", "X-Trace-ID", "req-1");
 
             assertThat(span("saga begin")).extracting(Span::service, Span::kind, Span::traceId, Span::parentId)
                     .containsExactly("holdfast", "SERVER", TRACE, CALLER);
@@ -123,7 +123,8 @@ class TracingTest {
                     "trip 1");
             Headers sent = server.calls.remove();
             assertThat(List.of("traceparent", "tracestate", "baggage", "x-trace-id")).map(sent::getFirst)
-                    .containsExactly(traceparent(action), "a=1", "user=7,txn.correlation_id=trip%201", "req-1");
+                    .containsExactly(traceparent(action), "a=1", "user=7,txn.correlation_id=trip%201,txn.parent_id=g",
+                            "req-1");
             eventually(() -> server.counted("exported") == 2);
         }
     }
@@ -265,7 +266,8 @@ class TracingTest {
             assertThat(service.calls).map(Call::traceparent).containsExactly(traceparent(span("try stock")),
                     traceparent(span("confirm stock")));
             assertThat(service.calls).allSatisfy(call -> assertThat(call.headers()).containsExactlyInAnyOrder(
-                    new Header("x-trace-id", "req-1"), new Header("baggage", "txn.correlation_id=trip")));
+                    new Header("x-trace-id", "req-1"),
+                    new Header("baggage", "txn.correlation_id=trip,txn.parent_id=g")));
         }
     }
 

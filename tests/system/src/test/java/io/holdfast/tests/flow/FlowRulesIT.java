@@ -163,6 +163,9 @@ class FlowRulesIT {
                     post("/api/json-rpc", "{'jsonrpc': '2.0', 'id': '1', 'method': 'prepare', 'params': " + tcc + "}"),
                     "/error/data");
 
+            assertThat(grpc.begin(begin.toBuilder().setGid("grandchild")
+                    .setBaggage("txn.correlation_id=ended,txn.parent_id=" + parent).build()).getGid())
+                    .isEqualTo("grandchild");
             assertThat(grpc.begin(begin.toBuilder().setParentGid(parent).setBaggage("txn.correlation_id=ended").build())
                     .getGid()).isNotEmpty();
             assertThat(post(TRANSACTIONS, "{'parentGid': '" + parent + "'}").statusCode()).isEqualTo(201);

@@ -109,7 +109,16 @@ class SettingsIT {
                 assertThat(outcome.exitCode()).isZero();
                 etcd.delete("/holdfast/settings");
                 awaitAll(group, "no such key");
+
+                ServerProcess absent = group.get(2);
+                absent.sigkill();
+                etcd.put("/holdfast/settings", "tenants: [missed]\n" + document(TOKENS));
+                awaitStatus(group.get(0), "missed");
                 etcd.stop();
+                absent.startAgain();
+                absent.awaitListening();
+                assertThat(get(absent, "/api/v1/settings")).contains("missed");
+
                 for (ServerProcess node : group.servers()) {
                     node.sigkill();
                 }
