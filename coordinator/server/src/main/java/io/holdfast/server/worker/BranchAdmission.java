@@ -36,7 +36,7 @@ final class BranchAdmission extends ForwardingCoordinator {
         StreamPolicy policy = services.policy();
         return switch (command) {
             case Command.Begin begin ->
-                begin(policy.restrictsDelivery() ? policy.dedicatedBranches(begin.gid()).recordIn(begin) : begin);
+                begin(policy.restrictsDelivery() ? begin.with(policy.dedicatedBranches(begin.gid()).recordIn(begin.attributes())) : begin);
             case Command.Register register when hasJavaBranch(register.branches()) ->
                 withAttributes(register.gid(), attributes -> register(register, attributes));
             case Command.Bind bind -> withAttributes(bind.gid(), attributes -> {

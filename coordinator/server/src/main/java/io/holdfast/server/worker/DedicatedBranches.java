@@ -1,7 +1,6 @@
 package io.holdfast.server.worker;
 
 import io.holdfast.core.Attributes;
-import io.holdfast.core.Command;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,9 +28,6 @@ record DedicatedBranches(Set<String> names) {
     }
 
     /** Replaces a value that the caller has sent. */
-    Command.Begin recordIn(Command.Begin begin) {
-        return equals(of(begin.attributes()))
-                ? begin
-                : begin.with(begin.attributes().withLabel(STORED_AS, String.join(",", new TreeSet<>(names))));
-    }
+    Attributes recordIn(Attributes given) {
+return equals(of(given)) ? given : given.withLabel(STORED_AS, String.join(",", new TreeSet<>(names))); }
 }
