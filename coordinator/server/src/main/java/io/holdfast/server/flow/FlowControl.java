@@ -54,7 +54,7 @@ public final class FlowControl {
 
     /** Applies the rules to a caller's begins. Returns {@code next} if none applies, so call it again after the settings change. */
     public Coordinator limit(Coordinator next, Principal caller) {
-        List<String> resources = hasRoles && caller.isOperator()
+        List<String> resources = hasRoles && caller.isOperator() && caller.tenant() == null
                 ? List.of(caller.name())
                 : List.of(caller.name(), FlowRule.ANY_RESOURCE);
         return settings.current().flowRules().stream().anyMatch(rule -> resources.contains(rule.resource()))

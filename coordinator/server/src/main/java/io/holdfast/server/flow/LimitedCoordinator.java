@@ -34,6 +34,14 @@ final class LimitedCoordinator extends ForwardingCoordinator {
         if (!(command instanceof Command.Begin begin) || begin.imported() != null) {
             return next.submit(command);
         }
+        if (begin.kindTerms().kind() == TransactionKind.MESSAGE && begin.attributes().isOfDtm()) {
+            // Both prepare and submit are begins.
+            return next.peek(begin.gid()).thenCompose(prepared -> prepared == null ? limit(begin) : next.submit(begin));
+        }
+        return limit(begin);
+    }
+
+    private CompletableFuture<Reply> limit(Command.Begin begin) {
         if (admit(begin) instanceof Verdict.Admitted admitted) {
             return start(begin, admitted);
         }
@@ -51,16 +59,13 @@ final class LimitedCoordinator extends ForwardingCoordinator {
     private CompletableFuture<Reply> admitOrRefuse(Command.Begin begin) {
         return switch (admit(begin)) {
             case Verdict.Admitted admitted -> start(begin, admitted);
-            case Verdict.Refused refused -> {
-                refused.limit().meters().refused().increment();
-                yield CompletableFuture.failedFuture(refused.problem());
-            }
+            case Verdict.Refused refused -> refuse(refused);
         };
     }
 
     private CompletableFuture<Reply> start(Command.Begin begin, Verdict.Admitted admitted) {
-        CompletableFuture<Command> due = new CompletableFuture<>();
-        CompletableFuture<Reply> reply = due.thenCompose(next::submit);
+        CompletableFuture<Command.Begin> due = new CompletableFuture<>();
+        CompletableFuture<Reply> reply = due.thenCompose(admitted.delayNanos() == 0 ? next::submit : this::leaveQueue);
         pending.add(begin, reply);
         // The caller gets a copy: completing this stage from outside would skip the release.
         CompletableFuture<Reply> result = reply.whenComplete((done, failure) -> {
@@ -71,10 +76,30 @@ final class LimitedCoordinator extends ForwardingCoordinator {
         return result;
     }
 
+    /** An operator who sets a count of 0 expects that nothing begins afterwards. */
+    private CompletableFuture<Reply> leaveQueue(Command.Begin begin) {
+        for (Limit limit : control.table().matching(resources, begin.gid())) {
+            if (limit.rule().count() == 0) {
+                return either(isNested(begin), () -> isStored(begin)).thenCompose(isExempt -> isExempt
+                        ? next.submit(begin)
+                        : refuse(new Verdict.Refused(limit, Limiter.UNKNOWN_DELAY_NANOS, false)));
+            }
+        }
+        return next.submit(begin);
+    }
+
+    private static CompletableFuture<Reply> refuse(Verdict.Refused refused) {
+        refused.limit().meters().refused().increment();
+        return CompletableFuture.failedFuture(refused.problem());
+    }
+
     private CompletableFuture<Boolean> isKnown(Command.Begin begin) {
-        return pending.earlierAttempts(begin).thenCompose(replied -> either(
-                next.find(begin.gid()).thenApply(view -> view != null),
-                () -> isKnownKey(begin.attributes().businessKey())));
+        return pending.earlierAttempts(begin).thenCompose(replied -> isStored(begin));
+    }
+
+    private CompletableFuture<Boolean> isStored(Command.Begin begin) {
+        return either(next.find(begin.gid()).thenApply(view -> view != null),
+                () -> isKnownKey(begin.attributes().businessKey()));
     }
 
     private CompletableFuture<Boolean> isKnownKey(String businessKey) {

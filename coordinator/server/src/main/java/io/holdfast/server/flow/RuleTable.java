@@ -66,7 +66,7 @@ final class RuleTable {
         Set<String> others = new HashSet<>(settings.tenants());
         others.add(NO_TENANT);
         for (FlowRule sibling : settings.flowRules()) {
-            if (sibling.resource().equals(rule.resource())) {
+            if (sibling.resource().equals(rule.resource()) && sibling.grade() == rule.grade()) {
                 others.remove(sibling.limitApp());
             }
         }

@@ -10,21 +10,24 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.protocol.dtm.DtmIds;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps callers without credentials away from tenants that have tokens. Otherwise, omitting a token would lift its restrictions. */
 final class AnonymousCoordinator extends ForwardingCoordinator {
 
+    /** Folded, because a participant's barrier table may not distinguish spellings. */
     private final Set<String> isolated;
 
     AnonymousCoordinator(Coordinator next, Set<String> isolated) {
         super(next);
-        this.isolated = isolated;
+        this.isolated = isolated.stream().map(DtmIds::folded).collect(Collectors.toSet());
     }
 
     @Override
@@ -66,7 +69,7 @@ final class AnonymousCoordinator extends ForwardingCoordinator {
     private <T extends @Nullable Object> CompletableFuture<T> unlessIsolated(List<String> ids,
             Supplier<CompletableFuture<T>> operation) {
         for (String id : ids) {
-            if (isolated.contains(TenantNames.of(id))) {
+            if (isolated.contains(TenantNames.of(DtmIds.folded(id)))) {
                 return CompletableFuture.failedFuture(new ApiProblem(ErrorCode.FORBIDDEN,
                         id + " belongs to a tenant that has tokens, so a trusted network may not use it",
                         "a token of tenant " + TenantNames.of(id) + ", or one without a tenant", null));

@@ -2,11 +2,14 @@ package io.holdfast.server.tenant;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.internal.TenantNames;
+import io.holdfast.core.Attributes;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.engine.operations.Beginning;
+import io.holdfast.server.participant.Baggage;
+import io.holdfast.server.participant.TraceContext;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -31,7 +34,10 @@ final class NestedTenantCheck extends ForwardingCoordinator {
         String parent = begin.attributes().label(Beginning.PARENT_LABEL);
         String tenant = TenantNames.of(parent);
         if (!tenants.contains(tenant) || tenants.contains(TenantNames.of(begin.gid()))) {
-            return next.submit(begin);
+            String caller = parentOf(begin.attributes());
+            return caller.isEmpty() || tenants.contains(TenantNames.of(begin.gid()))
+                    ? next.submit(begin)
+                    : unlessSharedByTenants(begin, caller);
         }
         // The parent may have begun it before the tenant was declared.
         return next.find(begin.gid())
@@ -43,5 +49,25 @@ final class NestedTenantCheck extends ForwardingCoordinator {
                                                 + "; allowed: a gid with a declared tenant, such as "
                                                 + TenantNames.prefix(tenant) + begin.gid(),
                                         null)));
+    }
+
+    /** Baggage also reaches unrelated services, and a prefix need not be a tenant. For these parents, only an actual collision is rejected. */
+    private CompletableFuture<Reply> unlessSharedByTenants(Command.Begin begin, String parent) {
+        return next.submit(begin).thenApply(reply -> {
+            String first = reply instanceof Reply.Done done
+                    ? TenantNames.of(parentOf(done.transaction().terms().attributes()))
+                    : "";
+            String second = TenantNames.of(parent);
+            return first.isEmpty() || second.isEmpty() || first.equals(second)
+                    ? reply
+                    : Reply.refused(ErrorCode.INVALID, "gid " + begin.gid()
+                            + " is already nested in a transaction of another tenant than " + second
+                            + "; allowed: a gid per tenant, such as " + TenantNames.prefix(second) + begin.gid(), null);
+        });
+    }
+
+    private static String parentOf(Attributes attributes) {
+        String declared = attributes.label(Beginning.PARENT_LABEL);
+        return declared.isEmpty() ? Baggage.parentId(TraceContext.of(attributes).baggage()) : declared;
     }
 }

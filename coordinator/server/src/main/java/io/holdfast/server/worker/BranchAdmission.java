@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.api.internal.TenantNames;
 import io.holdfast.config.Principal;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
@@ -11,7 +12,9 @@ import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.ForwardingCoordinator;
+import io.holdfast.engine.operations.Beginning;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,15 +39,27 @@ final class BranchAdmission extends ForwardingCoordinator {
         StreamPolicy policy = services.policy();
         return switch (command) {
             case Command.Begin begin ->
-                begin(policy.restrictsDelivery() ? begin.with(policy.dedicatedBranches(begin.gid()).recordIn(begin.attributes())) : begin);
+                policy.restrictsDelivery()
+                        ? dedicatedBranches(policy, begin)
+                                .thenCompose(dedicated -> begin(begin.with(dedicated.recordIn(begin.attributes()))))
+                        : begin(begin);
             case Command.Register register when hasJavaBranch(register.branches()) ->
                 withAttributes(register.gid(), attributes -> register(register, attributes));
             case Command.Bind bind -> withAttributes(bind.gid(), attributes -> {
-                Reply refusal = refusal(bind.gid(), attributes, bind.address());
+                Reply refusal = refusal(bind.gid(), attributes, bind.address(), null);
                 return refusal == null ? next.submit(bind) : completedFuture(refusal);
             });
             default -> next.submit(command);
         };
+    }
+
+    /** A nested transaction stays with the services of its parent, which cannot finish without it. */
+    private CompletableFuture<DedicatedBranches> dedicatedBranches(StreamPolicy policy, Command.Begin begin) {
+        String parent = begin.attributes().label(Beginning.PARENT_LABEL);
+        DedicatedBranches current = policy.dedicatedBranches(begin.gid());
+        return policy.hasTenant(parent) && TenantNames.owns(TenantNames.of(parent), begin.gid())
+                ? attributesOf(parent).thenApply(found -> found.map(DedicatedBranches::of).orElse(current))
+                : completedFuture(current);
     }
 
     private CompletableFuture<Reply> begin(Command.Begin begin) {
@@ -79,18 +94,22 @@ final class BranchAdmission extends ForwardingCoordinator {
         if (!services.policy().hasTenant(gid)) {
             return then.apply(Attributes.NONE);
         }
+        return attributesOf(gid)
+                .thenCompose(found -> found.map(then).orElseGet(() -> completedFuture(Reply.notFound(gid))));
+    }
+
+    private CompletableFuture<Optional<Attributes>> attributesOf(String gid) {
         return next.peek(gid).thenCompose(inMemory -> inMemory != null
-                ? then.apply(inMemory.terms().attributes())
-                : next.find(gid)
-                        .thenCompose(view -> view == null
-                                ? completedFuture(Reply.notFound(gid))
-                                : then.apply(view.transaction().terms().attributes())));
+                ? completedFuture(Optional.of(inMemory.terms().attributes()))
+                : next.find(gid).thenApply(
+                        view -> Optional.ofNullable(view).map(found -> found.transaction().terms().attributes())));
     }
 
     private @Nullable Reply refusal(String gid, Attributes attributes, List<BranchSpec> branches) {
         for (BranchSpec branch : branches) {
-            Reply forward = refusal(gid, attributes, branch.forwardUrl());
-            Reply refusal = forward != null ? forward : refusal(gid, attributes, branch.backwardUrl());
+            String switched = TenantNames.ofBranchId(branch.branchId());
+            Reply forward = refusal(gid, attributes, branch.forwardUrl(), switched);
+            Reply refusal = forward != null ? forward : refusal(gid, attributes, branch.backwardUrl(), switched);
             if (refusal != null) {
                 return refusal;
             }
@@ -98,7 +117,8 @@ final class BranchAdmission extends ForwardingCoordinator {
         return null;
     }
 
-    private @Nullable Reply refusal(String gid, Attributes attributes, String url) {
+    /** @param switched the tenant that the branch runs as; null for that of the gid */
+    private @Nullable Reply refusal(String gid, Attributes attributes, String url, @Nullable String switched) {
         StreamPolicy policy = services.policy();
         BranchAddress address = policy.restrictsDelivery() ? BranchAddress.tryParse(url) : null;
         if (address == null || address.name().equals(BranchAddress.COMMIT_CHECK)) {
@@ -107,6 +127,13 @@ final class BranchAdmission extends ForwardingCoordinator {
         boolean selectsDatabase = !address.fence().isEmpty()
                 || caller.tenant() != null && BranchAddress.hasOriginOrRoute(url);
         Audience audience = policy.audience(address.name(), gid, attributes);
+        if (switched != null && !TenantNames.owns(switched, gid) && (audience.isDedicated()
+                || policy.audienceOfNewTransactions(address.name(), switched).isDedicated())) {
+            return Reply.refused(ErrorCode.FORBIDDEN, "branch " + address.name() + " of " + gid
+                    + " cannot switch to tenant " + switched
+                    + ", because one of the two tenants has its own instances of it; allowed: a separate transaction of tenant "
+                    + switched, null);
+        }
         return !selectsDatabase || policy.mayReceive(caller, audience)
                 ? null
                 : Reply.refused(ErrorCode.FORBIDDEN,

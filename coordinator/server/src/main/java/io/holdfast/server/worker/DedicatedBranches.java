@@ -29,5 +29,6 @@ record DedicatedBranches(Set<String> names) {
 
     /** Replaces a value that the caller has sent. */
     Attributes recordIn(Attributes given) {
-return equals(of(given)) ? given : given.withLabel(STORED_AS, String.join(",", new TreeSet<>(names))); }
+        return equals(of(given)) ? given : given.withLabel(STORED_AS, String.join(",", new TreeSet<>(names)));
+    }
 }

@@ -68,7 +68,10 @@ final class StreamPolicy {
             String owner = owner(address.name(), Objects.requireNonNullElse(principal.tenant(), ""));
             if (owner != null && !owner.equals(principal.name())) {
                 return "branch " + address.name() + " is reserved for token " + owner + ", so token " + principal.name()
-                        + " may not offer it: use that token, or rename the branch";
+                        + " may not offer it: use that token, or rename the branch"
+                        + (principal.tenant() == null
+                                ? ""
+                                : ". A tenant with its own instances adds the branch to the branches of one token");
             }
             // Only a reservation keeps the tenant's calls from a shared service while this instance is absent.
             if (owner == null && principal.tenant() != null && !address.name().equals(BranchAddress.COMMIT_CHECK)) {

@@ -231,6 +231,42 @@ class FlowControlTest {
                 .isCompletedExceptionally();
     }
 
+    @Test
+    void tenantsOperatorIsLimitedLikeItsServices() {
+        rules(CLOSED);
+        assertThat(control.limit(engine, Principal.person("ann", Role.OPERATOR, "t0")).submit(begin("t0:g")))
+                .isCompletedExceptionally();
+    }
+
+    @Test
+    void ruleOfAnotherGradeDoesNotLiftATenantsQuota() {
+        rules("{resource: shop, limitApp: other, grade: THREAD, count: 3}",
+                "{resource: shop, limitApp: t0, count: 100}");
+        assertThat(burst("t0:g", 20)).isEqualTo(3);
+    }
+
+    @Test
+    void closingARuleRefusesQueuedBeginsButNotRetries() {
+        rules("{resource: shop, count: 10, controlBehavior: 2}");
+        assertThat(submit(begin("first"))).isCompleted();
+        CompletableFuture<Reply> queued = submit(begin("second"));
+        CompletableFuture<Reply> retry = submit(begin("first"));
+        rules(CLOSED);
+        clock.advance(SECOND);
+
+        assertThat(queued).isCompletedExceptionally();
+        assertThat(retry).isCompleted();
+    }
+
+    @Test
+    void dtmMessageIsChargedOnce() {
+        rules("{resource: shop, count: 2}");
+        for (String gid : List.of("a", "a", "b", "b")) {
+            assertThat(submit(begin(gid, Attributes.NONE.over("dtm-http"))
+                    .as(new KindTerms.Plain(TransactionKind.MESSAGE)))).isCompleted();
+        }
+    }
+
     /** Applies the rules and returns the warnings. */
     private List<String> rules(String... rules) {
         var parsed = SettingsParser.parse("test", """

@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.api.internal.TenantNames;
 import io.holdfast.config.Role;
 import io.holdfast.rpc.v1.BeginRequest;
 import io.holdfast.rpc.v1.Branch;
@@ -336,6 +337,40 @@ class SharedStreamsTest {
         }
         orders.begin(begin("pay-1", STOCK).setParentGid("acme:1").build());
         orders.begin(begin("zeta:pay-1", STOCK).setParentGid("zeta:1").build());
+    }
+
+    @Test
+    void twoTenantsNeverShareANestedTransaction() {
+        grant("acme", Role.SERVICE, "acme");
+        var orders = CoordinatorGrpc.newBlockingStub(as("orders"));
+        orders.begin(begin("ship-1", STOCK).setBaggage("txn.correlation_id=acme%3A1").build());
+        orders.begin(begin("ship-1", STOCK).setBaggage("txn.correlation_id=acme%3A2").build());
+
+        assertThatThrownBy(() -> orders.begin(begin("ship-1", STOCK).setParentGid("undeclared:1").build()))
+                .hasMessageContaining("already nested");
+    }
+
+    @Test
+    void nestedTransactionKeepsTheServicesOfItsParent() throws Exception {
+        grant("acme", Role.SERVICE, "acme");
+        ScriptedStream shared = open("shared", STOCK + "@a");
+        tcc("acme:parent");
+        grant("acme", Role.SERVICE, "acme", "stock");
+
+        CoordinatorGrpc.newBlockingStub(as("shared"))
+                .begin(begin("acme:refund", STOCK + "@a").setMode(Mode.MODE_SAGA).setParentGid("acme:parent").build());
+        assertThat(shared.next().getGid()).isEqualTo("acme:refund");
+    }
+
+    @Test
+    void branchCannotSwitchToOrFromATenantWithItsOwnInstances() {
+        grant("acme", Role.SERVICE, "acme", "stock");
+        Map.of("acme:g", "zeta", "zeta:g", "acme", "g", "acme").forEach((gid, other) -> {
+            BeginRequest.Builder begin = begin(gid, STOCK);
+            begin.getBranchesBuilder(0).setBranchId(TenantNames.addToBranchId("stock.1", other));
+            assertThatThrownBy(() -> CoordinatorGrpc.newBlockingStub(as("orders")).begin(begin.build()))
+                    .hasMessageContaining("cannot switch");
+        });
     }
 
     @Test

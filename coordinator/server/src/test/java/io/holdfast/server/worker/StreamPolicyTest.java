@@ -50,7 +50,8 @@ class StreamPolicyTest {
     void tenantAndReservationDetermineTheReceiver(String name, @Nullable String tenant, String branch, String gid,
             boolean receives) {
         assertThat(
-                policy.mayReceive(principal(name, Role.SERVICE, tenant), policy.audience(branch, gid, policy.dedicatedBranches(gid).recordIn(Attributes.NONE))))
+                policy.mayReceive(principal(name, Role.SERVICE, tenant),
+                        policy.audience(branch, gid, policy.dedicatedBranches(gid).recordIn(Attributes.NONE))))
                 .isEqualTo(receives);
     }
 }

@@ -23,6 +23,7 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -190,7 +191,7 @@ class SettingsIT {
     }
 
     private static String token(int number) {
-        return "hf_%064x".formatted(number);
+        return String.format(Locale.ROOT, "hf_%064x", number);
     }
 
     private static String hash(int number) throws Exception {

@@ -39,7 +39,7 @@ public final class BodyScope extends Scope {
             BodyScope scope = new BodyScope(transaction, attempt, Thread.currentThread());
             LogContext logging = transaction.openLogContext();
             try {
-                return callIn(scope, task);
+                return callIn(scope, () -> transaction.asTenant(task));
             } finally {
                 logging.close();
                 scope.endTask();
@@ -53,7 +53,7 @@ public final class BodyScope extends Scope {
             BodyScope scope = new BodyScope(transaction, attempt, Thread.currentThread());
             LogContext logging = transaction.openLogContext();
             try {
-                runIn(scope, task);
+                runIn(scope, () -> transaction.runAsTenant(task::run));
             } finally {
                 logging.close();
                 scope.endTask();

@@ -24,6 +24,7 @@ import io.holdfast.client.internal.link.TransactionStatus;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.propagation.BranchTenant;
 import io.holdfast.client.internal.propagation.CallPath;
+import io.holdfast.client.internal.propagation.IncomingRequest;
 import io.holdfast.client.internal.propagation.JoinHeader;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.client.internal.propagation.Reservations;
@@ -37,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -495,11 +497,30 @@ public final class OpenTransaction {
         return nextCall(false).signedBy(client);
     }
 
+    /** Runs code of a joined or resumed transaction as its tenant. The owner's code has selected the tenant itself. */
+    <T extends @Nullable Object> T asTenant(Callable<T> code) throws Exception {
+        return role == Role.OWNER ? code.call() : client.tenants().joining(gid, code);
+    }
+
+    /** As {@link #asTenant}. */
+    @SuppressWarnings("unchecked") // callAs passes on what the code throws
+    public <E extends Exception> void runAsTenant(IncomingRequest.Handler<E> code) throws E {
+        try {
+            asTenant(() -> {
+                code.run();
+                return Boolean.TRUE;
+            });
+        } catch (Exception e) {
+            throw (E) e;
+        }
+    }
+
     private JoinHeader nextCall(boolean isObserved) {
         if (isExpired() || !activity.enter()) {
             return expiredCall();
         }
         return entered(() -> {
+            client.tenants().requireTenantOf(gid);
             if (!hasBegun || role == Role.HOLDER) {
                 // The other service can only join what exists.
                 registerInBody(List.of());

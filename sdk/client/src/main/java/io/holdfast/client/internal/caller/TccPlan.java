@@ -14,7 +14,6 @@ import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.Strays;
-import io.holdfast.client.internal.propagation.Tenants;
 import io.holdfast.client.internal.trace.TraceScope;
 import io.holdfast.client.internal.trace.Tracing;
 import io.holdfast.client.internal.workflow.WorkflowRules;
@@ -243,10 +242,7 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
         for (List<Planned> stage : planned) {
             new Stage(client, transaction).tryAll(stage);
         }
-        Tenants tenants = client.tenants();
-        T value = transaction.isGuest()
-                ? tenants.joining(transaction.gid(), () -> tenants.watching(body))
-                : tenants.watching(body);
+        T value = transaction.asTenant(() -> client.tenants().watching(body));
         ReturnedValues.requireSuccess(value);
         return value;
     }

@@ -75,23 +75,11 @@ public final class IncomingRequest {
         OpenTransaction outer = Strays.enter(transaction);
         LogContext logging = transaction.openLogContext();
         try {
-            runAsTenant(handler);
+            transaction.runAsTenant(handler);
         } finally {
             logging.close();
             Strays.exit(outer);
             CurrentScope.set(before);
-        }
-    }
-
-    @SuppressWarnings("unchecked") // callAs passes on what the handler throws
-    private <E extends Exception> void runAsTenant(Handler<E> handler) throws E {
-        try {
-            client.tenants().joining(transaction.gid(), () -> {
-                handler.run();
-                return Boolean.TRUE;
-            });
-        } catch (Exception e) {
-            throw (E) e;
         }
     }
 

@@ -68,6 +68,16 @@ public final class Tenants {
         }
     }
 
+    /** @throws IllegalStateException if the application has switched the tenant, which the context of a request cannot express */
+    public void requireTenantOf(String gid) {
+        String tenant = switched();
+        if (tenant != null && !TenantNames.owns(tenant, gid)) {
+            throw new IllegalStateException("a request is sent as tenant " + tenant
+                    + ", but the other service would join " + gid
+                    + " without that tenant. Call its branch directly, or send a query with TransactionContext.independently");
+        }
+    }
+
     /** Not an error, because existing applications use other names, such as UUIDs. */
     public void warnIfInvalid(String tenant) {
         if (!TenantNames.isValid(tenant) && hasWarned.compareAndSet(false, true)) {

@@ -17,6 +17,7 @@ import io.holdfast.api.UnavailableException;
 import io.holdfast.api.internal.ContextKeys;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TenantSource;
+import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.Surroundings;
 import io.holdfast.client.internal.link.Link;
@@ -40,6 +41,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -177,12 +180,18 @@ class NamedTokensTest {
 
         request.handle(() -> {
             assertThat(current.get()).isEqualTo("acme");
+            assertThat(CompletableFuture.supplyAsync(current::get,
+                    TransactionContext.propagating((Executor) task -> new Thread(task).start())).join())
+                    .isEqualTo("acme");
+            current.set("zeta");
+            assertThatThrownBy(() -> TransactionContext.current().headers())
+                    .hasMessageContaining("sent as tenant zeta");
             current.remove();
             assertThatThrownBy(() -> shared.tenants().branchId("stock.1", "acme"))
                     .hasMessageContaining("has reset the tenant");
         });
         // A reactive server has no handler thread.
-        Object before = CurrentScope.replace(request.scope());
+        Object before = CurrentScope.replace(receive(shared, headers(shared, "acme:2")).scope());
         try {
             shared.tcc().run(() -> assertThat(current.get()).isEqualTo("acme")).get();
         } finally {
