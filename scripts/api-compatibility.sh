@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
 # Checks with japicmp that every library in the BOM of the baseline is still binary and source compatible.
 #
-#   scripts/api-compatibility.sh
+#   scripts/api-compatibility.sh [--after-tests]
+#
+# --after-tests checks the jars that ./holdfast test has just built, instead of building them again.
 #
 # Exclusions are in scripts/config/api-exclusions.txt. Exit codes: 0 compatible, 1 incompatible, 2 usage, 3 a build or download failed.
 set -uo pipefail
@@ -10,8 +12,11 @@ baseline=810500f5
 japicmp_version=0.23.1
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
-if [ $# -ne 0 ]; then
-    echo "usage: scripts/api-compatibility.sh" >&2
+output=target/quick
+if [ "$*" = --after-tests ]; then
+    output=target
+elif [ $# -ne 0 ]; then
+    echo "usage: scripts/api-compatibility.sh [--after-tests]" >&2
     exit 2
 fi
 cd "$root" || exit 3
@@ -45,7 +50,7 @@ fi
 
 earlier=$(scripts/build-commit.sh "$baseline" "${libraries[@]}") || exit
 modules=$(printf ',:%s' "${libraries[@]}")
-mvn -B -q -ntp "${maven_args[@]}" -Dquick -pl "${modules#,}" -am package || exit 3
+[ "$output" = target ] || mvn -B -q -ntp "${maven_args[@]}" -Dquick -pl "${modules#,}" -am package || exit 3
 japicmp=target/japicmp/japicmp-$japicmp_version-jar-with-dependencies.jar
 if [ ! -f "$japicmp" ]; then
     mvn -B -q -ntp "${maven_args[@]}" -N dependency:copy -DoutputDirectory=target/japicmp \
@@ -54,14 +59,14 @@ fi
 
 exclusions=$(grep -vE '^(#|$)' scripts/config/api-exclusions.txt | paste -sd ';')
 old_classpath=$(printf ':%s' "$earlier"/*/target/quick/*.jar)
-new_classpath=$(printf ':%s' ./*/*/target/quick/*.jar)
+new_classpath=$(printf ':%s' ./*/*/"$output"/*.jar)
 status=0
 for library in "${libraries[@]}"; do
     # Do not use --only-incompatible: it discards source incompatibilities before they are counted.
     # Third-party supertypes are not on the class path; those of Holdfast must be. That option goes last, or japicmp hangs.
     if report=$("$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar "$japicmp" \
         --old "$(newest "$earlier"/*/target/quick/"$library"-[0-9]*.jar)" --old-classpath "${old_classpath#:}" \
-        --new "$(newest ./*/*/target/quick/"$library"-[0-9]*.jar)" --new-classpath "${new_classpath#:}" \
+        --new "$(newest ./*/*/"$output"/"$library"-[0-9]*.jar)" --new-classpath "${new_classpath#:}" \
         --exclude "$exclusions" --only-modified --error-on-binary-incompatibility --error-on-source-incompatibility \
         --ignore-missing-classes-by-regex '(?!io\.holdfast\.).*' 2>&1); then
         echo "$library: compatible with $baseline"

@@ -122,6 +122,7 @@ class RaftFoundingTest {
     }
 
     @Test
+    @Tag("extended")
     void founderThatBeginsLateGetsWhatTheOthersHaveAgreedOn() throws Exception {
         for (int node = 0; node < 2; node++) {
             RaftLog.found(group.settings(node), FOUNDED_AT);

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ class RaftKillIT {
     Path directory;
 
     @Test
+    @Tag("extended")
     void whatWasAcknowledgedSurvivesEveryKill() throws Exception {
         long seed = Long.getLong("holdfast.seed", 20_261_129);
         SplittableRandom random = new SplittableRandom(seed);

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +76,7 @@ class ServerProcessIT {
 
     /** A dump of the threads takes more than half of a pipe, and the virtual machine writes it while everything stands still. */
     @Test
+    @Tag("extended")
     void aServerServesAndStopsAlthoughNobodyReadsItsOutput() throws Exception {
         Process process = start();
         try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {

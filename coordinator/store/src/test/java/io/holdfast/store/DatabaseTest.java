@@ -6,6 +6,7 @@ import io.holdfast.engine.StorageException;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.LevelMetaData;
@@ -31,6 +32,7 @@ class DatabaseTest {
 
     /** A begin with an id of the client's own waits for it. */
     @Test
+    @Tag("extended")
     void aLookUpReadsNoWholeFilterHoweverSmallTheCacheIs() throws StorageException, RocksDBException {
         try (Database db = Database.create(directory.resolve("db"), SMALL_CACHE, new StoreErrors(directory))) {
             Random random = new Random(SEED);

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -121,6 +122,7 @@ class RocksStoreTest {
 
     /** Otherwise a server that has run for a month would read a gigabyte when it starts. */
     @Test
+    @Tag("extended")
     void theListOfFilesDoesNotGrowWithEachSnapshot() throws Exception {
         StoreOptions small = new StoreOptions(1L << 20, 64L << 10, 14, 4 << 10);
         try (RocksStore store = new RocksStore(directory, small)) {
@@ -184,6 +186,7 @@ class RocksStoreTest {
     }
 
     @Test
+    @Tag("extended")
     void expiryGivesBackTheDisk() throws StorageException {
         try (RocksStore store = store(directory)) {
             store.recover();

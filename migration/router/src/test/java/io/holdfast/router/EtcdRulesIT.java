@@ -159,6 +159,7 @@ class EtcdRulesIT {
     }
 
     @Test
+    @Tag("extended")
     void aStoreThatWasReplacedCountsFromItsNextChangeOn() throws Exception {
         etcd.put(KEY, all("new"));
         follow();

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Notes about what clients were told. */
@@ -53,6 +54,7 @@ class NotesIT {
     }
 
     @Test
+    @Tag("extended")
     void aNoteThatDoesNotFitCostsNoOther() throws Exception {
         try (Notes notes = new Notes(journal)) {
             notes.add(yes("a", "x\0y", "sku=" + "7".repeat(300)));

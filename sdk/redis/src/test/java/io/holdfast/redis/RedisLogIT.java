@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,6 +88,7 @@ class RedisLogIT {
     }
 
     @Test
+    @Tag("extended")
     void amountsAreRightAfterRedisWasKilledUnderLoad() throws Exception {
         fence.load("tea", PLENTY, 1);
         fence.load("caviar", FEW, 1);

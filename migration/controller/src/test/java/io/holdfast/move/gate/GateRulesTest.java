@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GateRulesTest {
@@ -75,6 +76,7 @@ class GateRulesTest {
 
     /** 300 days of windows, judged every five seconds, would be five million; these are as many as a test can afford. */
     @Test
+    @Tag("extended")
     void chanceAloneIsNoFailure() {
         Random random = new Random(7);
         int alarms = 0;

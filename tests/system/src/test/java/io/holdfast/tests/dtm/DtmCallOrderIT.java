@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,6 +43,7 @@ class DtmCallOrderIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("extended")
     void sequentialCallsKeepTheOrderOfDtmAcrossARestart(boolean isConfigured, @TempDir Path directory)
             throws Exception {
         Path config = Files.writeString(directory.resolve("holdfast.yaml"),

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +106,7 @@ class MoveIT {
     }
 
     @Test
+    @Tag("extended")
     void aShopMovesWhileItSells() throws Exception {
         try (MovingShop shop = new MovingShop(directory, SETTINGS)) {
             shop.open(1);

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ class ParticipantDownIT {
     private final Set<String> called = ConcurrentHashMap.newKeySet();
 
     @Test
+    @Tag("extended")
     void overTheBoundBeginAloneIsRefusedAndEverythingEndsWhenTheParticipantIsBack() throws Exception {
         Path config = Files.writeString(directory.resolve("config.yaml"),
                 "limits:\n  maxUnfinished: " + UNFINISHED + "\n");

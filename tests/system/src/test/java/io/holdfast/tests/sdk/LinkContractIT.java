@@ -66,13 +66,14 @@ class LinkContractIT {
 
     private record Result(String code, String value, @Nullable TransactionStatus cause) {}
 
-    /** Rejects the payload "no", and otherwise succeeds. */
+    /** Rejects a Try or action with the payload "no", and otherwise succeeds. */
     private record Echo(String branch) implements Participant {
         @Override
         public Answer call(BranchRequest request) {
             return new String(request.payload(), StandardCharsets.UTF_8).equals("no")
-                    ? new Answer.Rejected("sold_out", "nothing left")
-                    : new Answer.Done(false, null);
+                    && request.operation() != Operation.COMPENSATE
+                            ? new Answer.Rejected("sold_out", "nothing left")
+                            : new Answer.Done(false, null);
         }
     }
 
