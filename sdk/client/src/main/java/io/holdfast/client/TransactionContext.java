@@ -7,6 +7,8 @@ import io.holdfast.client.internal.propagation.Coroutines;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.client.internal.propagation.OutsideScope;
 import io.holdfast.client.internal.propagation.Scope;
+import io.holdfast.client.internal.propagation.Tasks;
+import io.holdfast.client.internal.propagation.Tenants;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -122,12 +124,20 @@ public interface TransactionContext {
     /** Wraps a task so that it runs in the current transaction on any thread. */
     static <T extends @Nullable Object> Callable<T> propagating(Callable<T> task) {
         Scope scope = Scope.current();
-        return scope instanceof BodyScope body ? body.task(task) : () -> Scope.callIn(OutsideScope.ifNull(scope), task);
+        if (scope instanceof BodyScope body) {
+            return body.task(task);
+        }
+        Callable<T> withTenant = Tenants.carryFromBranch(task);
+        return () -> Scope.callIn(OutsideScope.ifNull(scope), withTenant);
     }
 
     /** Wraps a task so that it runs in the current transaction on any thread. */
     static Runnable propagating(Runnable task) {
         Scope scope = Coroutines.scopeOf(task);
-        return scope instanceof BodyScope body ? body.task(task) : () -> Scope.runIn(OutsideScope.ifNull(scope), task);
+        if (scope instanceof BodyScope body) {
+            return body.task(task);
+        }
+        Runnable withTenant = scope == null ? task : Tasks.wrap(task, Tenants::carryFromBranch);
+        return () -> Scope.runIn(OutsideScope.ifNull(scope), withTenant);
     }
 }

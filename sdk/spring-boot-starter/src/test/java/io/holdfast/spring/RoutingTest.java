@@ -12,6 +12,7 @@ import io.holdfast.client.Outcome;
 import io.holdfast.client.Saga;
 import io.holdfast.client.Tcc;
 import io.holdfast.client.TenantSource;
+import io.holdfast.client.TransactionContext;
 import io.holdfast.client.Workflow;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.BranchRequest;
@@ -295,5 +296,41 @@ class RoutingTest extends TwoTenants {
             assertThat(entries(acme)).isEmpty();
             assertThat(entries(usual)).isEmpty();
         });
+    }
+
+    @Test
+    void aTaskRunsAsTheTenantOfItsSubmitter() {
+        application(opaque()).withBean(RestoringTenants.class).run(context -> {
+            KEY.set("usual");
+            context.getBean(Holdfast.class).tcc().run(() -> {
+                KEY.set("acme");
+                inTask(() -> context.getBean(Stock.class).reserve("tea"));
+                KEY.set("usual");
+            }).get();
+            settle(context);
+            assertThat(entries(acme)).containsExactly("reserve", "sell");
+            assertThat(entries(usual)).isEmpty();
+        });
+    }
+
+    @Test
+    void aSagaThatABranchStartsForAnotherTenantKeepsTheTenantOfEachCall() {
+        application(opaque()).withBean(RestoringTenants.class).run(context -> {
+            ClientRuntime client = context.getBean(ClientRuntime.class);
+            Payment payment = context.getBean(Payment.class);
+            client.tenants().asCoordinator("acme", () -> client.tenants().deliver("acme", () -> {
+                inTask(() -> assertThat(KEY.get()).isEqualTo("acme"));
+                var saga = client.saga().gid("transfer").then(payment::pay, "debit");
+                KEY.set("usual");
+                return saga.then(payment::pay, "credit").start();
+            }));
+            settle(context);
+            assertThat(entries(acme)).containsExactly("pay");
+            assertThat(entries(usual)).containsExactly("pay");
+        });
+    }
+
+    private static void inTask(Runnable task) {
+        CompletableFuture.runAsync(TransactionContext.propagating(task), work -> new Thread(work).start()).join();
     }
 }

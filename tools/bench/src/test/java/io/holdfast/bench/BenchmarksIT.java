@@ -59,6 +59,13 @@ class BenchmarksIT {
 
     @Test
     @Tag("nightly")
+    void platform() throws Exception {
+        assertThat(run(new PlatformBench())).extracting(BenchResult::name).containsExactly("platform-saga",
+                "platform-tcc");
+    }
+
+    @Test
+    @Tag("nightly")
     void calls() throws Exception {
         List<BenchResult> rows = run(new CallsBench());
         assertThat(rows).extracting(BenchResult::name).containsExactly("calls", "calls-grpc");

@@ -207,6 +207,7 @@ final class Restore {
         say.accept(
                 "Their participants will be called again, and undecided transactions may get a different"
                         + " outcome. Guarantees 1 and 2 do not hold across a restore.");
+        say.accept("Topic subscriptions are also those of the backup: repeat later changes before clients publish.");
         say.accept(
                 "Never run the restored server and the original server at the same time. Before you start"
                         + " it, read \"After a restore\" in docs/operations/backup.md.");

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Reply;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.ForwardingCoordinator;
@@ -34,7 +35,7 @@ final class LimitedCoordinator extends ForwardingCoordinator {
         if (!(command instanceof Command.Begin begin) || begin.imported() != null) {
             return next.submit(command);
         }
-        if (begin.kindTerms().kind() == TransactionKind.MESSAGE && begin.attributes().isOfDtm()) {
+        if (begin.kindTerms() instanceof KindTerms.Message) {
             // Both prepare and submit are begins.
             return next.peek(begin.gid()).thenCompose(prepared -> prepared == null ? limit(begin) : next.submit(begin));
         }

@@ -34,7 +34,7 @@ final class NestedTenantCheck extends ForwardingCoordinator {
         String parent = begin.attributes().label(Beginning.PARENT_LABEL);
         String tenant = TenantNames.of(parent);
         if (!tenants.contains(tenant) || tenants.contains(TenantNames.of(begin.gid()))) {
-            String caller = parentOf(begin.attributes());
+            String caller = enclosingTenant(begin.attributes());
             return caller.isEmpty() || tenants.contains(TenantNames.of(begin.gid()))
                     ? next.submit(begin)
                     : unlessSharedByTenants(begin, caller);
@@ -52,13 +52,13 @@ final class NestedTenantCheck extends ForwardingCoordinator {
     }
 
     /** Baggage also reaches unrelated services, and a prefix need not be a tenant. For these parents, only an actual collision is rejected. */
-    private CompletableFuture<Reply> unlessSharedByTenants(Command.Begin begin, String parent) {
+    private CompletableFuture<Reply> unlessSharedByTenants(Command.Begin begin, String second) {
         return next.submit(begin).thenApply(reply -> {
             String first = reply instanceof Reply.Done done
-                    ? TenantNames.of(parentOf(done.transaction().terms().attributes()))
+                    ? enclosingTenant(done.transaction().terms().attributes())
                     : "";
-            String second = TenantNames.of(parent);
-            return first.isEmpty() || second.isEmpty() || first.equals(second)
+
+            return first.isEmpty() || first.equals(second)
                     ? reply
                     : Reply.refused(ErrorCode.INVALID, "gid " + begin.gid()
                             + " is already nested in a transaction of another tenant than " + second
@@ -66,8 +66,11 @@ final class NestedTenantCheck extends ForwardingCoordinator {
         });
     }
 
-    private static String parentOf(Attributes attributes) {
-        String declared = attributes.label(Beginning.PARENT_LABEL);
-        return declared.isEmpty() ? Baggage.parentId(TraceContext.of(attributes).baggage()) : declared;
+    /** The prefix of the parent or, if it has none, of the outermost transaction. */
+    private static String enclosingTenant(Attributes attributes) {
+        String baggage = TraceContext.of(attributes).baggage();
+        String named = attributes.label(Beginning.PARENT_LABEL);
+        String ofParent = TenantNames.of(named.isEmpty() ? Baggage.parentId(baggage) : named);
+        return ofParent.isEmpty() ? TenantNames.of(Baggage.correlationId(baggage, "")) : ofParent;
     }
 }

@@ -106,8 +106,13 @@ final class BranchAdmission extends ForwardingCoordinator {
     }
 
     private @Nullable Reply refusal(String gid, Attributes attributes, List<BranchSpec> branches) {
+        StreamPolicy policy = services.policy();
         for (BranchSpec branch : branches) {
             String switched = TenantNames.ofBranchId(branch.branchId());
+            if (switched != null && !TenantNames.owns(switched, gid) && policy.hasTenant(gid)
+                    && policy.hasTenant(TenantNames.prefix(switched))) {
+                return switchRefusal(branch.branchId(), gid, switched, "declared tenants are isolated from each other");
+            }
             Reply forward = refusal(gid, attributes, branch.forwardUrl(), switched);
             Reply refusal = forward != null ? forward : refusal(gid, attributes, branch.backwardUrl(), switched);
             if (refusal != null) {
@@ -129,10 +134,7 @@ final class BranchAdmission extends ForwardingCoordinator {
         Audience audience = policy.audience(address.name(), gid, attributes);
         if (switched != null && !TenantNames.owns(switched, gid) && (audience.isDedicated()
                 || policy.audienceOfNewTransactions(address.name(), switched).isDedicated())) {
-            return Reply.refused(ErrorCode.FORBIDDEN, "branch " + address.name() + " of " + gid
-                    + " cannot switch to tenant " + switched
-                    + ", because one of the two tenants has its own instances of it; allowed: a separate transaction of tenant "
-                    + switched, null);
+            return switchRefusal(address.name(), gid, switched, "one of the two tenants has its own instances of it");
         }
         return !selectsDatabase || policy.mayReceive(caller, audience)
                 ? null
@@ -141,6 +143,14 @@ final class BranchAdmission extends ForwardingCoordinator {
                                 + ", because its later calls would go to another service; allowed: the token that lists it under branches in the settings or,"
                                 + " if none does, a token without a tenant",
                         null);
+    }
+
+    private static Reply switchRefusal(String branch, String gid, String tenant, String reason) {
+        return Reply.refused(ErrorCode.INVALID,
+                "branch " + branch + " of " + gid + " cannot switch to tenant " + tenant + ", because " + reason
+                        + "; allowed: a separate transaction whose gid starts with \"" + TenantNames.prefix(tenant)
+                        + "\". Inside a branch, set that gid explicitly",
+                null);
     }
 
     private EarlyBinding binding(String gid, Attributes attributes) {

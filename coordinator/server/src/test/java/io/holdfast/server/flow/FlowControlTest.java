@@ -9,6 +9,7 @@ import io.holdfast.config.Principal;
 import io.holdfast.config.Role;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Reply;
@@ -262,8 +263,8 @@ class FlowControlTest {
     void dtmMessageIsChargedOnce() {
         rules("{resource: shop, count: 2}");
         for (String gid : List.of("a", "a", "b", "b")) {
-            assertThat(submit(begin(gid, Attributes.NONE.over("dtm-http"))
-                    .as(new KindTerms.Plain(TransactionKind.MESSAGE)))).isCompleted();
+            assertThat(submit(begin(gid, Attributes.NONE.over(Attributes.MESSAGE))
+                    .as(new KindTerms.Message(new Callback("http://shop/check", 1_000), 0, 0, 0)))).isCompleted();
         }
     }
 

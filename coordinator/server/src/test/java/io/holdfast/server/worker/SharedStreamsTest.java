@@ -348,6 +348,9 @@ class SharedStreamsTest {
 
         assertThatThrownBy(() -> orders.begin(begin("ship-1", STOCK).setParentGid("undeclared:1").build()))
                 .hasMessageContaining("already nested");
+        assertThatThrownBy(() -> orders
+                .begin(begin("ship-1", STOCK).setBaggage("txn.correlation_id=zeta%3A1,txn.parent_id=plain").build()))
+                .hasMessageContaining("already nested");
     }
 
     @Test
@@ -363,9 +366,11 @@ class SharedStreamsTest {
     }
 
     @Test
-    void branchCannotSwitchToOrFromATenantWithItsOwnInstances() {
+    void branchCannotSwitchBetweenDeclaredTenantsOrDedicatedInstances() {
+        grant("a", Role.SERVICE, "a");
+        grant("b", Role.SERVICE, "b");
         grant("acme", Role.SERVICE, "acme", "stock");
-        Map.of("acme:g", "zeta", "zeta:g", "acme", "g", "acme").forEach((gid, other) -> {
+        Map.of("acme:g", "zeta", "zeta:g", "acme", "g", "acme", "a:g", "b").forEach((gid, other) -> {
             BeginRequest.Builder begin = begin(gid, STOCK);
             begin.getBranchesBuilder(0).setBranchId(TenantNames.addToBranchId("stock.1", other));
             assertThatThrownBy(() -> CoordinatorGrpc.newBlockingStub(as("orders")).begin(begin.build()))

@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,7 @@ class ClusterFlowRulesIT {
                 var unused = ticks.scheduleAtFixedRate(
                         () -> senders.execute(() -> begin(client, urls.get(sent.getAndIncrement() % urls.size()))), 0,
                         1_000 / (2 * RATE), TimeUnit.MILLISECONDS);
-                observe(20);
+                awaitSteadyLoad();
 
                 addedTokenRefusesNothing(etcd, client, urls.getFirst());
                 newRateAppliesWithinASecond(etcd, client, urls);
@@ -88,8 +89,9 @@ class ClusterFlowRulesIT {
                     .statusCode() == expected);
         }
         observe(3);
-        long failed = attempts.stream().filter(one -> one.sentMillis >= start && one.status != 201).count();
-        softly.assertThat(failed).as("failed begins").isZero();
+        softly.assertThat(attempts.stream().filter(one -> one.sentMillis >= start && one.status != 201)
+                .collect(Collectors.groupingBy(Attempt::status, Collectors.counting()))).as("failed begins by status")
+                .isEmpty();
     }
 
     private void newLeaderContinues(EtcdServer etcd, ServerGroup group) throws Exception {
@@ -128,6 +130,15 @@ class ClusterFlowRulesIT {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Cold nodes fall behind, and the rule rightly refuses the burst with which they catch up. */
+    private void awaitSteadyLoad() throws Exception {
+        Eventually.holds("the nodes keep up with the load", TIMEOUT.multipliedBy(2), () -> {
+            attempts.clear();
+            observe(5);
+            return attempts.stream().allMatch(one -> one.status == 201 && one.answeredMillis - one.sentMillis < 500);
+        });
     }
 
     /** Waits for the responses to this many seconds of load. */

@@ -3,6 +3,7 @@ package io.holdfast.client.internal.caller;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.Strays;
+import io.holdfast.client.internal.propagation.Tasks;
 import io.holdfast.client.internal.trace.LogContext;
 import java.time.Duration;
 import java.util.Map;
@@ -35,11 +36,12 @@ public final class BodyScope extends Scope {
     /** A task that runs in this transaction on any thread. */
     public <T extends @Nullable Object> Callable<T> task(Callable<T> task) {
         Strays.noteCarryingMethod();
+        Callable<T> withTenant = transaction.withTenant(task);
         return () -> {
             BodyScope scope = new BodyScope(transaction, attempt, Thread.currentThread());
             LogContext logging = transaction.openLogContext();
             try {
-                return callIn(scope, () -> transaction.asTenant(task));
+                return callIn(scope, withTenant);
             } finally {
                 logging.close();
                 scope.endTask();
@@ -49,11 +51,12 @@ public final class BodyScope extends Scope {
 
     public Runnable task(Runnable task) {
         Strays.noteCarryingMethod();
+        Runnable withTenant = Tasks.wrap(task, transaction::withTenant);
         return () -> {
             BodyScope scope = new BodyScope(transaction, attempt, Thread.currentThread());
             LogContext logging = transaction.openLogContext();
             try {
-                runIn(scope, () -> transaction.runAsTenant(task::run));
+                runIn(scope, withTenant);
             } finally {
                 logging.close();
                 scope.endTask();

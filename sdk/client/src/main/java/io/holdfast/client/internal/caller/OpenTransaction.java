@@ -24,7 +24,6 @@ import io.holdfast.client.internal.link.TransactionStatus;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.propagation.BranchTenant;
 import io.holdfast.client.internal.propagation.CallPath;
-import io.holdfast.client.internal.propagation.IncomingRequest;
 import io.holdfast.client.internal.propagation.JoinHeader;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.client.internal.propagation.Reservations;
@@ -498,21 +497,13 @@ public final class OpenTransaction {
     }
 
     /** Runs code of a joined or resumed transaction as its tenant. The owner's code has selected the tenant itself. */
-    <T extends @Nullable Object> T asTenant(Callable<T> code) throws Exception {
+    public <T extends @Nullable Object> T asTenant(Callable<T> code) throws Exception {
         return role == Role.OWNER ? code.call() : client.tenants().joining(gid, code);
     }
 
-    /** As {@link #asTenant}. */
-    @SuppressWarnings("unchecked") // callAs passes on what the code throws
-    public <E extends Exception> void runAsTenant(IncomingRequest.Handler<E> code) throws E {
-        try {
-            asTenant(() -> {
-                code.run();
-                return Boolean.TRUE;
-            });
-        } catch (Exception e) {
-            throw (E) e;
-        }
+    /** Wraps a task so that it runs as the tenant of this thread, or else {@link #asTenant}. */
+    <T extends @Nullable Object> Callable<T> withTenant(Callable<T> task) {
+        return client.tenants().<T>carry(() -> asTenant(task));
     }
 
     private JoinHeader nextCall(boolean isObserved) {

@@ -140,7 +140,7 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
     /** Their addresses may need a database that is down, which says nothing about an earlier attempt. */
     private List<NewBranch> steps(String id) {
         try {
-            return Steps.of(client, stages, List.of());
+            return Steps.of(client, id, stages, List.of());
         } catch (IllegalStateException e) {
             if (gid != null && client.mayKnow(id)) {
                 throw new UnknownOutcomeException(id,

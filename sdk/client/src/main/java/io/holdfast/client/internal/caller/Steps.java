@@ -4,6 +4,7 @@ import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.NewBranch;
+import io.holdfast.client.internal.propagation.BranchTenant;
 import io.holdfast.client.internal.propagation.Tenants;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,9 +38,10 @@ public final class Steps {
      * @param first ids of branches that come before all of them
      * @throws IllegalStateException if there are none
      */
-    public static List<NewBranch> of(ClientRuntime client, List<List<Capture.Call>> stages, List<String> first) {
+    public static List<NewBranch> of(ClientRuntime client, String gid, List<List<Capture.Call>> stages,
+            List<String> first) {
         Tenants tenants = client.tenants();
-        String ofTransaction = tenants.ofCaller();
+        String ofTransaction = BranchTenant.ofGid(gid);
         return of(stages, first, (call, id) -> Selection.planning(client, call, stages,
                 () -> new Place(tenants.branchId(id, ofTransaction), client.address(call.contract()))));
     }
@@ -47,7 +49,7 @@ public final class Steps {
     /** The id and the address of a branch. */
     record Place(String branchId, String address) {}
 
-    /** As {@link #of(ClientRuntime, List, List)}. The function takes a call and its plain id. */
+    /** As {@link #of(ClientRuntime, String, List, List)}. The function takes a call and its plain id. */
     static List<NewBranch> of(List<List<Capture.Call>> stages, List<String> first,
             BiFunction<Capture.Call, String, Place> places) {
         List<NewBranch> branches = new ArrayList<>();

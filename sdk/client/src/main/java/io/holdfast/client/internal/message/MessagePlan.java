@@ -221,7 +221,7 @@ final class MessagePlan extends CallList<Message> implements Message {
     private NewTransaction saga(String id, String digest, Connection transaction) throws SQLException {
         List<NewBranch> branches = new ArrayList<>();
         branches.add(commits.step(digest, transaction));
-        branches.addAll(Steps.of(client, stages, List.of(CommitCheck.STEP)));
+        branches.addAll(Steps.of(client, id, stages, List.of(CommitCheck.STEP)));
         return new NewTransaction(id, true, Duration.ZERO, labels, branches, ClientRuntime.ANSWER_LIMIT);
     }
 

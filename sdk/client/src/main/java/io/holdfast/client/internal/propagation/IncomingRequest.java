@@ -75,7 +75,10 @@ public final class IncomingRequest {
         OpenTransaction outer = Strays.enter(transaction);
         LogContext logging = transaction.openLogContext();
         try {
-            transaction.runAsTenant(handler);
+            Tasks.<E>run(() -> transaction.asTenant(() -> {
+                handler.run();
+                return true;
+            }));
         } finally {
             logging.close();
             Strays.exit(outer);

@@ -150,6 +150,34 @@ public final class Tenants {
         return code -> tenants == null ? code.call() : tenants.callAs(tenant, code);
     }
 
+    /** Wraps a task of the branch on this thread, if there is one; see {@link #carry}. */
+    public static <T extends @Nullable Object> Callable<T> carryFromBranch(Callable<T> task) {
+        Tenants tenants = OF_BRANCH.get();
+        return tenants == null ? task : tenants.carry(task);
+    }
+
+    /** Wraps a task so that it runs as the tenant of this thread. On the default one, it would read and reserve another tenant's rows. */
+    public <T extends @Nullable Object> Callable<T> carry(Callable<T> task) {
+        String tenant = restorable();
+        if (!restores || isDefault(tenant) && !beganWithTenant.get()) {
+            return task;
+        }
+        boolean isSwitchDeliberate = beganWithTenant.get();
+        Tenants ofBranch = OF_BRANCH.get();
+        return () -> {
+            boolean wasDeliberate = beganWithTenant.get();
+            Tenants outer = OF_BRANCH.get();
+            beganWithTenant.set(isSwitchDeliberate);
+            OF_BRANCH.set(ofBranch);
+            try {
+                return callAs(tenant, task);
+            } finally {
+                beganWithTenant.set(wasDeliberate);
+                OF_BRANCH.set(outer);
+            }
+        };
+    }
+
     /** Runs a delivery as its tenant; null for none. */
     public <T extends @Nullable Object> T deliver(@Nullable String tenant, Callable<T> delivery) throws Exception {
         Tenants outer = OF_BRANCH.get();
