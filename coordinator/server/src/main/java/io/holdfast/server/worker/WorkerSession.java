@@ -255,9 +255,9 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
         flushIsDue.set(false);
         if (over || leaving) {
             handBackUnsent();
-            return;
         }
-        while (to.isReady() && (!unsent.isEmpty() || heardPing != toldPing)) {
+        // A leaving worker still needs responses to its pings, or it drops the stream before a long call ends.
+        while (!over && to.isReady() && (!leaving && !unsent.isEmpty() || heardPing != toldPing)) {
             to.onNext(nextFrame());
         }
     }
@@ -270,7 +270,7 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
         toldPing = heardPing;
         long now = System.nanoTime();
         long bytes = 0;
-        while (frame.getCallsCount() < MAX_CALLS_PER_FRAME && bytes < MAX_FRAME_BYTES) {
+        while (!leaving && frame.getCallsCount() < MAX_CALLS_PER_FRAME && bytes < MAX_FRAME_BYTES) {
             Leased leased = unsent.poll();
             if (leased == null) {
                 break;
