@@ -19,10 +19,12 @@ import io.holdfast.protocol.dtm.CallOrder;
 import io.holdfast.protocol.dtm.DtmIds;
 import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.participant.AddressGuard;
+import io.holdfast.wire.log.v1.Begin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Two-phase messages: prepare stores a message, and submit sends it. If neither submit nor abort follows, the engine calls the sender back. */
@@ -89,19 +91,30 @@ final class DtmMessage {
             if (!DtmStored.isOfType(MSG, stored)) {
                 return CompletableFuture.completedFuture(otherContent(stored));
             }
-            Reply found = new Reply.Done(stored, false);
-            // Without a fingerprint, only the subscribers show whether the request names the same topics.
-            return stored.isPrepared() || MessageContent.fingerprint(stored.terms().kindTerms()) != 0
-                    ? CompletableFuture.completedFuture(found)
-                    : resolved(request, begin)
-                            .thenApply(resolved -> reaches(stored, resolved) ? found : otherContent(stored));
+            return MessageContent.fingerprint(stored.terms().kindTerms()) != 0 || !MessageContent.matches(stored, begin)
+                    ? CompletableFuture.completedFuture(new Reply.Done(stored, false))
+                    : resolved(request, begin).handle(
+                            (resolved, failure) -> compareSubscribers(stored, failure == null ? resolved : null));
         });
     }
 
-    private static boolean reaches(Transaction stored, Command.Begin resolved) {
-        return resolved.branches().stream().allMatch(wanted -> stored.branches().stream()
-                .anyMatch(branch -> branch.forwardUrl().equals(wanted.forwardUrl())
-                        && branch.hasPayload(wanted.payload())));
+    /**
+    * Without a fingerprint, only the subscribers show whether a request names the same topics. They may have changed since, so a
+    * difference proves neither that it is a retry nor that it is another message.
+    *
+    * @param resolved null if a topic cannot be resolved
+    */
+    private static Reply compareSubscribers(Transaction stored, Command.@Nullable Begin resolved) {
+        Predicate<BranchSpec> isReached = wanted -> stored.branches().stream().anyMatch(
+                branch -> branch.forwardUrl().equals(wanted.forwardUrl()) && branch.hasPayload(wanted.payload()));
+        boolean isSame = stored.isPrepared()
+                ? resolved == null || resolved.branches().stream().anyMatch(isReached)
+                : resolved != null && resolved.branches().stream().allMatch(isReached);
+        return isSame
+                ? new Reply.Done(stored, false)
+                : Reply.refused(ErrorCode.UNKNOWN_OUTCOME, "message " + stored.gid()
+                        + " was stored by an earlier version, with other subscribers than its topics have now. Query it before you send it under another gid",
+                        null);
     }
 
     private CompletableFuture<Command.Begin> resolved(DtmRequest request, Command.Begin begin) {

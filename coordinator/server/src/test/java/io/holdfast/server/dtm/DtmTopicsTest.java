@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.Core;
+import io.holdfast.core.KindTerms;
 import io.holdfast.server.testing.TestServer;
 import io.holdfast.server.testing.TestServer.Answer;
 import java.net.URLEncoder;
@@ -205,6 +206,28 @@ class DtmTopicsTest {
         String[] steps = {"topic://paid", "topic://paid", "topic://paid", "topic://paid", "topic://paid",
                 "topic://paid"};
         assertThat(server.dtm("submit", message("g", steps)).message()).contains("more than 1000 branches");
+    }
+
+    @Test
+    void aMessageWithoutAFingerprintIsNeitherAcknowledgedNorFailedForOtherSubscribers() {
+        subscribe("paid", A);
+        subscribe("refund", B);
+        server.dtm("prepare", message("new", "topic://paid"));
+        Command.Begin like = begun();
+        server.coordinator.step(core,
+                new Command.Begin("old", like.mode(), 0, like.policy(), like.order(), like.attributes(),
+                        like.branches())
+                        .as(new KindTerms.Message(((KindTerms.Message) like.kindTerms()).callback(), 0, 0, 0)));
+        subscribe("paid", A + "2");
+
+        Answer otherTopic = server.dtm("submit", message("old", "topic://refund"));
+        assertThat(server.dtm("submit", message("old", "topic://paid")).text()).isEqualTo(SUCCESS);
+        Answer retry = server.dtm("submit", message("old", "topic://paid"));
+
+        assertThat(List.of(otherTopic, retry)).allSatisfy(answer -> {
+            assertThat(answer.status()).isGreaterThanOrEqualTo(500);
+            assertThat(answer.text()).contains("earlier version").doesNotContain("FAILURE");
+        });
     }
 
     @Test
