@@ -7,7 +7,6 @@ import io.holdfast.client.internal.propagation.Coroutines;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.client.internal.propagation.OutsideScope;
 import io.holdfast.client.internal.propagation.Scope;
-import io.holdfast.client.internal.propagation.Tasks;
 import io.holdfast.client.internal.propagation.Tenants;
 import java.time.Duration;
 import java.util.Map;
@@ -127,7 +126,7 @@ public interface TransactionContext {
         if (scope instanceof BodyScope body) {
             return body.task(task);
         }
-        Callable<T> withTenant = Tenants.carryFromBranch(task);
+        Callable<T> withTenant = Tenants.carryCurrent(task);
         return () -> Scope.callIn(OutsideScope.ifNull(scope), withTenant);
     }
 
@@ -137,7 +136,7 @@ public interface TransactionContext {
         if (scope instanceof BodyScope body) {
             return body.task(task);
         }
-        Runnable withTenant = scope == null ? task : Tasks.wrap(task, Tenants::carryFromBranch);
+        Runnable withTenant = Tenants.carryCurrent(task);
         return () -> Scope.runIn(OutsideScope.ifNull(scope), withTenant);
     }
 }

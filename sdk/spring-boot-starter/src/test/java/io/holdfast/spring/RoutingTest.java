@@ -15,9 +15,11 @@ import io.holdfast.client.TenantSource;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.Workflow;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.caller.OutcomeCallback;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.payload.Payloads;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Every operation of a branch reaches the database on which the branch began. */
 class RoutingTest extends TwoTenants {
@@ -327,6 +331,42 @@ class RoutingTest extends TwoTenants {
             settle(context);
             assertThat(entries(acme)).containsExactly("pay");
             assertThat(entries(usual)).containsExactly("pay");
+        });
+    }
+
+    @Test
+    void aThreadThatHasLostItsTenantNeitherReadsNorReserves() {
+        application(router(true)).withBean(RestoringTenants.class).run(context -> {
+            KEY.set("acme");
+            for (Runnable work : List.<Runnable>of(() -> entries(context.getBean(DataSource.class)),
+                    () -> context.getBean(Stock.class).reserve("tea"))) {
+                Outcome<Void> outcome = context.getBean(Holdfast.class).tcc()
+                        .run(() -> Mono.fromRunnable(work).subscribeOn(Schedulers.boundedElastic()).block());
+                assertThatThrownBy(outcome::get).hasStackTraceContaining("but has no tenant");
+            }
+        });
+    }
+
+    @Test
+    void listenersOfAResumedTransactionAndTheirTasksRunAsItsTenant() {
+        application(router(true)).withBean(RestoringTenants.class).run(context -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            List<String> seen = new ArrayList<>();
+            KEY.set("acme");
+            String gid = holdfast.tcc().and(context.getBean(Stock.class)::reserve, "tea").hold();
+            KEY.remove();
+            holdfast.resume(gid).run(() -> CurrentScope.register("listener", new OutcomeCallback() {
+                @Override
+                public void beforeDecision() {
+                    seen.add(String.valueOf(KEY.get()));
+                }
+
+                @Override
+                public void afterOutcome(Outcome<?> outcome) {
+                    inTask(this::beforeDecision);
+                }
+            })).get();
+            assertThat(seen).containsExactly("acme", "acme");
         });
     }
 

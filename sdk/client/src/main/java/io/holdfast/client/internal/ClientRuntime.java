@@ -190,6 +190,10 @@ public final class ClientRuntime extends Client {
     /** A {@link TenantSource} also selects the database, so the token's tenant never overrides it, even if it reports none. */
     private @Nullable String tenant(Duration limit) {
         String tenant = surroundings.tenant();
+        if (tenant == null && !tenants.areRestorable() && Scope.current() instanceof BranchScope branch) {
+            // The coordinator compares only gids, so it would not notice that the tenant of a switched branch is lost.
+            tenant = TenantNames.ofBranchId(branch.branch());
+        }
         return tenant != null || tenants.areConfigured() ? tenant : link.identity().tenant(limit);
     }
 

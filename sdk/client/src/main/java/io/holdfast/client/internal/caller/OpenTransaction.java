@@ -29,6 +29,7 @@ import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.client.internal.propagation.Reservations;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.SentRequests;
+import io.holdfast.client.internal.propagation.Tasks;
 import io.holdfast.client.internal.propagation.ThreadContexts;
 import io.holdfast.client.internal.trace.LogContext;
 import io.holdfast.client.internal.trace.TraceLocation;
@@ -160,7 +161,7 @@ public final class OpenTransaction {
     void afterOutcome(Outcome<?> outcome) {
         LogContext logging = openLogContext();
         try {
-            callbacks.afterOutcome(outcome);
+            Tasks.wrap(() -> callbacks.afterOutcome(outcome), listeners -> () -> onOwnThread(listeners)).run();
         } finally {
             logging.close();
         }
@@ -497,8 +498,13 @@ public final class OpenTransaction {
     }
 
     /** Runs code of a joined or resumed transaction as its tenant. The owner's code has selected the tenant itself. */
-    public <T extends @Nullable Object> T asTenant(Callable<T> code) throws Exception {
+    <T extends @Nullable Object> T asTenant(Callable<T> code) throws Exception {
         return role == Role.OWNER ? code.call() : client.tenants().joining(gid, code);
+    }
+
+    /** As {@link #asTenant}, on the thread that has begun, resumed or received the transaction. */
+    public <T extends @Nullable Object> T onOwnThread(Callable<T> code) throws Exception {
+        return client.tenants().managing(() -> asTenant(code));
     }
 
     /** Wraps a task so that it runs as the tenant of this thread, or else {@link #asTenant}. */

@@ -157,13 +157,13 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
     private <T extends @Nullable Object> T asBody(OpenTransaction transaction, Callable<T> body) throws Exception {
         OpenTransaction outer = Strays.enter(transaction);
         try {
-            return Scope.call(new BodyScope(transaction), () -> {
+            return Scope.call(new BodyScope(transaction), () -> transaction.onOwnThread(() -> {
                 client.surroundings().beforeBody(input);
                 T value = inOrder(transaction, body);
                 transaction.callbacks().beforeDecision();
                 transaction.checks().verify();
                 return value;
-            });
+            }));
         } finally {
             Strays.exit(outer);
         }

@@ -75,7 +75,7 @@ public final class IncomingRequest {
         OpenTransaction outer = Strays.enter(transaction);
         LogContext logging = transaction.openLogContext();
         try {
-            Tasks.<E>run(() -> transaction.asTenant(() -> {
+            Tasks.<E>run(() -> transaction.onOwnThread(() -> {
                 handler.run();
                 return true;
             }));

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 public final class Tenants {
 
     private static final Logger LOG = LoggerFactory.getLogger(Tenants.class);
-    /** Those of the client whose branch runs on this thread. */
-    private static final ThreadLocal<@Nullable Tenants> OF_BRANCH = new ThreadLocal<>();
+    /** Set where the tenant is known to be in place: in a branch, body, joined handler or listener, and in the tasks that carry it. */
+    private static final ThreadLocal<@Nullable Tenants> MANAGING = new ThreadLocal<>();
 
     /** Makes a tenant current again. */
     public interface Restorer {
@@ -70,7 +70,8 @@ public final class Tenants {
 
     /** @throws IllegalStateException if the application has switched the tenant, which the context of a request cannot express */
     public void requireTenantOf(String gid) {
-        String tenant = switched();
+        // A reactive client sends a request from the thread of the previous response.
+        String tenant = uncarried() != null && isDefault(restorable()) ? null : switched();
         if (tenant != null && !TenantNames.owns(tenant, gid)) {
             throw new IllegalStateException("a request is sent as tenant " + tenant
                     + ", but the other service would join " + gid
@@ -113,6 +114,10 @@ public final class Tenants {
      */
     private @Nullable String switched() {
         String tenant = restorable();
+        String uncarried = restores && isDefault(tenant) ? uncarried() : null;
+        if (uncarried != null && !uncarried.equals(tenant)) {
+            throw lost(uncarried);
+        }
         String joined = joinedTenant.get();
         if (joined != null && !joined.equals(tenant) && isDefault(tenant)) {
             throw new IllegalStateException("this request has joined a transaction of tenant " + joined
@@ -145,15 +150,34 @@ public final class Tenants {
 
     /** Runs later code as the tenant that is current now, in the branch of this thread. */
     public static Restorer current() {
-        Tenants tenants = OF_BRANCH.get();
+        Tenants tenants = MANAGING.get();
         String tenant = tenants == null ? null : tenants.switched();
         return code -> tenants == null ? code.call() : tenants.callAs(tenant, code);
     }
 
-    /** Wraps a task of the branch on this thread, if there is one; see {@link #carry}. */
-    public static <T extends @Nullable Object> Callable<T> carryFromBranch(Callable<T> task) {
-        Tenants tenants = OF_BRANCH.get();
+    /** Wraps a task if this thread works for a transaction; see {@link #carry}. */
+    public static <T extends @Nullable Object> Callable<T> carryCurrent(Callable<T> task) {
+        Tenants tenants = MANAGING.get();
         return tenants == null ? task : tenants.carry(task);
+    }
+
+    /** As {@link #carryCurrent(Callable)}. Returns the same object if there is nothing to carry. */
+    public static Runnable carryCurrent(Runnable task) {
+        Tenants tenants = MANAGING.get();
+        return tenants == null || !tenants.restores ? task : Tasks.wrap(task, tenants::carry);
+    }
+
+    /** The transaction's tenant, if this thread has received the transaction but no tenant from Holdfast, as in Reactor; otherwise null. */
+    public static @Nullable String uncarried() {
+        Scope scope = Scope.current();
+        return scope == null || MANAGING.get() != null ? null : scope.tenant();
+    }
+
+    /** For a thread with an {@link #uncarried} tenant on which the application has selected none either. */
+    public static IllegalStateException lost(String tenant) {
+        return new IllegalStateException("this thread works for a transaction of tenant " + tenant
+                + ", but has no tenant, so it could use another tenant's data."
+                + " Select the tenant on this thread, or implement TenantSource.callAs and wrap the task in TransactionContext.propagating");
     }
 
     /** Wraps a task so that it runs as the tenant of this thread. On the default one, it would read and reserve another tenant's rows. */
@@ -163,29 +187,34 @@ public final class Tenants {
             return task;
         }
         boolean isSwitchDeliberate = beganWithTenant.get();
-        Tenants ofBranch = OF_BRANCH.get();
+        Tenants managing = MANAGING.get();
         return () -> {
             boolean wasDeliberate = beganWithTenant.get();
-            Tenants outer = OF_BRANCH.get();
+            Tenants outer = MANAGING.get();
             beganWithTenant.set(isSwitchDeliberate);
-            OF_BRANCH.set(ofBranch);
+            MANAGING.set(managing);
             try {
                 return callAs(tenant, task);
             } finally {
                 beganWithTenant.set(wasDeliberate);
-                OF_BRANCH.set(outer);
+                MANAGING.set(outer);
             }
         };
     }
 
     /** Runs a delivery as its tenant; null for none. */
     public <T extends @Nullable Object> T deliver(@Nullable String tenant, Callable<T> delivery) throws Exception {
-        Tenants outer = OF_BRANCH.get();
-        OF_BRANCH.set(this);
+        return managing(() -> callAs(tenant, () -> watching(delivery)));
+    }
+
+    /** Runs code on the thread on which its tenant was selected. */
+    public <T extends @Nullable Object> T managing(Callable<T> code) throws Exception {
+        Tenants outer = MANAGING.get();
+        MANAGING.set(this);
         try {
-            return callAs(tenant, () -> watching(delivery));
+            return code.call();
         } finally {
-            OF_BRANCH.set(outer);
+            MANAGING.set(outer);
         }
     }
 
@@ -198,7 +227,7 @@ public final class Tenants {
         }
         joinedTenant.set(tenant);
         try {
-            return callAs(tenant, code);
+            return managing(() -> callAs(tenant, code));
         } finally {
             joinedTenant.remove();
         }
@@ -255,7 +284,7 @@ public final class Tenants {
     public <T extends @Nullable Object> T asCoordinator(@Nullable String tenant, Callable<T> work) throws SQLException {
         BranchScope scope = new BranchScope(new BranchRequest((tenant == null ? "" : tenant + ":") + "probe", "probe",
                 Operation.CANCEL, "", new byte[0], Duration.ofSeconds(1)));
-        return CleanThread.call(() -> Scope.call(scope, () -> callAs(tenant, work)));
+        return CleanThread.call(() -> Scope.call(scope, () -> managing(() -> callAs(tenant, work))));
     }
 
     /** @param tenant null for none */

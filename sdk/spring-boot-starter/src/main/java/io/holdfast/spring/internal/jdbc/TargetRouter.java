@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.jdbc;
 
+import io.holdfast.client.internal.propagation.Tenants;
 import io.holdfast.fence.internal.CleanThread;
 import io.holdfast.fence.internal.routing.Routes;
 import io.holdfast.fence.internal.routing.RoutingDataSource;
@@ -138,6 +139,17 @@ public final class TargetRouter implements RoutingDataSource {
             });
         }
         return current;
+    }
+
+    /** Refuses the default target on a thread that has lost the tenant of its transaction. */
+    public void requireTenant() {
+        String tenant = Tenants.uncarried();
+        if (tenant != null && !hasRoutingSelection()) {
+            DataSource own = routingTargets().get(tenant);
+            if (own != null && !own.equals(target.get())) {
+                throw Tenants.lost(tenant);
+            }
+        }
     }
 
     /** The target that Holdfast has selected; null if there is none, or the application has selected another one since. */

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.propagation;
 
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.Tenants;
 import java.lang.reflect.Modifier;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -86,7 +87,7 @@ public final class JoinedTasks implements BeanPostProcessor {
         // A coroutine of a transaction may be resumed from any thread.
         return CurrentScope.isActive() || task.getClass().getName().startsWith("kotlinx.coroutines.")
                 ? TransactionContext.propagating(task)
-                : task;
+                : Tenants.carryCurrent(task);
     }
 
     private static TaskDecorator around(@Nullable TaskDecorator own) {

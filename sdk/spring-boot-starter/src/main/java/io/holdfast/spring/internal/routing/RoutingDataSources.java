@@ -35,6 +35,7 @@ public final class RoutingDataSources implements BeanPostProcessor {
             if (!invocation.getMethod().getName().equals("getConnection") || invocation.getArguments().length > 0) {
                 return invocation.proceed();
             }
+            router.requireTenant();
             // A router is asked once for each connection, because its choice may rotate. Other beans do more than choose.
             DataSource announced = bean instanceof AbstractRoutingDataSource && !AopUtils.isAopProxy(bean)
                     ? router.announcedTarget()
