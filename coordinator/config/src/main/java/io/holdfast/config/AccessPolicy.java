@@ -26,6 +26,8 @@ public final class AccessPolicy {
     public static final AsciiString FORWARDED_BY = AsciiString.cached("holdfast-forwarded-by");
     /** Accompanies a token that a node sends on behalf of a trusted peer. It can only reduce access. */
     private static final AsciiString TRUSTED_PEER = AsciiString.cached("holdfast-trusted-peer");
+    /** Accompanies {@link #TRUSTED_PEER} if the receiver has to keep the peer away from tenants. */
+    private static final AsciiString HAS_TENANTS = AsciiString.cached("holdfast-has-tenants");
     /** The address of the caller of a forwarded request, for the audit log. */
     private static final AsciiString CLIENT_ADDRESS = AsciiString.cached("holdfast-client-address");
     /** Proves that a node has set {@link #CLIENT_ADDRESS}. It grants no access. */
@@ -139,6 +141,9 @@ public final class AccessPolicy {
         }
         String secret = Credentials.token(headers);
         if (token.matches(secret)) {
+            if (store == null && headers.contains(HAS_TENANTS)) {
+                return new Caller.Anonymous("the leader has no settings, so it cannot isolate tenants");
+            }
             return headers.contains(TRUSTED_PEER) ? Caller.TRUSTED_PEER : Caller.ROOT;
         }
         return store == null ? Caller.UNKNOWN : store.authenticate(secret);
@@ -191,6 +196,9 @@ public final class AccessPolicy {
         }
         if (!caller.equals(Caller.TRUSTED_PEER)) {
             return sent.set(HttpHeaderNames.AUTHORIZATION, Credentials.BEARER + Credentials.token(headers));
+        }
+        if (store != null && store.hasTenants()) {
+            sent.set(HAS_TENANTS, "true");
         }
         // Sends the path that was classified, so that the receiver cannot read another operation from the raw one.
         return sent.path(context.query() == null ? context.path() : context.path() + "?" + context.query())

@@ -5,4 +5,9 @@ public interface CredentialStore {
 
     /** @param secret a bearer token, or the password of Basic credentials */
     Caller authenticate(String secret);
+
+    /** Whether a token is restricted to a tenant. */
+    default boolean hasTenants() {
+        return false;
+    }
 }

@@ -3,6 +3,7 @@ package io.holdfast.server.dtm;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Attributes.Header;
+import io.holdfast.core.Command;
 import io.holdfast.core.Transaction;
 import io.holdfast.protocol.dtm.DtmBody;
 import io.holdfast.protocol.dtm.DtmProblem;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,20 @@ record DtmHeaders(List<Header> headers, @Nullable String traceparent) {
     /** Whether a request has no headers except those for tracing. */
     static boolean areOmitted(List<Header> requested) {
         return content(requested).isEmpty();
+    }
+
+    /** The headers of a submit replace those of the prepare, unless they only add tracing. */
+    static Command.CallChanges keepingContent(Command.CallChanges submitted, @Nullable Transaction stored) {
+        if (stored == null || !addsOnlyTracing(submitted)) {
+            return submitted;
+        }
+        return new Command.CallChanges(submitted.requestTimeoutMillis(), submitted.retryMillis(), Stream.concat(
+                stored.terms().callHeaders().stream().filter(header -> !TRACING.matcher(header.name()).matches()),
+                submitted.headers().stream()).toList());
+    }
+
+    static boolean addsOnlyTracing(Command.CallChanges submitted) {
+        return !submitted.headers().isEmpty() && areOmitted(submitted.headers());
     }
 
     private static Set<Header> content(List<Header> headers) {

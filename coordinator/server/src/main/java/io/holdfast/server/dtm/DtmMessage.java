@@ -19,7 +19,6 @@ import io.holdfast.protocol.dtm.CallOrder;
 import io.holdfast.protocol.dtm.DtmIds;
 import io.holdfast.protocol.dtm.DtmProblem;
 import io.holdfast.server.participant.AddressGuard;
-import io.holdfast.wire.log.v1.Begin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -209,7 +208,8 @@ final class DtmMessage {
         long preparedDelay = message.terms().kindTerms() instanceof KindTerms.Message prepared
                 ? prepared.delayMillis()
                 : 0;
-        Command send = Command.Resolve.confirm(message.gid(), TransactionKind.MESSAGE, calls,
+        Command send = Command.Resolve.confirm(message.gid(), TransactionKind.MESSAGE,
+                DtmHeaders.keepingContent(calls, message),
                 delayMillis > 0 ? delayMillis : preparedDelay);
         return request.coordinator().submit(send).thenApply(reply -> reply instanceof Reply.Done done && !done.changed()
                 && !MessageContent.isSubmittedAs(done.transaction(), begin)

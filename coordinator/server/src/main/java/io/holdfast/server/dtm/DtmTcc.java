@@ -145,27 +145,26 @@ final class DtmTcc {
         boolean waits = request.body().flag("wait_result");
         long patience = DtmOptions.patienceMillis(request.body());
         String transType = request.transType();
-        Command.Decide confirm = new Command.Decide(gid, Decision.CONFIRM, "", List.of(),
-                DtmOptions.atSubmit(request), List.of(), terms(transType).kind());
-        return request.coordinator().submit(confirm).thenCompose(reply -> switch (reply.ofTransaction()) {
-            case Reply.Done done -> {
-                // A confirm becomes a cancel if the Try of a joined service is missing.
-                State state = done.transaction().state();
-                if (state == State.CONFIRMED && reruns.contains(gid)) {
-                    // The other run has committed this run's branches.
-                    yield CompletableFuture.completedFuture(DtmAnswers.success());
-                }
-                if (state.decision() == Decision.CANCEL || !done.changed() && state != State.CONFIRMING) {
-                    yield CompletableFuture
-                            .completedFuture(DtmAnswers.submittedBefore(done.transaction(), transType));
-                }
-                yield waits
-                        ? DtmWait.forTcc(request.coordinator(), done.transaction(), patience)
-                        : CompletableFuture.completedFuture(DtmAnswers.success());
-            }
-            case Reply.Refused refused -> CompletableFuture
-                    .completedFuture(DtmAnswers.notSubmitted(gid, transType, refused));
-        });
+        return confirm(request, gid, terms(transType).kind(), DtmOptions.atSubmit(request))
+                .thenCompose(reply -> switch (reply.ofTransaction()) {
+                    case Reply.Done done -> {
+                        // A confirm becomes a cancel if the Try of a joined service is missing.
+                        State state = done.transaction().state();
+                        if (state == State.CONFIRMED && reruns.contains(gid)) {
+                            // The other run has committed this run's branches.
+                            yield CompletableFuture.completedFuture(DtmAnswers.success());
+                        }
+                        if (state.decision() == Decision.CANCEL || !done.changed() && state != State.CONFIRMING) {
+                            yield CompletableFuture
+                                    .completedFuture(DtmAnswers.submittedBefore(done.transaction(), transType));
+                        }
+                        yield waits
+                                ? DtmWait.forTcc(request.coordinator(), done.transaction(), patience)
+                                : CompletableFuture.completedFuture(DtmAnswers.success());
+                    }
+                    case Reply.Refused refused -> CompletableFuture
+                            .completedFuture(DtmAnswers.notSubmitted(gid, transType, refused));
+                });
     }
 
     /**
@@ -229,4 +228,13 @@ final class DtmTcc {
         };
     }
 
+    private static CompletableFuture<Reply> confirm(DtmRequest request, String gid, TransactionKind kind,
+            Command.CallChanges calls) {
+        CompletableFuture<Command.CallChanges> complete = DtmHeaders.addsOnlyTracing(calls)
+                ? DtmStored.find(request.coordinator(), gid)
+                        .thenApply(stored -> DtmHeaders.keepingContent(calls, stored))
+                : CompletableFuture.completedFuture(calls);
+        return complete.thenCompose(changes -> request.coordinator()
+                .submit(new Command.Decide(gid, Decision.CONFIRM, "", List.of(), changes, List.of(), kind)));
+    }
 }

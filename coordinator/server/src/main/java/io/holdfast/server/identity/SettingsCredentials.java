@@ -21,6 +21,7 @@ public final class SettingsCredentials implements CredentialStore {
 
     private final JwtVerifier jwt;
     private volatile Map<String, Caller> byHash = Map.of();
+    private volatile boolean hasTenants;
 
     public SettingsCredentials(LiveSettings settings, JwtVerifier jwt) {
         this.jwt = jwt;
@@ -35,6 +36,12 @@ public final class SettingsCredentials implements CredentialStore {
             token.sha256().forEach(hash -> callers.put(hash, caller));
         }
         byHash = callers;
+        hasTenants = settings.tokens().values().stream().anyMatch(token -> token.tenant() != null);
+    }
+
+    @Override
+    public boolean hasTenants() {
+        return hasTenants;
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.holdfast.server.testing.TestServer;
 import io.holdfast.server.testing.TestTokens;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -65,6 +66,27 @@ class GrantsTest {
             assertThat(post(path, body.replace("NAME", "stock"), "orders").status()).isEqualTo(200);
         });
         assertThat(server.coordinator.commands()).hasSize(3);
+    }
+
+    @Test
+    void traceHeadersOfASubmitKeepTheHeaderThatSelectsTheTenant() {
+        for (String type : List.of("tcc", "msg")) {
+            String request = "{'gid':'%1$s','trans_type':'%1$s','branch_headers':{'%2$s':'a=1'}"
+                    + (type.equals("msg") ? ",'steps':[{'action':'http://127.0.0.1/a'}]}" : "}");
+            accept("prepare", String.format(Locale.ROOT, request, type, "X-Shop"), "service");
+            accept("submit", String.format(Locale.ROOT, request, type, "baggage"), "service");
+
+            assertThat(server.get("/api/dtmsvr/query?gid=" + type, as("service")).text()).contains("X-Shop", "baggage");
+        }
+    }
+
+    @Test
+    void leaderWithoutSettingsRejectsATrustedPeerOfANodeWithTenants() {
+        try (TestServer leader = TestServer.secured(LiveSettings.NONE)) {
+            assertThat(leader.get("/api/dtmsvr/newGid", "Authorization", "Bearer " + TestServer.TOKEN,
+                    "holdfast-trusted-peer", "127.0.0.1", "holdfast-has-tenants", "true").message())
+                    .contains("no settings");
+        }
     }
 
     @Test
