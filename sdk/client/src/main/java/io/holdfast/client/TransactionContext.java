@@ -11,6 +11,7 @@ import io.holdfast.client.internal.propagation.Tenants;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -117,7 +118,11 @@ public interface TransactionContext {
 
     /** Returns an executor that runs each task in the transaction of the submitting thread. Tasks are detached when that transaction ends. */
     static Executor propagating(Executor executor) {
-        return task -> executor.execute(propagating(task));
+        // A stage is submitted by the thread that completes its future. If that thread has no scope, the stage may still belong to a body.
+        return task -> executor
+                .execute(Scope.bound() == null && task instanceof CompletableFuture.AsynchronousCompletionTask
+                        ? Tenants.carryCurrent(task)
+                        : propagating(task));
     }
 
     /** Wraps a task so that it runs in the current transaction on any thread. */

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -348,14 +349,14 @@ class RoutingTest extends TwoTenants {
     }
 
     @Test
-    void listenersOfAResumedTransactionAndTheirTasksRunAsItsTenant() {
+    void listenersAndTheirTasksRunAsTheTenantOfTheirPublisher() {
         application(router(true)).withBean(RestoringTenants.class).run(context -> {
             Holdfast holdfast = context.getBean(Holdfast.class);
             List<String> seen = new ArrayList<>();
             KEY.set("acme");
             String gid = holdfast.tcc().and(context.getBean(Stock.class)::reserve, "tea").hold();
             KEY.remove();
-            holdfast.resume(gid).run(() -> CurrentScope.register("listener", new OutcomeCallback() {
+            OutcomeCallback listener = new OutcomeCallback() {
                 @Override
                 public void beforeDecision() {
                     seen.add(String.valueOf(KEY.get()));
@@ -365,9 +366,37 @@ class RoutingTest extends TwoTenants {
                 public void afterOutcome(Outcome<?> outcome) {
                     inTask(this::beforeDecision);
                 }
-            })).get();
-            assertThat(seen).containsExactly("acme", "acme");
+            };
+            holdfast.resume(gid).run(() -> CurrentScope.register("listener", listener)).get();
+            holdfast.tcc().run(() -> {
+                KEY.set("usual");
+                CurrentScope.register("listener", listener);
+                KEY.remove();
+            }).get();
+            assertThat(seen).containsExactly("acme", "acme", "usual", "usual");
         });
+    }
+
+    @Test
+    void aNestedTransactionRunsAsItsTenantOnAThreadThatHasNone() {
+        application(router(true)).withBean(RestoringTenants.class).run(context -> {
+            ClientRuntime client = context.getBean(ClientRuntime.class);
+            client.tenants().asCoordinator("acme", () -> {
+                KEY.remove();
+                assertThat(client.tcc().call(() -> String.valueOf(KEY.get())).get()).isEqualTo("acme");
+                return true;
+            });
+        });
+    }
+
+    @Test
+    void aStageThatAnotherThreadSubmitsIsNotMarkedAsIndependent() {
+        assertThat(
+                CompletableFuture.completedFuture(1)
+                        .thenApplyAsync(one -> CurrentScope.isKnown(),
+                                TransactionContext.propagating((Executor) work -> new Thread(work).start()))
+                        .join())
+                .isFalse();
     }
 
     private static void inTask(Runnable task) {

@@ -32,7 +32,8 @@ class MetricsIT {
     private static final Path PAGE = MonitoringFiles.ROOT.resolve("docs/reference/metrics.md");
     private static final Duration LIMIT = Duration.ofSeconds(60);
     /** Excludes the metrics of the migration controller, which is a separate process. */
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| `(holdfast_(?!move_|cluster_member_)[a-z_]+)(?:\\{[a-z,]+})?` \\|");
+    private static final Pattern ROW = Pattern
+            .compile("(?m)^\\| `(holdfast_(?!move_|cluster_member_)[a-z_]+)(?:\\{[a-z,]+})?` \\|");
     private static final Pattern OF_A_TIMER = Pattern.compile("(_seconds)_(?:bucket|count|sum|max)$");
 
     @Test

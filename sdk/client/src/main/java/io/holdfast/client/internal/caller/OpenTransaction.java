@@ -154,6 +154,11 @@ public final class OpenTransaction {
         return client.surroundings();
     }
 
+    /** Adds a callback that runs as the tenant of this thread. Returns false after the outcome. */
+    public boolean addCallback(OutcomeCallback callback) {
+        return callbacks.add(new TenantCallback(client.tenants().selected(), callback));
+    }
+
     public OutcomeCallbacks callbacks() {
         return callbacks;
     }
@@ -502,9 +507,9 @@ public final class OpenTransaction {
         return role == Role.OWNER ? code.call() : client.tenants().joining(gid, code);
     }
 
-    /** As {@link #asTenant}, on the thread that has begun, resumed or received the transaction. */
+    /** Runs code as the transaction's tenant, on the thread that has begun, resumed or received it. */
     public <T extends @Nullable Object> T onOwnThread(Callable<T> code) throws Exception {
-        return client.tenants().managing(() -> asTenant(code));
+        return client.tenants().managing(() -> client.tenants().joining(gid, code));
     }
 
     /** Wraps a task so that it runs as the tenant of this thread, or else {@link #asTenant}. */

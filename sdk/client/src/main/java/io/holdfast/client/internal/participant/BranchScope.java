@@ -11,6 +11,7 @@ import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.StrayWrite;
+import io.holdfast.client.internal.propagation.Tenants;
 import io.holdfast.client.internal.trace.TraceLocation;
 import io.holdfast.client.internal.trace.TraceScope;
 import io.holdfast.client.internal.trace.Tracing;
@@ -101,6 +102,11 @@ public final class BranchScope extends Scope {
     /** The object whose method runs, without its advice; null if the library itself implements the operation. */
     public @Nullable Object participant() {
         return offer == null ? null : offer.target();
+    }
+
+    /** Null if the library itself implements the operation. */
+    public @Nullable Tenants tenants() {
+        return offer == null ? null : offer.access().tenants();
     }
 
     /** The location of the call that has opened this scope. */

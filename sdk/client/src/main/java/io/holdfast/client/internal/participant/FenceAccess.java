@@ -130,4 +130,8 @@ public final class FenceAccess {
         }
         return known.orElse(null);
     }
+
+    public Tenants tenants() {
+        return tenants;
+    }
 }

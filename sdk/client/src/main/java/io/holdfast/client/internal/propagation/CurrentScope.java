@@ -105,7 +105,7 @@ public final class CurrentScope {
         }
         OpenTransaction transaction = body.transaction();
         if (!transaction.isGuest()) {
-            return transaction.callbacks().add(callback);
+            return transaction.addCallback(callback);
         }
         if (transaction.activity().isRunningHere()) {
             throw new IllegalStateException(name + " would never run: another service decides transaction "

@@ -155,16 +155,27 @@ public final class Tenants {
         return code -> tenants == null ? code.call() : tenants.callAs(tenant, code);
     }
 
+    /** Runs later code as the tenant that the application has selected on this thread, if any. */
+    public Restorer selected() {
+        String tenant = restorable();
+        return isDefault(tenant) ? Callable::call : code -> callAs(tenant, code);
+    }
+
     /** Wraps a task if this thread works for a transaction; see {@link #carry}. */
     public static <T extends @Nullable Object> Callable<T> carryCurrent(Callable<T> task) {
-        Tenants tenants = MANAGING.get();
+        Tenants tenants = ofThread();
         return tenants == null ? task : tenants.carry(task);
     }
 
     /** As {@link #carryCurrent(Callable)}. Returns the same object if there is nothing to carry. */
     public static Runnable carryCurrent(Runnable task) {
-        Tenants tenants = MANAGING.get();
+        Tenants tenants = ofThread();
         return tenants == null || !tenants.restores ? task : Tasks.wrap(task, tenants::carry);
+    }
+
+    private static @Nullable Tenants ofThread() {
+        Tenants managing = MANAGING.get();
+        return managing == null && Scope.current() instanceof BranchScope branch ? branch.tenants() : managing;
     }
 
     /** The transaction's tenant, if this thread has received the transaction but no tenant from Holdfast, as in Reactor; otherwise null. */
@@ -187,12 +198,11 @@ public final class Tenants {
             return task;
         }
         boolean isSwitchDeliberate = beganWithTenant.get();
-        Tenants managing = MANAGING.get();
         return () -> {
             boolean wasDeliberate = beganWithTenant.get();
             Tenants outer = MANAGING.get();
             beganWithTenant.set(isSwitchDeliberate);
-            MANAGING.set(managing);
+            MANAGING.set(this);
             try {
                 return callAs(tenant, task);
             } finally {
