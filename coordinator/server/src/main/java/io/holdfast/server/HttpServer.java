@@ -204,6 +204,7 @@ public final class HttpServer implements AutoCloseable {
         access = new AccessControl(policy, lifecycle::coordinator, stack::build, activeAudit, metrics.registry());
         // After the listeners of credentials and decorators, whose new state it reads.
         settings.onChange(changed -> access.refresh());
+        jwt.onKeysChanged(access::refresh);
         forward = new ForwardToLeader(traffic, bodies, LEADER_WAIT_MILLIS, trust, policy);
         DirectRequests direct = new RequestPipeline(List.of(
                 // First, so that it also formats the rejections of the other filters.

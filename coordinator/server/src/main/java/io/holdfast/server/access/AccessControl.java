@@ -60,7 +60,7 @@ public final class AccessControl {
         return new Session(this, peer, path, headers);
     }
 
-    /** Must be called after the server's token or the settings have changed. */
+    /** Must be called after the server's token, the signing keys or the settings have changed. */
     public synchronized void refresh() {
         generation = new Generation(generation.number() + 1, new ConcurrentHashMap<>());
         streams.forEach(StreamGuard::scheduleCheck);

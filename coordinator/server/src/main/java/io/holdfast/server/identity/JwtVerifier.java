@@ -15,6 +15,8 @@ import io.holdfast.server.settings.LiveSettings;
 import io.holdfast.server.settings.Settings;
 import java.text.ParseException;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies JWTs against the current settings and cached signing keys. Thread-safe; never waits for the identity provider. */
@@ -24,6 +26,7 @@ public final class JwtVerifier implements AutoCloseable {
     private static final int MAX_CHARS = 16 << 10;
 
     private final InstantSource clock;
+    private final List<Runnable> keyListeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable Provider provider;
     private boolean isClosed;
 
@@ -32,6 +35,11 @@ public final class JwtVerifier implements AutoCloseable {
     public JwtVerifier(LiveSettings settings, InstantSource clock) {
         this.clock = clock;
         settings.onChange(this::configure);
+    }
+
+    /** Calls the listener after the provider has changed its keys, which may invalidate JWTs that were accepted. */
+    public void onKeysChanged(Runnable listener) {
+        keyListeners.add(listener);
     }
 
     /** Whether a credential looks like a JWT rather than a static token. */
@@ -85,7 +93,10 @@ public final class JwtVerifier implements AutoCloseable {
         }
         provider = jwt == null
                 ? null
-                : new Provider(keys == null ? new SigningKeys(jwt.jwksUri(), clock) : keys,
+                : new Provider(
+                        keys == null
+                                ? new SigningKeys(jwt.jwksUri(), clock, () -> keyListeners.forEach(Runnable::run))
+                                : keys,
                         new ClaimRules(jwt, settings.tenants()));
     }
 

@@ -36,13 +36,15 @@ final class SigningKeys implements AutoCloseable {
 
     private final URI uri;
     private final InstantSource clock;
+    private final Runnable onChange;
     private final Semaphore requests = new Semaphore(0);
     private final Thread thread;
     private volatile JWKSet keys = new JWKSet();
     private volatile @Nullable Instant failingSince;
     private Instant requestedAt = Instant.EPOCH;
 
-    SigningKeys(URI uri, InstantSource clock) {
+    SigningKeys(URI uri, InstantSource clock, Runnable onChange) {
+        this.onChange = onChange;
         this.uri = uri;
         this.clock = clock;
         thread = Thread.ofPlatform().name("holdfast-jwks").daemon().start(this::run);
@@ -94,8 +96,12 @@ final class SigningKeys implements AutoCloseable {
             if (response.statusCode() != 200) {
                 throw new IOException("HTTP status " + response.statusCode());
             }
+            JWKSet previous = keys;
             keys = JWKSet.parse(response.body()).toPublicJWKSet();
             failingSince = null;
+            if (!keys.getKeys().equals(previous.getKeys())) {
+                onChange.run();
+            }
         } catch (IOException | ExecutionException | TimeoutException | ParseException | RuntimeException e) {
             if (failingSince == null) {
                 failingSince = clock.instant();

@@ -3,6 +3,17 @@ package io.holdfast.server.access;
 import static io.holdfast.server.testing.TestTokens.as;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.server.Server;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -22,9 +33,13 @@ import io.holdfast.rpc.v1.WatchRequest;
 import io.holdfast.server.config.ConfigLoader;
 import io.holdfast.server.config.Setting;
 import io.holdfast.server.settings.LiveSettings;
+import io.holdfast.server.settings.SettingsParser;
 import io.holdfast.server.testing.TestServer;
 import io.holdfast.server.testing.TestTokens;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +47,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -145,5 +161,38 @@ class RevocationTest {
         assertThat(own.begin()).isNotEmpty();
         server.server.renew(ConfigLoader.load(null, Map.of(Setting.TOKEN, List.of(next))));
         assertThat(own.in().end).succeedsWithin(LIMIT).isEqualTo(Status.Code.UNAUTHENTICATED);
+    }
+
+    @Test
+    void withdrawingASigningKeyClosesItsStreamsAndNoOthers() throws Exception {
+        ECKey withdrawn = new ECKeyGenerator(Curve.P_256).keyID("withdrawn").generate();
+        ECKey kept = new ECKeyGenerator(Curve.P_256).keyID("kept").generate();
+        ECKey added = new ECKeyGenerator(Curve.P_256).keyID("added").generate();
+        AtomicReference<JWKSet> keys = new AtomicReference<>(new JWKSet(List.of(withdrawn, kept)));
+        try (Server provider = Server.builder().http(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0))
+                .service("/", (context, request) -> HttpResponse.of(String.valueOf(keys.get()))).build()) {
+            provider.start().join();
+            settings.update(SettingsParser.parse("test", """
+                    jwt: {issuer: idp, audience: holdfast, jwksUri: "http://127.0.0.1:%s/"}
+                    version: 1""".formatted(provider.activeLocalPort())).settings());
+            Connection own = connect(acceptedJwt(withdrawn));
+            Connection other = connect(acceptedJwt(kept));
+
+            keys.set(new JWKSet(List.of(kept, added)));
+            connect(acceptedJwt(added));
+
+            assertThat(own.in().end).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(Status.Code.UNAUTHENTICATED);
+            assertThat(other.begin()).isNotEmpty();
+        }
+    }
+
+    private String acceptedJwt(ECKey key) throws Exception {
+        SignedJWT jwt = new SignedJWT(new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build(),
+                JWTClaimsSet.parse(Map.of("iss", "idp", "aud", "holdfast", "sub", "ann", "role", "operator", "exp",
+                        Instant.now().getEpochSecond() + 600)));
+        jwt.sign(new ECDSASigner(key));
+        TestServer.eventually(
+                () -> server.get("/api/v1/settings", "authorization", "Bearer " + jwt.serialize()).status() == 200);
+        return jwt.serialize();
     }
 }
