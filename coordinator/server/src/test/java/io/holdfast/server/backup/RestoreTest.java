@@ -69,7 +69,7 @@ class RestoreTest {
             taken.run();
             assertThat(taken.phase()).as(taken.failure()).isEqualTo(Phase.DONE);
             assertThat(taken.copiedBytes()).isEqualTo(taken.bytes());
-            begin(node, "after");
+            changeTopic(node, "after");
         }
         assertThat(directory.resolve("data/store/aside")).doesNotExist();
         assertThat(directory.resolve("backup" + Backup.INCOMPLETE)).doesNotExist();
@@ -103,7 +103,31 @@ class RestoreTest {
         try (SingleNode node = start(restored)) {
             assertThat(node.coordinator().find("before").get()).isNotNull();
             assertThat(node.coordinator().find("after").get()).isNotNull();
+            assertThat(node.coordinator().values("topics", "paid", 1).get().getFirst().value()).isEqualTo("after");
         }
+    }
+
+    @Test
+    void topicsAreAsRecentAsTheRestoredTransactions() throws Exception {
+        Path second = directory.resolve("second");
+        try (SingleNode node = start(directory.resolve("data"))) {
+            changeTopic(node, "included");
+            new Backup(node.backupSource(), second, 0).run();
+            changeTopic(node, "excluded");
+        }
+        restore(second, directory.resolve("restored"));
+        try (SingleNode node = start(directory.resolve("restored"))) {
+            assertThat(node.coordinator().values("topics", "paid", 1).get().getFirst().value()).isEqualTo("included");
+            assertThat(node.coordinator().find("included").get()).isNotNull();
+            assertThat(node.coordinator().find("excluded").get()).isNull();
+        }
+    }
+
+    /** Also begins a transaction whose gid is the new value. */
+    private static void changeTopic(SingleNode node, String value) throws Exception {
+        begin(node, value);
+        long version = node.coordinator().values("topics", "paid", 1).get().getFirst().version();
+        node.coordinator().submit(new Command.PutValue("topics", "paid", value, version)).get();
     }
 
     /** So that the epochs of its calls are higher than any that the first server used after the backup. */
