@@ -4,6 +4,7 @@ import io.holdfast.config.ConfigException;
 import io.holdfast.discovery.Discovery;
 import io.holdfast.discovery.DiscoveryOptions;
 import io.holdfast.engine.StorageException;
+import io.holdfast.server.cluster.MissingSettingsGuard;
 import io.holdfast.server.cluster.SettingsCatchUp;
 import io.holdfast.server.config.ConfigLoader;
 import io.holdfast.server.config.ServerConfig;
@@ -228,6 +229,7 @@ public final class ServerCommand implements Callable<Integer> {
             try (HttpServer server = open(settings, metrics, guard, workers, tracing, live, starting);
                     RunningEngine running = await(starting);
                     SettingsCatchUp catchUp = new SettingsCatchUp(reloader, running.cluster(), settings.token());
+                    MissingSettingsGuard missingSettings = new MissingSettingsGuard(settings);
                     Autoscaler scaling = ScalingSetup.of(settings, server.url(), running, workers, main, live,
                             metrics.registry());
                     BranchMetrics branches = new BranchMetrics(workers, live, metrics.registry());
@@ -235,6 +237,7 @@ public final class ServerCommand implements Callable<Integer> {
                             server::leads, server::hasLeader,
                             running::silentMillis))) {
                 server.offerBackups(running.backupSource());
+                missingSettings.start(running.cluster());
                 server.join(running.cluster());
                 catchUp.start();
                 server.serve(running.coordinator(), running.metrics());
@@ -253,7 +256,11 @@ public final class ServerCommand implements Callable<Integer> {
                 if (scaling != null) {
                     scaling.start();
                 }
-                return untilTold(stop, server, running, discovery);
+                var unused = missingSettings.refusal().thenRun(stop::tell);
+                int exitCode = untilTold(stop, server, running, discovery);
+                return missingSettings.refusal().isDone()
+                        ? complain(USAGE, missingSettings.refusal().join())
+                        : exitCode;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

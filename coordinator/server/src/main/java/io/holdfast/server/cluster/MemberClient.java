@@ -12,6 +12,7 @@ import io.holdfast.engine.group.GroupId;
 import io.holdfast.protocol.Answers;
 import io.holdfast.server.config.ClusterConfig;
 import io.holdfast.server.ops.SettingsEndpoints;
+import io.holdfast.server.settings.Reservations;
 import io.holdfast.server.settings.SettingsCopy;
 import java.io.IOException;
 import java.io.InputStream;
@@ -139,14 +140,18 @@ public final class MemberClient implements AutoCloseable {
         }
     }
 
+    record NodeSettings(SettingsCopy copy, Reservations reservations) {}
+
     /** @throws IOException if the node does not respond, or has no settings */
-    SettingsCopy settings(URI api) throws IOException, InterruptedException {
+    NodeSettings settings(URI api) throws IOException, InterruptedException {
         HttpResponse<String> response = answer(request(api, SettingsEndpoints.COPY_PATH, ANSWER_LIMIT));
         JsonNode body = Answers.JSON.readTree(response.body());
         if (response.statusCode() != OK || !body.path("text").isTextual()) {
             throw new IOException(api + " has no settings: status " + response.statusCode());
         }
-        return new SettingsCopy(body.path("text").asText(), Instant.ofEpochMilli(body.path("readAtMillis").asLong()));
+        return new NodeSettings(
+                new SettingsCopy(body.path("text").asText(), Instant.ofEpochMilli(body.path("readAtMillis").asLong())),
+                Reservations.fromJson(body.path("reservations")));
     }
 
     private static @Nullable Foundation foundation(JsonNode said) {

@@ -7,17 +7,23 @@ import io.holdfast.server.settings.SettingsReloader;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes the settings from other nodes while this node's source fails. Otherwise it would undo revocations and limits when it leads. */
+/**
+ * Takes the settings from other nodes while this node's source fails, and the reservations also after a start. Otherwise it would undo
+ * revocations and limits when it leads.
+ */
 public final class SettingsCatchUp implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SettingsCatchUp.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final SettingsReloader reloader;
+    private final Set<String> caughtUpWith = new HashSet<>();
     private final Thread thread = Thread.ofPlatform().daemon().name("holdfast-settings-catch-up")
             .unstarted(this::repeat);
     private final @Nullable ClusterPart cluster;
@@ -52,14 +58,20 @@ public final class SettingsCatchUp implements AutoCloseable {
     }
 
     private void catchUp() throws InterruptedException {
-        if (client == null || cluster == null || !reloader.live().status().mayBeOutdated(Instant.now())) {
+        if (client == null || cluster == null) {
             return;
+        }
+        if (reloader.live().status().mayBeOutdated(Instant.now())) {
+            caughtUpWith.clear();
         }
         for (ClusterConfig.Member member : cluster.members().all()) {
             try {
-                if (!member.id().equals(cluster.config().node())
+                if (!member.id().equals(cluster.config().node()) && !caughtUpWith.contains(member.id())
                         && client.ask(member.api()).groupOrNone().equals(cluster.group().get())) {
-                    reloader.adopt(member.id(), client.settings(member.api()));
+                    MemberClient.NodeSettings offered = client.settings(member.api());
+                    reloader.adopt(member.id(), offered.copy());
+                    reloader.inherit(offered.reservations());
+                    caughtUpWith.add(member.id());
                 }
             } catch (IOException | ConfigException e) {
                 LOG.atDebug().addKeyValue("node", member.id()).addKeyValue("why", e.getMessage())

@@ -45,10 +45,12 @@ public final class SettingsEndpoints {
     }
 
     private ObjectNode copy() {
-        SettingsCopy copy = live.status().copy();
+        SourceStatus status = live.status();
+        SettingsCopy copy = status.copy();
         return copy == null
                 ? Answers.object()
-                : Answers.object().put("text", copy.text()).put("readAtMillis", copy.readAt().toEpochMilli());
+                : Answers.object().put("text", copy.text()).put("readAtMillis", copy.readAt().toEpochMilli())
+                        .set("reservations", status.reservations().toJson());
     }
 
     private ObjectNode body() {
@@ -63,7 +65,9 @@ public final class SettingsEndpoints {
         if (document != null) {
             Settings settings = document.settings();
             body.put("sha256", document.sha256()).put("version", document.version());
-            document.warnings().forEach(body.putArray("warnings")::add);
+            ArrayNode warnings = body.putArray("warnings");
+            document.warnings().forEach(warnings::add);
+            status.reservations().warnings(settings).forEach(warnings::add);
             settings.tenants().stream().sorted().forEach(body.putArray("tenants")::add);
             settings.flowRules().stream().map(FlowRule::name).forEach(body.putArray("flowRules")::add);
             ArrayNode tokens = body.putArray("tokens");

@@ -3,6 +3,7 @@ package io.holdfast.server.settings;
 import io.holdfast.config.ConfigException;
 import io.holdfast.files.DurableFiles;
 import io.holdfast.files.TextFile;
+import io.holdfast.protocol.Answers;
 import io.holdfast.server.audit.AuditEvent;
 import io.holdfast.server.audit.AuditLog;
 import java.io.IOException;
@@ -22,7 +23,8 @@ import org.slf4j.LoggerFactory;
 /** Applies each valid document of a source, and keeps the last one on disk. Thread-safe. */
 public final class SettingsReloader implements AutoCloseable {
 
-    static final String COPY = "settings.last-good.yaml";
+    /** The name of the last valid document in the data directory. */
+    public static final String COPY = "settings.last-good.yaml";
 
     private static final Logger LOG = LoggerFactory.getLogger(SettingsReloader.class);
     /** Covers the first connection to etcd, without letting an unresponsive source prevent the start. */
@@ -30,6 +32,7 @@ public final class SettingsReloader implements AutoCloseable {
 
     private final String name;
     private final Path copy;
+    private final Path reservationsFile;
     private final boolean hasToken;
     private final InstantSource clock;
     private final AuditLog audit;
@@ -39,6 +42,7 @@ public final class SettingsReloader implements AutoCloseable {
     private @Nullable SettingsDocument document;
     private @Nullable String lastText;
     private @Nullable SettingsCopy inForce;
+    private Reservations reservations = Reservations.NONE;
     private boolean isUnsaved;
     private @Nullable String refusal;
     private @Nullable String failure;
@@ -49,7 +53,7 @@ public final class SettingsReloader implements AutoCloseable {
     public static final class InvalidSettingsException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        private InvalidSettingsException(String message) {
+        public InvalidSettingsException(String message) {
             super(message);
         }
     }
@@ -57,6 +61,7 @@ public final class SettingsReloader implements AutoCloseable {
     private SettingsReloader(@Nullable SettingsSource source, Path data, boolean hasToken, InstantSource clock) {
         this.name = String.valueOf(source);
         this.copy = data.resolve(COPY);
+        this.reservationsFile = data.resolve("settings.reservations.json");
         this.hasToken = hasToken;
         this.clock = clock;
         audit = new AuditLog(clock);
@@ -76,6 +81,7 @@ public final class SettingsReloader implements AutoCloseable {
         SettingsReloader reloader = new SettingsReloader(source, data, hasToken, clock);
         if (source != null) {
             try {
+                reloader.loadReservations();
                 reloader.follow(source);
                 if (!reloader.firstRead.await(FIRST_READ_SECONDS, TimeUnit.SECONDS)) {
                     reloader.failed(source + " did not respond within " + FIRST_READ_SECONDS + " s");
@@ -97,6 +103,18 @@ public final class SettingsReloader implements AutoCloseable {
     public synchronized void refresh() {
         if (feed != null) {
             feed.refresh();
+        }
+    }
+
+    private synchronized void loadReservations() {
+        if (!hasToken || Files.notExists(reservationsFile)) {
+            return;
+        }
+        try {
+            reservations = Reservations.fromJson(Answers.JSON.readTree(reservationsFile.toFile()));
+        } catch (IOException e) {
+            throw new InvalidSettingsException("cannot read " + reservationsFile + " (" + e.getMessage()
+                    + "): copy it from another node, or delete it to release the branches of deleted tokens");
         }
     }
 
@@ -166,6 +184,26 @@ public final class SettingsReloader implements AutoCloseable {
         publish();
     }
 
+    /** Adds the reservations of tokens that were both added and deleted while this node was absent. */
+    public synchronized void inherit(Reservations offered) {
+        if (isClosed || document == null) {
+            return;
+        }
+        Reservations merged = reservations.plus(offered).after(document.settings());
+        if (!merged.equals(reservations)) {
+            enforce(document.settings(), merged);
+            isUnsaved = true;
+            save();
+            publish();
+        }
+    }
+
+    private void enforce(Settings settings, Reservations next) {
+        reservations = next;
+        live.update(next.applyTo(settings));
+        next.warnings(settings).forEach(LOG::warn);
+    }
+
     private synchronized void failed(String why) {
         if (isClosed) {
             return;
@@ -181,8 +219,9 @@ public final class SettingsReloader implements AutoCloseable {
     private void apply(String origin, SettingsCopy given) {
         SettingsDocument next = SettingsParser.parse(origin, given.text(), hasToken);
         if (document == null || !document.sha256().equals(next.sha256())) {
-            String changes = SettingsChanges.between(live.current(), next.settings());
-            live.update(next.settings());
+            String changes = SettingsChanges.between(document == null ? Settings.EMPTY : document.settings(),
+                    next.settings());
+            enforce(next.settings(), reservations.after(next.settings()));
             audit.finished(event(origin, "sha256 " + next.sha256() + ": " + changes), "applied");
             next.warnings().forEach(LOG::warn);
         }
@@ -196,6 +235,7 @@ public final class SettingsReloader implements AutoCloseable {
             return;
         }
         try {
+            DurableFiles.replace(reservationsFile, Answers.JSON.writeValueAsBytes(reservations.toJson()));
             DurableFiles.replace(copy, inForce.text().getBytes(StandardCharsets.UTF_8));
             Files.setLastModifiedTime(copy, FileTime.from(inForce.readAt()));
             isUnsaved = false;
@@ -208,7 +248,7 @@ public final class SettingsReloader implements AutoCloseable {
     }
 
     private void publish() {
-        live.report(new SourceStatus(document, inForce, refusal, failure, readAt, isUnsaved));
+        live.report(new SourceStatus(document, inForce, refusal, failure, readAt, isUnsaved, reservations));
         firstRead.countDown();
     }
 

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record SourceStatus(@Nullable SettingsDocument document, @Nullable SettingsCopy copy, @Nullable String refusal,
         @Nullable String failure,
-        @Nullable Instant readAt, boolean isUnsaved) {
+        @Nullable Instant readAt, boolean isUnsaved, Reservations reservations) {
 
-    static final SourceStatus NONE = new SourceStatus(null, null, null, null, null, false);
+    static final SourceStatus NONE = new SourceStatus(null, null, null, null, null, false, Reservations.NONE);
 
     /** Twice the longest polling interval. A read that hangs reports no failure. */
     private static final long OVERDUE_SECONDS = 10;

@@ -3,10 +3,14 @@ package io.holdfast.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.config.Role;
 import io.holdfast.files.DurableFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -91,6 +95,43 @@ class SettingsReloaderTest {
         try (SettingsReloader reloader = start()) {
             reloader.adopt("n3", new SettingsCopy("tenants: [c]\nversion: 1", now.plusSeconds(1)));
             assertThat(reloader.live().current().tenants()).containsExactly("b");
+        }
+    }
+
+    @Test
+    void deletedTokenIsRevokedAndKeepsItsBranchesAcrossRestarts() throws Exception {
+        NamedToken disabled = new NamedToken("leaked", Role.SERVICE, "a", Set.of(), Set.of("stock"), null, List.of());
+        Files.writeString(file(),
+                "{tenants: [a], version: 1, tokens: {leaked: {role: service, tenant: a, branches: stock, sha256: "
+                        + "a".repeat(64) + "}}}");
+        try (SettingsReloader reloader = start()) {
+            Files.writeString(file(), "tenants: [a, b]\nversion: 1");
+            await(reloader, status -> reloader.live().current().tenants().contains("b"));
+            assertThat(reloader.live().current().tokens().values()).containsExactly(disabled);
+        }
+        assertThat(tokensAfterRestart("tenants: [a]").values()).containsExactly(disabled);
+        assertThat(tokensAfterRestart("tenants: []")).isEmpty();
+    }
+
+    @Test
+    void branchesOfADeletedTokenCanBeTransferredOrReleased() throws Exception {
+        tokensAfterRestart("tokens: {old: {role: service, sha256: [], branches: [stock, pay]}}");
+        assertThat(tokensAfterRestart("tokens: {new: {role: service, sha256: [], branches: [stock]}}"))
+                .hasEntrySatisfying("old", token -> assertThat(token.branches()).containsExactly("pay"));
+        tokensAfterRestart("tokens: {old: {role: service, sha256: []}}");
+        assertThat(tokensAfterRestart("")).containsOnlyKeys("new");
+    }
+
+    @Test
+    void damagedReservationsPreventTheStart() throws Exception {
+        Files.writeString(data.resolve("settings.reservations.json"), "[{}]");
+        assertThatThrownBy(() -> tokensAfterRestart("")).hasMessageContaining("settings.reservations.json");
+    }
+
+    private Map<String, NamedToken> tokensAfterRestart(String sections) throws Exception {
+        Files.writeString(file(), sections + "\nversion: 1");
+        try (SettingsReloader reloader = start()) {
+            return reloader.live().current().tokens();
         }
     }
 }

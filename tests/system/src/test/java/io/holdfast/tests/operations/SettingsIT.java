@@ -141,6 +141,48 @@ class SettingsIT {
         }
     }
 
+    @Test
+    void nodeRunsWithoutSettingsOnlyWhileTheyAreEmptyAndLearnsMissedReservations() throws Exception {
+        Path file = Files.writeString(directory.resolve("settings.yaml"), "version: 1");
+        String key = "settings: " + file + "\n";
+        try (ServerGroup group = new ServerGroup(directory, List.of(Place.HERE, Place.HERE, Place.HERE),
+                "token: " + ADMIN + "\n" + key, ADMIN)) {
+            ServerProcess node = group.get(2);
+            Path config = directory.resolve("n3.yaml");
+            String complete = Files.readString(config);
+            node.sigkill();
+            Files.writeString(config, complete.replace(key, ""));
+            node.startAgain();
+            node.awaitListening();
+
+            Files.writeString(file, document(1).replace("role:", "branches: [stock], role:"));
+            assertThat(node.awaitEnd()).isEqualTo(2);
+            node.startAgain();
+            assertRefused(node, "n1, n2");
+
+            Files.writeString(file, "tenants: [acme]\nversion: 1");
+            awaitStatus(group.get(0), "token s0 was deleted");
+            Files.writeString(config, complete);
+            node.startAgain();
+            node.awaitListening();
+            assertThat(get(node, "/api/v1/settings")).contains("token s0 was deleted");
+            assertThat(begin(node, 0)).isEqualTo(401);
+
+            for (ServerProcess each : group.servers()) {
+                each.sigkill();
+            }
+            Files.writeString(config, complete.replace(key, ""));
+            node.startAgain();
+            assertRefused(node, "settings.last-good.yaml");
+        }
+    }
+
+    private static void assertRefused(ServerProcess node, String evidence) throws Exception {
+        assertThat(node.awaitEnd()).isEqualTo(2);
+        assertThat(node.saidInThisLife()).contains("this node has no settings", evidence)
+                .doesNotContain("listening on http");
+    }
+
     private Cli.Outcome doctor(ServerProcess server, String text) throws Exception {
         return new Cli(directory).run("doctor", "--settings",
                 Files.writeString(directory.resolve("next.yaml"), text).toString(),
