@@ -188,7 +188,7 @@ public final class HttpServer implements AutoCloseable {
         backups.bind(builder, traffic, metrics);
         NativeApi api = new NativeApi(lifecycle, guard, config.limits().maxBranches());
         new RestEndpoints(entrance, api, config.workers().isPaused()).bind(builder);
-        hellos = new HelloReplies(config.token());
+        hellos = new HelloReplies(config.token(), () -> !settings.current().tenants().isEmpty());
         new GrpcEndpoints(entrance, api, workers, config.token(), hellos, config.maxRequestBytes()).bind(builder, dtm);
         workers.follow(settings);
         new WorkerService(workers).bind(builder);

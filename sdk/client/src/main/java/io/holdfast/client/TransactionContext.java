@@ -7,11 +7,11 @@ import io.holdfast.client.internal.propagation.Coroutines;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.client.internal.propagation.OutsideScope;
 import io.holdfast.client.internal.propagation.Scope;
+import io.holdfast.client.internal.propagation.Tasks;
 import io.holdfast.client.internal.propagation.Tenants;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -120,7 +120,7 @@ public interface TransactionContext {
     static Executor propagating(Executor executor) {
         // A stage is submitted by the thread that completes its future. If that thread has no scope, the stage may still belong to a body.
         return task -> executor
-                .execute(Scope.bound() == null && task instanceof CompletableFuture.AsynchronousCompletionTask
+                .execute(Scope.bound() == null && Tasks.isStage(task)
                         ? Tenants.carryCurrent(task)
                         : propagating(task));
     }

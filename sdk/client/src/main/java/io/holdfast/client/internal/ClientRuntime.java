@@ -82,7 +82,7 @@ public final class ClientRuntime extends Client {
     private final Watchers watchers = new Watchers();
     private final Tracing tracing = new Tracing();
     private final AtomicReference<@Nullable CommitCheck> commitCheck = new AtomicReference<>();
-    private final Tenants tenants = new Tenants();
+    private final Tenants tenants = new Tenants(() -> link().identity().hasDeclaredTenants());
     private final List<CallerState> callerStates = new CopyOnWriteArrayList<>();
     private final List<DatabaseCheck> databaseChecks = new CopyOnWriteArrayList<>();
     private volatile boolean isTakingCalls;
@@ -203,6 +203,7 @@ public final class ClientRuntime extends Client {
      * @param limit how long to wait if the token's tenant is not known yet
      */
     public String ofTenant(String gid, Duration limit) {
+        tenants.requireExpected(gid);
         String tenant = tenant(limit);
         if (tenant == null || tenant.isEmpty()) {
             tenants.requireNoPrefix(gid);

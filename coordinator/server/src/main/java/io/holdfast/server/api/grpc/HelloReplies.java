@@ -7,6 +7,7 @@ import io.holdfast.config.Role;
 import io.holdfast.rpc.v1.HelloReply;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the reply to {@code Hello} for each caller. Thread-safe. */
@@ -15,9 +16,11 @@ public final class HelloReplies {
     private static final List<String> FEATURES = List.of("trace-context", "context-keys");
 
     private final @Nullable AccessToken token;
+    private final BooleanSupplier hasTenants;
     private volatile String node = "";
 
-    public HelloReplies(@Nullable AccessToken token) {
+    public HelloReplies(@Nullable AccessToken token, BooleanSupplier hasTenants) {
+        this.hasTenants = hasTenants;
         this.token = token;
     }
 
@@ -29,6 +32,9 @@ public final class HelloReplies {
     HelloReply to(Principal caller) {
         String tenant = Objects.requireNonNullElse(caller.tenant(), "");
         HelloReply.Builder reply = HelloReply.newBuilder().addAllFeatures(FEATURES).setTenant(tenant).setLeader(node);
+        if (hasTenants.getAsBoolean()) {
+            reply.addFeatures("tenants");
+        }
         if (token != null && receivesKeys(caller)) {
             token.contextKeys(tenant).encoded().forEach(key -> reply.addContextKeys(ByteString.copyFrom(key)));
         }

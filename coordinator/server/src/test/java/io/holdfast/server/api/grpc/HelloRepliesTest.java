@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class HelloRepliesTest {
 
     private final AccessToken token = new AccessToken("the-old-token-0123456789\nthe-new-token-0123456789");
-    private final HelloReplies replies = new HelloReplies(token);
+    private final HelloReplies replies = new HelloReplies(token, () -> true);
 
     @Test
     void onlyTokensThatBeginTransactionsReceiveKeys() {
@@ -21,7 +21,7 @@ class HelloRepliesTest {
                 .containsExactly(Role.SERVICE, Role.OPERATOR, Role.ADMIN);
         assertThat(replies.to(Principal.TRUSTED_NETWORK).getContextKeysList()).isEmpty();
         assertThat(replies.to(Principal.person("ann", Role.OPERATOR, null)).getContextKeysList()).isEmpty();
-        assertThat(new HelloReplies(null).to(Principal.ROOT).getContextKeysList()).isEmpty();
+        assertThat(new HelloReplies(null, () -> false).to(Principal.ROOT).getContextKeysList()).isEmpty();
     }
 
     @Test
@@ -46,5 +46,11 @@ class HelloRepliesTest {
         assertThat(replies.to(Principal.ROOT).getLeader()).isEmpty();
         replies.joinedClusterAs("n2");
         assertThat(replies.to(Principal.ROOT).getLeader()).isEqualTo("n2");
+    }
+
+    @Test
+    void declaredTenantsAreAnnounced() {
+        assertThat(replies.to(Principal.ROOT).getFeaturesList()).contains("tenants");
+        assertThat(new HelloReplies(token, () -> false).to(Principal.ROOT).getFeaturesList()).doesNotContain("tenants");
     }
 }

@@ -30,6 +30,7 @@ import io.holdfast.client.internal.propagation.Reservations;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.SentRequests;
 import io.holdfast.client.internal.propagation.Tasks;
+import io.holdfast.client.internal.propagation.Tenants;
 import io.holdfast.client.internal.propagation.ThreadContexts;
 import io.holdfast.client.internal.trace.LogContext;
 import io.holdfast.client.internal.trace.TraceLocation;
@@ -509,7 +510,11 @@ public final class OpenTransaction {
 
     /** Runs code as the transaction's tenant, on the thread that has begun, resumed or received it. */
     public <T extends @Nullable Object> T onOwnThread(Callable<T> code) throws Exception {
-        return client.tenants().managing(() -> client.tenants().joining(gid, code));
+        return client.tenants().onOwnThread(gid, code);
+    }
+
+    public Tenants tenants() {
+        return client.tenants();
     }
 
     /** Wraps a task so that it runs as the tenant of this thread, or else {@link #asTenant}. */

@@ -21,6 +21,15 @@ public interface Identity {
         return false;
     }
 
+    /** Waits briefly, and only once, for the coordinator. */
+    default void awaitFirstReply() {
+    }
+
+    /** Whether the coordinator's settings declared tenants at its last reply. Never blocks. */
+    default boolean hasDeclaredTenants() {
+        return false;
+    }
+
     /** Whether "not found" proves that a transaction does not exist. The coordinator also reports it for those of other tenants. */
     default boolean canSee(String gid) {
         return true;

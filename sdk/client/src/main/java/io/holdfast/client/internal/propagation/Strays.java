@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,8 +62,9 @@ public final class Strays {
      * Where a task was written.
      *
      * @param method null for a method reference, which does not tell
+     * @param isStage whether the completion of a future has started it
      */
-    private record Source(String type, @Nullable String method) {
+    private record Source(String type, @Nullable String method, boolean isStage) {
 
         boolean isIn(MethodName other) {
             return isIn(other.type(), other.method());
@@ -110,11 +112,19 @@ public final class Strays {
         if (creator != null) {
             return creator;
         }
-        Source source = source();
-        if (source == null) {
-            return originOfCoroutine();
+        List<Source> sources = sources();
+        for (Source source : sources) {
+            OpenTransaction origin = originOf(source);
+            if (origin != null) {
+                return origin;
+            }
         }
-        if (CARRYING.stream().anyMatch(source::isIn)) {
+        return sources.isEmpty() ? originOfCoroutine() : null;
+    }
+
+    private static @Nullable OpenTransaction originOf(Source source) {
+        // A stage gets its transaction from whichever thread completes the future, so a carrying executor proves nothing.
+        if (!source.isStage() && CARRYING.stream().anyMatch(source::isIn)) {
             return null;
         }
         Sibling sibling = PARALLEL.get(source);
@@ -123,6 +133,12 @@ public final class Strays {
         return expecting != null || checkedNanos != null && System.nanoTime() - checkedNanos < UNRELATED_NANOS
                 ? expecting
                 : waitingFor(source);
+    }
+
+    /** As {@link #origin}, but skips the search unless a running body is of interest. */
+    static @Nullable OpenTransaction originIfAny(Predicate<OpenTransaction> isOfInterest) {
+        return isPossible() && (BODIES.values().stream().anyMatch(isOfInterest)
+                || FUTURES.values().stream().map(Expected::transaction).anyMatch(isOfInterest)) ? origin() : null;
     }
 
     private static @Nullable OpenTransaction waitingFor(Source source) {
@@ -227,10 +243,10 @@ public final class Strays {
                 .map(Expected::transaction).findAny().orElse(null);
     }
 
-    /** Null unless an executor of the JDK has called a lambda of the application on this thread. */
-    private static @Nullable Source source() {
+    /** The lambdas of the application that an executor of the JDK or a future has called on this thread. */
+    private static List<Source> sources() {
         if (RUNS_NO_TASKS.get()) {
-            return null;
+            return List.of();
         }
         List<StackFrame> stack = WALKER.walk(frames -> frames.toList());
         int entry = stack.size() - 1;
@@ -238,21 +254,40 @@ public final class Strays {
         for (; entry > 0 && runsTasks(stack.get(entry).getClassName()); entry--) {
             isTask |= stack.get(entry).getClassName().startsWith("java.util.concurrent.");
         }
-        RUNS_NO_TASKS.set(!isTask);
+        int stage = innermostStage(stack);
+        RUNS_NO_TASKS.set(!isTask && stage < 0);
+        return Stream.concat(Stream.ofNullable(stage < 0 ? null : sourceAt(stack, stage, true)),
+                Stream.ofNullable(isTask && entry != stage ? sourceAt(stack, entry, false) : null)).toList();
+    }
+
+    private static @Nullable Source sourceAt(List<StackFrame> stack, int entry, boolean isStage) {
         String lambda = stack.get(entry).getClassName();
         int end = lambda.indexOf(LAMBDA_CLASS);
-        MethodName around = isTask && end < 0 ? MethodName.around(lambda) : null;
+        MethodName around = end < 0 ? MethodName.around(lambda) : null;
         if (around != null) {
-            return new Source(around.type(), around.method());
+            return new Source(around.type(), around.method(), isStage);
         }
-        if (!isTask || end < 0 || entry == 0 || lambda.startsWith(Holdfast.class.getPackageName() + ".")) {
+        if (end < 0 || entry == 0 || lambda.startsWith(Holdfast.class.getPackageName() + ".")) {
             return null;
         }
         String type = lambda.substring(0, end);
         StackFrame code = stack.get(entry - 1);
         return new Source(type, code.getClassName().equals(type) && code.getMethodName().startsWith(LAMBDA_METHOD)
                 ? enclosing(code.getMethodName())
-                : null);
+                : null, isStage);
+    }
+
+    /** The index of the innermost function that a future has called on its completion; -1 for none. */
+    private static int innermostStage(List<StackFrame> stack) {
+        int function = -1;
+        for (int i = 0; i < stack.size(); i++) {
+            if (!runsTasks(stack.get(i).getClassName())) {
+                function = i;
+            } else if (stack.get(i).getMethodName().equals("tryFire")) {
+                return function;
+            }
+        }
+        return -1;
     }
 
     private static boolean runsTasks(String type) {

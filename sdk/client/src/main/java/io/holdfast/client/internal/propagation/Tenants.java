@@ -10,8 +10,10 @@ import io.holdfast.fence.internal.CleanThread;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +33,8 @@ public final class Tenants {
     }
 
     private final AtomicBoolean hasWarned = new AtomicBoolean();
+    private final InheritanceProbe inheritance = new InheritanceProbe(this::ofApplication);
+    private final BooleanSupplier areDeclared;
     private volatile @Nullable TenantSource source;
     /** Whether the source implements {@link TenantSource#callAs}. */
     private volatile boolean restores;
@@ -41,6 +45,11 @@ public final class Tenants {
 
     /** The tenant that {@link #joining} has selected on this thread. */
     private final ThreadLocal<@Nullable String> joinedTenant = new ThreadLocal<>();
+
+    /** @param areDeclared whether the coordinator declares tenants */
+    public Tenants(BooleanSupplier areDeclared) {
+        this.areDeclared = areDeclared;
+    }
 
     public void use(TenantSource application) {
         try {
@@ -71,11 +80,19 @@ public final class Tenants {
     /** @throws IllegalStateException if the application has switched the tenant, which the context of a request cannot express */
     public void requireTenantOf(String gid) {
         // A reactive client sends a request from the thread of the previous response.
-        String tenant = uncarried() != null && isDefault(restorable()) ? null : switched();
+        String tenant = ExpectedTenant.unselected() != null && isDefault(restorable()) ? null : switched();
         if (tenant != null && !TenantNames.owns(tenant, gid)) {
             throw new IllegalStateException("a request is sent as tenant " + tenant
                     + ", but the other service would join " + gid
                     + " without that tenant. Call its branch directly, or send a query with TransactionContext.independently");
+        }
+    }
+
+    /** @throws IllegalStateException if a new transaction would get another tenant than the one for which this thread works */
+    public void requireExpected(String gid) {
+        if (areConfigured() && areEnforced()) {
+            ExpectedTenant.verify(expected -> contradicts(expected.name()) || !isDefault(expected.name())
+                    && isDefault(ofApplication()) && !Objects.equals(expected.name(), BranchTenant.ofGid(gid)));
         }
     }
 
@@ -114,9 +131,9 @@ public final class Tenants {
      */
     private @Nullable String switched() {
         String tenant = restorable();
-        String uncarried = restores && isDefault(tenant) ? uncarried() : null;
-        if (uncarried != null && !uncarried.equals(tenant)) {
-            throw lost(uncarried);
+        ExpectedTenant expected = restores ? ExpectedTenant.unselected() : null;
+        if (expected != null && contradicts(expected.name())) {
+            throw expected.violation();
         }
         String joined = joinedTenant.get();
         if (joined != null && !joined.equals(tenant) && isDefault(tenant)) {
@@ -155,6 +172,33 @@ public final class Tenants {
         return code -> tenants == null ? code.call() : tenants.callAs(tenant, code);
     }
 
+    /** Whether this thread has no tenant instead of the expected one, or another one that it may have inherited from its creator. */
+    boolean contradicts(@Nullable String expected) {
+        String tenant = restorable();
+        return restores && (isDefault(tenant)
+                ? !isDefault(expected)
+                : !Objects.equals(tenant, expected) && inheritance.isInherited());
+    }
+
+    /** Whether the tenant of a gid must select the database. Otherwise a prefix may be no more than a naming convention. */
+    boolean areEnforced() {
+        return restores || areDeclared.getAsBoolean();
+    }
+
+    /** The tenant for which work that this thread hands over is meant; null if unknown. */
+    @Nullable
+    ExpectedTenant handedOver() {
+        ExpectedTenant expected = ExpectedTenant.ofThread();
+        String tenant = restorable();
+        boolean isSelected = restores
+                && (isManaged() || !isDefault(tenant) && (expected == null || !contradicts(expected.name())));
+        return isSelected ? new ExpectedTenant(this, tenant) : areEnforced() ? expected : null;
+    }
+
+    static boolean isManaged() {
+        return MANAGING.get() != null;
+    }
+
     /** Runs later code as the tenant that the application has selected on this thread, if any. */
     public Restorer selected() {
         String tenant = restorable();
@@ -170,55 +214,64 @@ public final class Tenants {
     /** As {@link #carryCurrent(Callable)}. Returns the same object if there is nothing to carry. */
     public static Runnable carryCurrent(Runnable task) {
         Tenants tenants = ofThread();
-        return tenants == null || !tenants.restores ? task : Tasks.wrap(task, tenants::carry);
+        return tenants == null || !tenants.areEnforced() ? task : Tasks.wrap(task, tenants::carry);
     }
 
-    private static @Nullable Tenants ofThread() {
-        Tenants managing = MANAGING.get();
-        return managing == null && Scope.current() instanceof BranchScope branch ? branch.tenants() : managing;
-    }
-
-    /** The transaction's tenant, if this thread has received the transaction but no tenant from Holdfast, as in Reactor; otherwise null. */
-    public static @Nullable String uncarried() {
-        Scope scope = Scope.current();
-        return scope == null || MANAGING.get() != null ? null : scope.tenant();
-    }
-
-    /** For a thread with an {@link #uncarried} tenant on which the application has selected none either. */
-    public static IllegalStateException lost(String tenant) {
-        return new IllegalStateException("this thread works for a transaction of tenant " + tenant
-                + ", but has no tenant, so it could use another tenant's data."
-                + " Select the tenant on this thread, or implement TenantSource.callAs and wrap the task in TransactionContext.propagating");
+    static @Nullable Tenants ofThread() {
+        ExpectedTenant expected = ExpectedTenant.ofThread();
+        return expected == null ? MANAGING.get() : expected.tenants();
     }
 
     /** Wraps a task so that it runs as the tenant of this thread. On the default one, it would read and reserve another tenant's rows. */
     public <T extends @Nullable Object> Callable<T> carry(Callable<T> task) {
-        String tenant = restorable();
-        if (!restores || isDefault(tenant) && !beganWithTenant.get()) {
+        ExpectedTenant expected = handedOver();
+        if (expected == null) {
             return task;
         }
+        if (!restores) {
+            return () -> expected.call(task);
+        }
+        String tenant = expected.name();
+        if (!isDefault(ofApplication()) && contradicts(tenant)) {
+            throw expected.violation();
+        }
         boolean isSwitchDeliberate = beganWithTenant.get();
-        return () -> {
+        return () -> expected.call(() -> {
+            // A TenantSource cannot remove a tenant that the thread already has.
+            if (isDefault(tenant) && !isDefault(ofApplication()) && (tenant == null || !isSwitchDeliberate)) {
+                return task.call();
+            }
             boolean wasDeliberate = beganWithTenant.get();
-            Tenants outer = MANAGING.get();
             beganWithTenant.set(isSwitchDeliberate);
-            MANAGING.set(this);
             try {
-                return callAs(tenant, task);
+                return managing(() -> callAs(tenant, task));
             } finally {
                 beganWithTenant.set(wasDeliberate);
-                MANAGING.set(outer);
             }
-        };
+        });
+    }
+
+    /** Runs a body, a joined handler or a listener on the thread that has begun, resumed or received its transaction. */
+    public <T extends @Nullable Object> T onOwnThread(String gid, Callable<T> code) throws Exception {
+        String tenant = BranchTenant.ofGid(gid);
+        if (!areEnforced()) {
+            return managing(code);
+        }
+        boolean isSelected = restores || tenant == null || isCurrent(tenant);
+        return new ExpectedTenant(this, tenant).call(isSelected ? () -> managing(() -> joining(gid, code)) : code);
     }
 
     /** Runs a delivery as its tenant; null for none. */
     public <T extends @Nullable Object> T deliver(@Nullable String tenant, Callable<T> delivery) throws Exception {
-        return managing(() -> callAs(tenant, () -> watching(delivery)));
+        if (tenant != null && areEnforced()) {
+            // A service may only be a participant, and still hand work to Reactor.
+            ThreadContexts.beforeTransaction();
+        }
+        return new ExpectedTenant(this, tenant).call(() -> managing(() -> callAs(tenant, () -> watching(delivery))));
     }
 
     /** Runs code on the thread on which its tenant was selected. */
-    public <T extends @Nullable Object> T managing(Callable<T> code) throws Exception {
+    private <T extends @Nullable Object> T managing(Callable<T> code) throws Exception {
         Tenants outer = MANAGING.get();
         MANAGING.set(this);
         try {

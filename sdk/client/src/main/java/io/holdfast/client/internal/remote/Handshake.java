@@ -71,6 +71,16 @@ final class Handshake implements Identity {
     }
 
     @Override
+    public void awaitFirstReply() {
+        awaitOnce(Link.ANSWER_LIMIT);
+    }
+
+    @Override
+    public boolean hasDeclaredTenants() {
+        return features.contains("tenants");
+    }
+
+    @Override
     public boolean canSee(String gid) {
         if (!mayHaveTenant) {
             return true;
@@ -106,7 +116,7 @@ final class Handshake implements Identity {
 
     /** Called every second. An idle service needs current keys too, for its next request. */
     synchronized void refresh() {
-        if (latest != null && (hasToken || features.isEmpty())
+        if (latest != null
                 && (grant == null || System.nanoTime() - latest.startedNanos >= REFRESH_INTERVAL.toNanos())) {
             query();
         }

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.instrumentation;
 
+import io.holdfast.client.internal.propagation.ExpectedTenant;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
 import io.holdfast.spring.internal.jdbc.BetweenSteps;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
@@ -35,6 +36,7 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
                 if (checksWrites) {
                     checkWrite(sql);
                 }
+                ExpectedTenant.verify();
                 UncommittedTables.check(sql);
                 CalledTransactions.beforeStatementOfHibernate(sql);
                 return own == null ? sql : own.inspect(sql);

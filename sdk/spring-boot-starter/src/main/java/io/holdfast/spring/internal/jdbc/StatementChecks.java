@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.jdbc;
 
+import io.holdfast.client.internal.propagation.ExpectedTenant;
 import io.holdfast.client.internal.propagation.StrayWrite;
 
 /** The checks of a statement that a data access library may run outside the transaction of a fence. */
@@ -10,12 +11,13 @@ public final class StatementChecks {
 
     /** Cheap. */
     public static boolean areNeeded() {
-        return StrayWrite.isPossible() || UncommittedTables.areHidden();
+        return StrayWrite.isPossible() || UncommittedTables.areHidden() || ExpectedTenant.needsVerification();
     }
 
     /** @throws IllegalStateException before a statement that is refused */
     public static void run(String sql) {
         BodyWrites.check(sql);
+        ExpectedTenant.verify();
         UncommittedTables.check(sql);
     }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.jdbc;
 
-import io.holdfast.client.internal.propagation.Tenants;
+import io.holdfast.client.internal.propagation.ExpectedTenant;
+import io.holdfast.client.internal.propagation.InheritanceProbe;
 import io.holdfast.fence.internal.CleanThread;
 import io.holdfast.fence.internal.routing.Routes;
 import io.holdfast.fence.internal.routing.RoutingDataSource;
@@ -30,6 +31,7 @@ public final class TargetRouter implements RoutingDataSource {
 
     private static final String DYNAMIC = "com.baomidou.dynamic.datasource.DynamicRoutingDataSource";
     private static final String DYNAMIC_KEY = "com.baomidou.dynamic.datasource.toolkit.DynamicDataSourceContextHolder";
+    private static final Set<String> AROUND_HANDLER = Set.of("doFilter", "preHandle");
     /** Shared, because a router and its lazy proxy may both be beans. */
     private static final ThreadLocal<@Nullable Selection> SELECTION = new ThreadLocal<>();
 
@@ -40,6 +42,7 @@ public final class TargetRouter implements RoutingDataSource {
     private final Supplier<@Nullable Object> targets;
     private final Supplier<@Nullable Object> target;
     private final Supplier<@Nullable Object> key;
+    private final InheritanceProbe inheritance;
     /** For each listener, the targets that it has seen. */
     private final Map<Consumer<DataSource>, Set<DataSource>> listeners = new ConcurrentHashMap<>();
     private volatile @Nullable Optional<Object> defaultKey;
@@ -49,6 +52,7 @@ public final class TargetRouter implements RoutingDataSource {
         this.targets = getter(router.getClass(), router, targets);
         this.target = getter(router.getClass(), router, target);
         this.key = key;
+        this.inheritance = new InheritanceProbe(key);
     }
 
     /** Null if the data source is no router of a known kind. */
@@ -141,15 +145,23 @@ public final class TargetRouter implements RoutingDataSource {
         return current;
     }
 
-    /** Refuses the default target on a thread that has lost the tenant of its transaction. */
+    /** Refuses another target than the tenant's on a thread that has lost the tenant of its transaction. */
     public void requireTenant() {
-        String tenant = Tenants.uncarried();
-        if (tenant != null && !hasRoutingSelection()) {
-            DataSource own = routingTargets().get(tenant);
-            if (own != null && !own.equals(target.get())) {
-                throw Tenants.lost(tenant);
-            }
-        }
+        ExpectedTenant.verify(expected -> {
+            DataSource own = expected.name() == null || selected() != null
+                    ? null
+                    : routingTargets().get(expected.name());
+            return own != null && !own.equals(target.get()) && (!hasRoutingSelection() || inheritance.isInherited())
+                    && !isBeforeHandler();
+        });
+    }
+
+    /** Servlet filters and interceptors may need the default target to authenticate a request or to find its tenant. */
+    private static boolean isBeforeHandler() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.map(StackWalker.StackFrame::getMethodName)
+                        .filter(method -> AROUND_HANDLER.contains(method) || method.equals("service")).findFirst())
+                .filter(AROUND_HANDLER::contains).isPresent();
     }
 
     /** The target that Holdfast has selected; null if there is none, or the application has selected another one since. */

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.propagation;
 
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.ExpectedTenant;
 import java.util.concurrent.Callable;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -39,7 +40,8 @@ public final class JoinedAsyncMethods implements BeanPostProcessor {
 
     /** Spring continues the same invocation on the other thread. */
     private static @Nullable Object capture(MethodInvocation invocation) throws Throwable {
-        if (CurrentScope.isActive() && invocation instanceof ProxyMethodInvocation shared) {
+        if ((CurrentScope.isActive() || ExpectedTenant.capture() != null)
+                && invocation instanceof ProxyMethodInvocation shared) {
             Callable<@Nullable Object> remainder = () -> JoinedRetries.proceed(invocation);
             shared.setUserAttribute(ATTRIBUTE, TransactionContext.propagating(remainder));
         }

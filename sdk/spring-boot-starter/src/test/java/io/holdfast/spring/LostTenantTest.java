@@ -1,0 +1,175 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.Outcome;
+import io.holdfast.client.TenantSource;
+import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.caller.OutcomeCallback;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.Tenants;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+/** Work that has lost the tenant of its transaction is refused, and never reaches another tenant's database. */
+class LostTenantTest extends TwoTenants {
+
+    private static final String REFUSAL = "could use another tenant's data";
+    private static final InheritableThreadLocal<@Nullable String> INHERITED = new InheritableThreadLocal<>();
+
+    private final ExecutorService pool = Executors.newSingleThreadExecutor();
+
+    static class InheritedTenants implements TenantSource {
+        @Override
+        public @Nullable String tenant() {
+            return INHERITED.get();
+        }
+
+        @Override
+        public <T extends @Nullable Object> T callAs(String tenant, Callable<T> work) throws Exception {
+            String previous = INHERITED.get();
+            INHERITED.set(tenant);
+            try {
+                return work.call();
+            } finally {
+                INHERITED.set(previous);
+            }
+        }
+    }
+
+    @AfterEach
+    void stopPool() {
+        pool.shutdownNow();
+        INHERITED.remove();
+    }
+
+    private ApplicationContextRunner applicationWith(Class<? extends TenantSource> tenants) {
+        DataSource db = opaque();
+        return application(db).withBean(tenants).withBean(JdbcTemplate.class, () -> new JdbcTemplate(db));
+    }
+
+    private static void read(ApplicationContext context) {
+        context.getBean(JdbcTemplate.class).queryForList("select what from entries");
+    }
+
+    private void inReactor(Runnable work) {
+        Mono.fromRunnable(work).subscribeOn(Schedulers.fromExecutor(pool)).block();
+    }
+
+    @Test
+    void workThatLeavesAListenerNeitherReadsNorStartsATransaction() {
+        applicationWith(RestoringTenants.class).run(context -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            List<Throwable> failures = new ArrayList<>();
+            OutcomeCallback listener = new OutcomeCallback() {
+                @Override
+                public void beforeDecision() {
+                    read(context);
+                }
+
+                @Override
+                public void afterOutcome(Outcome<?> outcome) {
+                    failures.add(catchThrowable(() -> inReactor(() -> read(context))));
+                    failures.add(catchThrowable(() -> inReactor(
+                            () -> holdfast.saga().then(context.getBean(Payment.class)::pay, "tea").start())));
+                }
+            };
+            KEY.set("acme");
+            holdfast.tcc().run(() -> CurrentScope.register("listener", listener)).get();
+            assertThat(failures).hasSize(2).allSatisfy(failure -> assertThat(failure).hasMessageContaining(REFUSAL));
+            inReactor(() -> read(context));
+        });
+    }
+
+    @Test
+    void aTaskOfAReactorThreadGetsTheTenantBack() {
+        applicationWith(RestoringTenants.class).run(context -> {
+            KEY.set("acme");
+            context.getBean(Holdfast.class).tcc().run(() -> inReactor(
+                    () -> TransactionContext.propagating(() -> context.getBean(Stock.class).reserve("tea")).run()))
+                    .get();
+            settle(context);
+            assertThat(entries(acme)).containsExactly("reserve", "sell");
+        });
+    }
+
+    @Test
+    void aTenantThatAPooledThreadHasInheritedIsRefused() {
+        applicationWith(InheritedTenants.class).run(context -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            Runnable inTask = () -> CompletableFuture
+                    .runAsync(() -> read(context), TransactionContext.propagating(pool)).join();
+            INHERITED.set("globex");
+            holdfast.tcc().run(inTask::run).get();
+            INHERITED.set("acme");
+            holdfast.tcc().run(inTask::run).get();
+            assertThatThrownBy(holdfast.tcc().run(() -> inReactor(() -> read(context)))::get)
+                    .hasStackTraceContaining(REFUSAL);
+            INHERITED.remove();
+            assertThatThrownBy(holdfast.tcc().run(inTask::run)::get).hasStackTraceContaining(REFUSAL);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aStageThatAForeignThreadStartsNeitherReadsNorCommitsOnItsOwn(boolean isAsync) {
+        applicationWith(RestoringTenants.class).run(context -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            KEY.set("acme");
+            assertThatThrownBy(holdfast.tcc().run(() -> inStage(isAsync, () -> read(context)))::get)
+                    .hasStackTraceContaining(REFUSAL);
+            KEY.remove();
+            assertThatThrownBy(holdfast.tcc()
+                    .run(() -> inStage(isAsync,
+                            () -> holdfast.tcc().and(context.getBean(Stock.class)::reserve, "tea").run().get()))::get)
+                    .hasStackTraceContaining("does not carry the transaction");
+            assertThat(entries(usual)).isEmpty();
+        });
+    }
+
+    private void inStage(boolean isAsync, Runnable work) {
+        Executor carrying = TransactionContext.propagating(pool);
+        CompletableFuture.runAsync(Thread::yield, carrying).join();
+        CompletableFuture<String> response = new CompletableFuture<>();
+        CompletableFuture<Void> stage = isAsync
+                ? response.thenAcceptAsync(price -> work.run(), carrying)
+                : response.thenAccept(price -> work.run());
+        respond(response);
+        stage.join();
+    }
+
+    private void respond(CompletableFuture<String> response) {
+        pool.execute(() -> response.complete("price"));
+    }
+
+    @Test
+    void withoutATenantSourceAHandlerAndItsTasksCannotUseTheDefaultTarget() {
+        application(router(true)).run(context -> {
+            Callable<List<String>> query = () -> entries(context.getBean(DataSource.class));
+            Tenants declared = new Tenants(() -> true);
+            assertThatThrownBy(() -> declared.onOwnThread("acme:1", query)).hasStackTraceContaining(REFUSAL);
+            assertThatThrownBy(declared.deliver("acme", () -> pool.submit(TransactionContext.propagating(query)))::get)
+                    .hasStackTraceContaining(REFUSAL);
+            assertThat(declared.onOwnThread("order:1", query)).isEmpty();
+            assertThat(new Tenants(() -> false).onOwnThread("acme:1", query)).isEmpty();
+        });
+    }
+}
