@@ -29,6 +29,7 @@ final class Spans {
     /** Backends consider a trace complete after about this time. */
     private static final long LATE_MILLIS = 60_000;
     private static final long SHUTDOWN_MILLIS = 2_000;
+    private static final String UNSAMPLED_SUFFIX = "-00";
     private static final TextMapGetter<TraceContext> HEADERS = new TextMapGetter<>() {
         @Override
         public Iterable<String> keys(TraceContext context) {
@@ -47,11 +48,20 @@ final class Spans {
     private final SdkTracerProvider provider;
     private final Tracer tracer;
     private final InstantSource clock;
+    private final boolean followsParent;
 
-    Spans(SdkTracerProvider provider, InstantSource clock) {
+    /** @param followsParent whether the sampler drops every child of an unsampled span */
+    Spans(SdkTracerProvider provider, InstantSource clock, boolean followsParent) {
+        this.followsParent = followsParent;
         this.provider = provider;
         this.tracer = provider.get("io.holdfast.server");
         this.clock = clock;
+    }
+
+    /** Whether the sampler is certain to drop a span of this transaction, so that it need not be created. */
+    boolean isUnsampled(TraceContext caller, Transaction transaction) {
+        return followsParent && transaction.terms().attributes().traceparent().endsWith(UNSAMPLED_SUFFIX)
+                && (caller.traceparent().isEmpty() || caller.traceparent().endsWith(UNSAMPLED_SUFFIX));
     }
 
     SpanBuilder builder(String name, SpanKind kind) {

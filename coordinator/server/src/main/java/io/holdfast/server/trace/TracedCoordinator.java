@@ -69,6 +69,9 @@ final class TracedCoordinator extends ForwardingCoordinator {
         CompletableFuture<Reply> result = next.submit(command);
         var unused = result.whenComplete((reply, failure) -> {
             Transaction transaction = transactionOf(reply);
+            if (transaction != null && spans.isUnsampled(caller, transaction)) {
+                return;
+            }
             String name = transaction == null ? "decide" : transaction.kind().wireName() + " decide";
             SpanBuilder builder = spans.builder(name, SpanKind.SERVER).setStartTimestamp(start);
             Span span;

@@ -25,6 +25,10 @@ final class TracedParticipants extends ForwardingParticipants {
 
     @Override
     public void callFor(Transaction transaction, Call call, Consumer<Result> whenDone) {
+        if (spans.isUnsampled(TraceContext.NONE, transaction)) {
+            next.callFor(transaction, call, whenDone);
+            return;
+        }
         CallSpan span = new CallSpan(spans, call, phase(call), transaction, TraceContext.NONE);
         next.callFor(transaction, span.tracedCall(), result -> {
             try {

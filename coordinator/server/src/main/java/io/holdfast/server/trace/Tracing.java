@@ -42,7 +42,9 @@ public final class Tracing implements AutoCloseable {
             return DISABLED;
         }
         try {
-            Tracing tracing = new Tracing(new Spans(SdkConfiguration.load(environment, counters), clock));
+            String sampler = environment.getOrDefault("OTEL_TRACES_SAMPLER", "");
+            Tracing tracing = new Tracing(new Spans(SdkConfiguration.load(environment, counters), clock,
+                    sampler.isBlank() || sampler.startsWith("parentbased_")));
             LOG.info("tracing is enabled");
             return tracing;
         } catch (RuntimeException e) {
@@ -71,10 +73,12 @@ public final class Tracing implements AutoCloseable {
         return spans == null ? logged : new TracedParticipants(logged, spans);
     }
 
-    /** Starts the span of a relayed Try; returns null if tracing is disabled. */
+    /** Starts the span of a relayed Try; returns null if tracing is disabled or the transaction is unsampled. */
     public @Nullable CallSpan startTry(Call call, Transaction transaction, TraceContext caller) {
         PhaseLog.relaying(call);
-        return spans == null ? null : new CallSpan(spans, call, Operation.TRY.wireName(), transaction, caller);
+        return spans == null || spans.isUnsampled(caller, transaction)
+                ? null
+                : new CallSpan(spans, call, Operation.TRY.wireName(), transaction, caller);
     }
 
     /** Exports the remaining spans, waiting only briefly for the collector. */

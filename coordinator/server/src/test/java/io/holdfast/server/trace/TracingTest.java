@@ -160,6 +160,20 @@ class TracingTest {
     }
 
     @Test
+    void anUnsampledTransactionPropagatesItsContextWithoutNewSpans() throws Exception {
+        try (TracedServer server = start()) {
+            server.post(DTM + "submit", "{'gid':'g','trans_type':'saga','wait_result':true,'payloads':['{}','{}'],"
+                    + "'steps':[{'action':'@200'},{'action':'@200'}]}", "traceparent",
+                    "00-" + TRACE + "-" + CALLER + "-00");
+
+            assertThat(server.calls).hasSize(2)
+                    .allSatisfy(sent -> assertThat(sent.getFirst("baggage")).contains("txn.correlation_id=g"));
+            assertThat(server.calls.stream().map(sent -> sent.getFirst("traceparent")).distinct()).singleElement()
+                    .asString().contains(TRACE).endsWith("-00");
+        }
+    }
+
+    @Test
     void aTraceSurvivesARepeatedBeginAndARestart() throws Exception {
         String tcc = TCC.replace("@200", "branch:shelf");
         try (TracedServer server = start()) {
