@@ -297,10 +297,16 @@ final class ConnectedServices {
                     + ", and rename its branch. If they are the same service, give them the same holdfast.name");
             return true;
         }
+        BranchOffers suitable = OutdatedClients.exclude(offers, one.call, policy);
+        if (!suitable.hasLiveInstance() && suitable.instances().size() < offers.instances().size()) {
+            // Not a connection failure, which would open the circuit breaker for calls without a tenant too.
+            one.fail(Trouble.UNEXPECTED_ANSWER, OutdatedClients.refusal(offers));
+            return true;
+        }
         if (!one.acquirePermit()) {
             return false;
         }
-        if (sendToFreest(one, offers)) {
+        if (sendToFreest(one, suitable)) {
             return true;
         }
         one.releasePermit();

@@ -47,6 +47,10 @@ final class ServiceInstance {
         return session.principal();
     }
 
+    boolean sendsParent() {
+        return session.sendsParent();
+    }
+
     /** Its capacity, which all its branches share; 0 while it accepts no calls. */
     int slots() {
         return isLive() ? session.figures().slots() : 0;

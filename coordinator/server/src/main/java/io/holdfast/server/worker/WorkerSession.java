@@ -68,6 +68,7 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
     private volatile Set<BranchAddress> branches = Set.of();
     private volatile Map<String, String> implementations = Map.of();
     private volatile long heardNanos = System.nanoTime();
+    private volatile boolean sendsParent;
     private volatile boolean leaving;
     private volatile boolean over;
     /** The policy against which the hello was last checked; null before it. */
@@ -202,6 +203,7 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
             return false;
         }
         name = said;
+        sendsParent = !hello.getClientVersion().isEmpty();
         try {
             branches = offered(hello);
         } catch (IllegalArgumentException e) {
@@ -249,6 +251,11 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
     /** Identifies the code of a branch; empty if the service has not named it. */
     String implementation(String branchName) {
         return implementations.getOrDefault(branchName, "");
+    }
+
+    /** Whether its client names the parent of a nested transaction. The clients that do not also report no version. */
+    boolean sendsParent() {
+        return sendsParent;
     }
 
     private void flush() {

@@ -147,7 +147,7 @@ class SharedStreamsTest {
     }
 
     private ScriptedStream open(String token, String... addresses) {
-        WorkerHello.Builder hello = WorkerHello.newBuilder().setName(token).setSlots(64);
+        WorkerHello.Builder hello = WorkerHello.newBuilder().setName(token).setSlots(64).setClientVersion("test");
         for (String text : addresses) {
             BranchAddress address = BranchAddress.parse(text);
             hello.addBranches(OfferedBranch.newBuilder().setName(address.name()).setFence(address.fence()));
@@ -351,6 +351,24 @@ class SharedStreamsTest {
         assertThatThrownBy(() -> orders
                 .begin(begin("ship-1", STOCK).setBaggage("txn.correlation_id=zeta%3A1,txn.parent_id=plain").build()))
                 .hasMessageContaining("already nested");
+    }
+
+    @Test
+    void outdatedSharedClientReceivesOnlyCallsWithoutADeclaredTenant() throws Exception {
+        grant("acme", Role.SERVICE, "acme");
+        ScriptedStream outdated = new ScriptedStream(as("shared"), pings, WorkerHello.newBuilder().setName("shared")
+                .setSlots(64).addBranches(OfferedBranch.newBuilder().setName("stock").setFence("a")));
+        tcc("acme:g");
+
+        assertThat(relay("orders", "acme:g").get(20, TimeUnit.SECONDS).getUnknown())
+                .contains("upgrade the Holdfast client of shared");
+        IntStream.range(0, 20).forEach(i -> saga("orders", "acme:" + i, STOCK));
+        saga("orders", "undeclared:g", STOCK);
+        assertThat(outdated.succeed(outdated.next()).getGid()).isEqualTo("undeclared:g");
+        assertThat(engine.figures().join().calls().unreachable()).isEmpty();
+
+        assertThat(open("shared", STOCK + "@a").next().getGid()).startsWith("acme:");
+        assertThat(outdated.calls).isEmpty();
     }
 
     @Test

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -123,7 +124,8 @@ final class ParticipantStream {
             return;
         }
         WorkerHello.Builder hello = WorkerHello.newBuilder().setName(settings.name()).setService(settings.name())
-                .setSlots(settings.slots());
+                .setSlots(settings.slots()).setClientVersion(
+                        Objects.requireNonNullElse(getClass().getPackage().getImplementationVersion(), "unknown"));
         for (Participant participant : participants.values()) {
             hello.addBranches(OfferedBranch.newBuilder().setName(participant.branch()).setFence(participant.fence())
                     .setImplementation(participant.implementation()));
