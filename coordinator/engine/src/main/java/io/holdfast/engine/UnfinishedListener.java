@@ -14,5 +14,9 @@ public interface UnfinishedListener {
 
     void began(Transaction transaction);
 
+    /** Reports a change, such as a new branch, after which the transaction is still unfinished. It may repeat a reported state. */
+    default void changed(Transaction transaction) {
+    }
+
     void finished(Transaction transaction);
 }

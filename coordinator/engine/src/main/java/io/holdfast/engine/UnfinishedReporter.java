@@ -52,6 +52,11 @@ final class UnfinishedReporter {
         if (core.createdOrdinals() > nextOrdinal) {
             visitNew(core, current::began);
         }
+        for (Transaction changed : outcome.changed()) {
+            if (!changed.state().isFinished()) {
+                current.changed(changed);
+            }
+        }
     }
 
     private void visitNew(Core core, Consumer<Transaction> unfinished) {

@@ -127,6 +127,24 @@ public final class FlowControl {
         return new Verdict.Admitted(limits, waits ? longestDelay : 0);
     }
 
+    /** Like {@link #admit} without waiting, but may exceed the limits by a bounded amount, which later begins make up for. */
+    synchronized Verdict overdraw(List<Limit> limits) {
+        long now = clock.nanos();
+        List<Limit> exhausted = limits.stream()
+                .filter(limit -> limit.rule().count() == 0 || !limit.limiter().mayOverdraw(limit.rule(), now)).toList();
+        // These may still admit it normally, for example with a queue that is longer than the overdraft.
+        if (admit(exhausted, false) instanceof Verdict.Refused refused) {
+            return refused;
+        }
+        for (Limit limit : limits) {
+            if (!exhausted.contains(limit)) {
+                limit.meters().passed().increment();
+                limit.limiter().charge(limit.rule(), now);
+            }
+        }
+        return new Verdict.Admitted(limits, 0);
+    }
+
     /** Starts an admitted begin when it is due. */
     void whenDue(Verdict.Admitted admitted, Runnable start) {
         if (admitted.delayNanos() == 0) {

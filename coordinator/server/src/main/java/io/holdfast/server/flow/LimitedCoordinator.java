@@ -3,19 +3,29 @@ package io.holdfast.server.flow;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.api.TransactionKind;
+import io.holdfast.api.internal.MessageLabels;
+import io.holdfast.core.Attributes;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Reply;
+import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.engine.operations.Beginning;
 import io.holdfast.server.participant.Baggage;
 import io.holdfast.server.participant.TraceContext;
+import io.holdfast.server.tenant.SwitchedTenants;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Applies flow rules to one caller's new transactions. Retries and nested begins are exempt, which is looked up only before a refusal. */
+/**
+ * Applies flow rules to one caller's new transactions, and to branches that switch to a tenant. Retries and nested begins are exempt, which
+ * is looked up only before a refusal.
+ */
 final class LimitedCoordinator extends ForwardingCoordinator {
 
     private final FlowControl control;
@@ -31,6 +41,9 @@ final class LimitedCoordinator extends ForwardingCoordinator {
 
     @Override
     public CompletableFuture<Reply> submit(Command command) {
+        if (command instanceof Command.Register register) {
+            return limit(register);
+        }
         // An import continues accepted work or blocks a gid.
         if (!(command instanceof Command.Begin begin) || begin.imported() != null) {
             return next.submit(command);
@@ -42,23 +55,64 @@ final class LimitedCoordinator extends ForwardingCoordinator {
         return limit(begin);
     }
 
-    private CompletableFuture<Reply> limit(Command.Begin begin) {
-        if (admit(begin) instanceof Verdict.Admitted admitted) {
-            return start(begin, admitted);
+    /** The first branch that switches to a tenant is a begin for that tenant. It never waits, because earlier branches hold reservations. */
+    private CompletableFuture<Reply> limit(Command.Register register) {
+        Set<String> switched = SwitchedTenants.of(register.gid(), register.branches(), control.table().tenants());
+        if (switched.isEmpty()) {
+            return next.submit(register);
         }
-        return either(isNested(begin), () -> isKnown(begin)).thenCompose(
-                isExempt -> isExempt ? start(begin, new Verdict.Admitted(List.of(), 0)) : admitOrRefuse(begin));
+        return next.peek(register.gid()).thenCompose(open -> {
+            if (open == null || !open.state().isUndecided()) {
+                return next.submit(register);
+            }
+            Set<String> added = without(switched, tenantsOf(open));
+            return tenantsOfParents(open.terms().attributes()).thenCompose(
+                    exempt -> register(register, control.table().ofTenants(resources, without(added, exempt))));
+        });
     }
 
-    private Verdict admit(Command.Begin begin) {
+    private CompletableFuture<Reply> register(Command.Register register, List<Limit> limits) {
+        return switch (control.admit(limits, false)) {
+            case Verdict.Admitted admitted -> completedFuture(register).thenCompose(next::submit)
+                    .whenComplete((done, failure) -> admitted.release()).copy();
+            case Verdict.Refused refused -> refuse(refused);
+        };
+    }
+
+    private CompletableFuture<Reply> limit(Command.Begin begin) {
+        if (admit(begin, limits(begin, Set.of())) instanceof Verdict.Admitted admitted) {
+            return start(begin, admitted);
+        }
+        return tenantsOfParents(begin.attributes())
+                .thenCompose(exempt -> either(completedFuture(limits(begin, exempt).isEmpty()), () -> isKnown(begin))
+                        .thenCompose(isExempt -> admitOrRefuse(begin, isExempt ? List.of() : limits(begin, exempt))));
+    }
+
+    /** @param exempt the tenants for which an enclosing transaction has been admitted */
+    private List<Limit> limits(Command.Begin begin, Set<String> exempt) {
+        RuleTable table = control.table();
+        List<Limit> ofGid = !exempt.isEmpty() && exempt.contains(table.tenantOf(begin.gid()))
+                ? List.of()
+                : table.matching(resources, begin.gid());
+        Set<String> switched = SwitchedTenants.of(begin.gid(), begin.branches(), table.tenants());
+        if (switched.isEmpty()) {
+            return ofGid;
+        }
+        List<Limit> all = new ArrayList<>(ofGid);
+        all.addAll(table.ofTenants(resources, without(switched, exempt)));
+        return all;
+    }
+
+    private Verdict admit(Command.Begin begin, List<Limit> limits) {
         // The sender of a message holds database locks, so it must not wait.
-        return control.admit(control.table().matching(resources, begin.gid()),
-                begin.kindTerms().kind() != TransactionKind.MESSAGE);
+        return control.admit(limits, begin.kindTerms().kind() != TransactionKind.MESSAGE);
     }
 
     /** Checks again after the lookup, because a {@code THREAD} rule briefly counts a begin twice while the engine applies it. */
-    private CompletableFuture<Reply> admitOrRefuse(Command.Begin begin) {
-        return switch (admit(begin)) {
+    private CompletableFuture<Reply> admitOrRefuse(Command.Begin begin, List<Limit> limits) {
+        boolean isAfterCommit = begin.kindTerms().kind() == TransactionKind.MESSAGE
+                && Boolean.parseBoolean(begin.attributes().label(MessageLabels.AFTER_COMMIT));
+        return switch (isAfterCommit ? control.overdraw(limits) : admit(begin, limits)) {
             case Verdict.Admitted admitted -> start(begin, admitted);
             case Verdict.Refused refused -> refuse(refused);
         };
@@ -70,7 +124,7 @@ final class LimitedCoordinator extends ForwardingCoordinator {
         pending.add(begin, reply);
         // The caller gets a copy: completing this stage from outside would skip the release.
         CompletableFuture<Reply> result = reply.whenComplete((done, failure) -> {
-            admitted.limits().forEach(limit -> limit.limiter().release());
+            admitted.release();
             pending.remove(begin, reply);
         }).copy();
         control.whenDue(admitted, () -> due.complete(begin));
@@ -79,9 +133,15 @@ final class LimitedCoordinator extends ForwardingCoordinator {
 
     /** An operator who sets a count of 0 expects that nothing begins afterwards. */
     private CompletableFuture<Reply> leaveQueue(Command.Begin begin) {
-        for (Limit limit : control.table().matching(resources, begin.gid())) {
+        return limits(begin, Set.of()).stream().anyMatch(limit -> limit.rule().count() == 0)
+                ? tenantsOfParents(begin.attributes()).thenCompose(exempt -> unlessClosed(begin, limits(begin, exempt)))
+                : next.submit(begin);
+    }
+
+    private CompletableFuture<Reply> unlessClosed(Command.Begin begin, List<Limit> limits) {
+        for (Limit limit : limits) {
             if (limit.rule().count() == 0) {
-                return either(isNested(begin), () -> isStored(begin)).thenCompose(isExempt -> isExempt
+                return isStored(begin).thenCompose(isRetry -> isRetry
                         ? next.submit(begin)
                         : refuse(new Verdict.Refused(limit, Limiter.UNKNOWN_DELAY_NANOS, false)));
             }
@@ -110,17 +170,34 @@ final class LimitedCoordinator extends ForwardingCoordinator {
                         .thenApply(page -> !page.transactions().isEmpty());
     }
 
-    private CompletableFuture<Boolean> isNested(Command.Begin begin) {
-        return either(isUnfinishedParent(begin.attributes().label(Beginning.PARENT_LABEL), begin),
-                () -> isUnfinishedParent(Baggage.parentId(TraceContext.of(begin.attributes()).baggage()),
-                        begin));
+    private CompletableFuture<Set<String>> tenantsOfParents(Attributes child) {
+        return tenantsIfUnfinished(child.label(Beginning.PARENT_LABEL)).thenCombine(
+                tenantsIfUnfinished(Baggage.parentId(TraceContext.of(child).baggage())), (named, fromBaggage) -> {
+                    Set<String> both = new HashSet<>(named);
+                    both.addAll(fromBaggage);
+                    return both;
+                });
     }
 
-    private CompletableFuture<Boolean> isUnfinishedParent(String gid, Command.Begin child) {
+    private CompletableFuture<Set<String>> tenantsIfUnfinished(String gid) {
+        return gid.isEmpty()
+                ? completedFuture(Set.of())
+                : next.peek(gid)
+                        .thenApply(found -> found == null || found.state().isFinished() ? Set.of() : tenantsOf(found));
+    }
+
+    /** Includes the empty name if the gid has no tenant. */
+    private Set<String> tenantsOf(Transaction transaction) {
         RuleTable table = control.table();
-        return gid.isEmpty() || !table.tenantOf(gid).equals(table.tenantOf(child.gid()))
-                ? completedFuture(false)
-                : next.peek(gid).thenApply(parent -> parent != null && !parent.state().isFinished());
+        Set<String> tenants = new HashSet<>(SwitchedTenants.of(transaction, table.tenants()));
+        tenants.add(table.tenantOf(transaction.gid()));
+        return tenants;
+    }
+
+    private static Set<String> without(Set<String> tenants, Set<String> excluded) {
+        Set<String> rest = new HashSet<>(tenants);
+        rest.removeAll(excluded);
+        return rest;
     }
 
     private static CompletableFuture<Boolean> either(CompletableFuture<Boolean> first,

@@ -14,6 +14,9 @@ sealed interface Limiter permits RateLimiter, UnfinishedLimiter {
     /** Returns the time until the next begin may start; 0 for now. */
     long delayNanos(FlowRule rule, long nowNanos);
 
+    /** Returns whether an after-commit message may still exceed a rule whose count is positive. */
+    boolean mayOverdraw(FlowRule rule, long nowNanos);
+
     void charge(FlowRule rule, long nowNanos);
 
     /** Reports that the engine has replied to a begin that was charged. */

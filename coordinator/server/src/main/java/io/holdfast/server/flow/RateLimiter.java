@@ -17,6 +17,10 @@ final class RateLimiter implements Limiter {
     private static final int MIN_WINDOW_INTERVALS = 4;
     /** Below this share of the cold rate, the limiter cools down. The margin absorbs jitter. */
     private static final double IDLE_SHARE = 0.9;
+    /** Absorbs a burst, and bounds how long other begins are refused afterwards. */
+    private static final long OVERDRAFT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** Lets a transaction send several messages under a very low rate. */
+    private static final int MIN_OVERDRAFT_SLOTS = 10;
 
     private long lastSlotNanos;
     /** From 0 (cold) to 2. The full rate applies from 1; the rest is a reserve that bridges short pauses. */
@@ -44,6 +48,12 @@ final class RateLimiter implements Limiter {
         }
         coolDown(rule, nowNanos);
         return Math.max(0, untilNextSlot(rule, nowNanos));
+    }
+
+    @Override
+    public boolean mayOverdraw(FlowRule rule, long nowNanos) {
+        double interval = Math.min((double) MAX_INTERVAL_NANOS, SECOND_NANOS / rule.count());
+        return delayNanos(rule, nowNanos) <= Math.max(OVERDRAFT_NANOS, (long) (MIN_OVERDRAFT_SLOTS * interval));
     }
 
     @Override

@@ -97,6 +97,21 @@ final class RuleTable {
         return found;
     }
 
+    /** Returns the limits of these tenants, without those that all tenants share. */
+    List<Limit> ofTenants(List<String> callerResources, Set<String> names) {
+        List<Limit> found = new ArrayList<>();
+        for (String tenant : names) {
+            for (String resource : callerResources) {
+                found.addAll(limits.getOrDefault(new Scope(resource, tenant), List.of()));
+            }
+        }
+        return found;
+    }
+
+    Set<String> tenants() {
+        return tenants;
+    }
+
     Collection<Limiter> limiters() {
         return limiters.values();
     }

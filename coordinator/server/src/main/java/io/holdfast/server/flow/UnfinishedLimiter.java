@@ -7,6 +7,9 @@ import java.util.function.IntSupplier;
 /** Enforces a {@code THREAD} rule. Admitted begins count even before the engine has applied them. */
 final class UnfinishedLimiter implements Limiter {
 
+    /** Lets the transactions that fill a small rule send several messages each. */
+    private static final int MIN_OVERDRAFT = 100;
+
     private final IntSupplier unfinished;
     private final AtomicInteger inFlight = new AtomicInteger();
 
@@ -16,9 +19,17 @@ final class UnfinishedLimiter implements Limiter {
 
     @Override
     public long delayNanos(FlowRule rule, long nowNanos) {
+        return used() + 1 <= rule.count() ? 0 : UNKNOWN_DELAY_NANOS;
+    }
+
+    @Override
+    public boolean mayOverdraw(FlowRule rule, long nowNanos) {
+        return used() + 1 <= rule.count() + Math.max(MIN_OVERDRAFT, rule.count());
+    }
+
+    private int used() {
         // In this order, a begin that is being applied may be counted twice but is never missed.
-        int used = inFlight.get() + unfinished.getAsInt();
-        return used + 1 <= rule.count() ? 0 : UNKNOWN_DELAY_NANOS;
+        return inFlight.get() + unfinished.getAsInt();
     }
 
     @Override

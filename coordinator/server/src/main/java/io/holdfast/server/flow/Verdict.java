@@ -10,7 +10,13 @@ import java.util.List;
 sealed interface Verdict {
 
     /** The limits have been charged. With a positive delay, the begin also holds a place in the queue. */
-    record Admitted(List<Limit> limits, long delayNanos) implements Verdict {}
+    record Admitted(List<Limit> limits, long delayNanos) implements Verdict {
+
+        /** Reports that the engine has replied. */
+        void release() {
+            limits.forEach(limit -> limit.limiter().release());
+        }
+    }
 
     /** Nothing has been charged. */
     record Refused(Limit limit, long retryAfterNanos, boolean isQueueFull) implements Verdict {

@@ -5,6 +5,7 @@ import io.holdfast.config.Principal;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.UnfinishedListener;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Counts unfinished transactions by token name and tenant. A begin is counted before its reply is sent. Thread-safe. */
+/**
+ * Counts unfinished transactions by token name and tenant. A transaction also counts for each tenant that its branches switch to. A begin or
+ * registration is counted before its reply is sent. Thread-safe.
+ */
 public final class UnfinishedCounts {
 
     private static final long NEVER = Long.MIN_VALUE;
@@ -53,6 +57,11 @@ public final class UnfinishedCounts {
             }
 
             @Override
+            public void changed(Transaction transaction) {
+                table.setSwitched(transaction, SwitchedTenants.of(transaction, tenants));
+            }
+
+            @Override
             public void finished(Transaction transaction) {
                 table.add(transaction, tenants, -1);
             }
@@ -62,17 +71,37 @@ public final class UnfinishedCounts {
     private static final class Table {
         final Row all = new Row();
         final Map<String, Row> byService = new ConcurrentHashMap<>();
+        /** Used only on the engine's thread. */
+        private final Map<String, Set<String>> switchedByGid = new HashMap<>();
 
         void add(Transaction transaction, Set<String> tenants, int delta) {
             String prefix = TenantNames.of(transaction.gid());
             String tenant = tenants.contains(prefix) ? prefix : "";
-            String label = transaction.terms().attributes().label(Principal.SERVICE_LABEL);
-            String service = label.isEmpty() ? Principal.ROOT.name() : label;
+            String service = serviceOf(transaction);
+            setSwitched(transaction, delta > 0 ? SwitchedTenants.of(transaction, tenants) : Set.of());
             all.add(tenant, delta);
             // A server without tokens accepts any name, so unused rows must not accumulate.
             if (byService.computeIfAbsent(service, name -> new Row()).add(tenant, delta) == 0) {
                 byService.remove(service);
             }
+        }
+
+        void setSwitched(Transaction transaction, Set<String> tenants) {
+            Set<String> counted = switchedByGid.getOrDefault(transaction.gid(), Set.of());
+            if (counted.equals(tenants)) {
+                return;
+            }
+            switchedByGid.compute(transaction.gid(), (gid, previous) -> tenants.isEmpty() ? null : tenants);
+            for (Row row : List.of(all, byService.computeIfAbsent(serviceOf(transaction), name -> new Row()))) {
+                // In this order, a reader never misses the transaction.
+                tenants.forEach(tenant -> row.addToTenant(tenant, 1));
+                counted.forEach(tenant -> row.addToTenant(tenant, -1));
+            }
+        }
+
+        private static String serviceOf(Transaction transaction) {
+            String label = transaction.terms().attributes().label(Principal.SERVICE_LABEL);
+            return label.isEmpty() ? Principal.ROOT.name() : label;
         }
     }
 
@@ -82,8 +111,12 @@ public final class UnfinishedCounts {
 
         /** Returns the new total. */
         int add(String tenant, int delta) {
-            byTenant.computeIfAbsent(tenant, name -> new AtomicInteger()).addAndGet(delta);
+            addToTenant(tenant, delta);
             return total.addAndGet(delta);
+        }
+
+        void addToTenant(String tenant, int delta) {
+            byTenant.computeIfAbsent(tenant, name -> new AtomicInteger()).addAndGet(delta);
         }
 
         int count(@Nullable String tenant) {

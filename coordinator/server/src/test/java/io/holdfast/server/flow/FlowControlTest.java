@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.TransactionKind;
+import io.holdfast.api.internal.MessageLabels;
 import io.holdfast.config.Principal;
 import io.holdfast.config.Role;
 import io.holdfast.core.Attributes;
+import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
+import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.engine.Coordinator;
@@ -266,6 +269,46 @@ class FlowControlTest {
             assertThat(submit(begin(gid, Attributes.NONE.over(Attributes.MESSAGE))
                     .as(new KindTerms.Message(new Callback("http://shop/check", 1_000), 0, 0, 0)))).isCompleted();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"QPS,5,55", "QPS,0.1,11", "QPS,0,0", "THREAD,1,101", "THREAD,120,240", "THREAD,0,0"})
+    void afterCommitMessagesExceedARuleByABoundedAmount(String grade, String count, int admitted) {
+        rules("{resource: shop, grade: " + grade + ", count: " + count + "}");
+        Attributes late = Attributes.NONE.withLabel(MessageLabels.AFTER_COMMIT, "true");
+        KindTerms message = new KindTerms.Plain(TransactionKind.MESSAGE);
+        engine.answersLater(new CompletableFuture<>());
+
+        assertThat(IntStream.range(0, 300)
+                .filter(i -> !submit(begin("m" + i, late).as(message)).isCompletedExceptionally())).hasSize(admitted);
+        clock.advance(9 * SECOND);
+        assertThat(submit(begin("not-a-message", late))).isCompletedExceptionally();
+    }
+
+    @Test
+    void closedTenantRefusesNewSwitchesButLetsEarlierOnesFinish() {
+        assertThat(submit(begin("running"))).isCompleted();
+        assertThat(submit(new Command.Register("running", switchingToT0("a")))).isCompleted();
+        assertThat(submit(begin("other"))).isCompleted();
+        rules("{resource: '*', limitApp: t0, count: 0}");
+        Attributes inRunning = Attributes.NONE.withLabel(Beginning.PARENT_LABEL, "running");
+        Attributes inOther = Attributes.NONE.withLabel(Beginning.PARENT_LABEL, "other");
+
+        assertThat(submit(new Command.Register("other", switchingToT0("a")))).isCompletedExceptionally();
+        for (Attributes attributes : List.of(Attributes.NONE, inOther)) {
+            assertThat(refusal(new Command.Begin("new", Mode.SAGA, 0, CallPolicy.NATIVE, SagaOrder.SEQUENTIAL,
+                    attributes, switchingToT0("a"))).rule()).isEqualTo("*/t0/QPS");
+        }
+        assertThat(submit(begin("t0:unrelated", inOther))).isCompletedExceptionally();
+
+        assertThat(submit(new Command.Register("running", switchingToT0("b")))).isCompleted();
+        assertThat(submit(begin("t0:message", inRunning))).isCompleted();
+        assertThat(submit(begin("child", inRunning))).isCompleted();
+        assertThat(submit(new Command.Register("child", switchingToT0("a")))).isCompleted();
+    }
+
+    private static List<BranchSpec> switchingToT0(String id) {
+        return List.of(new BranchSpec(id + ":tenant:t0:", "branch:stock", "branch:stock", Payload.EMPTY));
     }
 
     /** Applies the rules and returns the warnings. */

@@ -224,6 +224,23 @@ class TenantsTest {
         assertThat(tenants.viewFor(engine.coordinator(), null)).isSameAs(engine.coordinator());
     }
 
+    @Test
+    void transactionCountsOnceForEachTenantThatItsBranchesSwitchTo() {
+        UnfinishedCounts counts = tenants.unfinished();
+        begin(all, "transfer", "", branch("stock.1:tenant:acme:"));
+        assertThat(counts.count(null, "acme")).isOne();
+        all.submit(new Command.Register("transfer", List.of(branch("stock.2:tenant:acme:"),
+                branch("stock.3:tenant:zeta:"), branch("stock.4:tenant:new:")))).join();
+        assertThat(List.of(counts.count(null, "acme"), counts.count("shop", "zeta"), counts.count(null, null)))
+                .containsOnly(1);
+
+        settings.update(declaring("acme", "zeta", "new"));
+        cancel(all, "transfer");
+        assertThat(registry.get("holdfast.tenant.unfinished").gauges()).hasSize(3).allMatch(one -> one.value() == 1);
+        all.submit(new Command.Operate("transfer", Command.OperatorAction.SETTLE, "ann", "test")).join();
+        assertThat(registry.get("holdfast.tenant.unfinished").gauges()).allMatch(one -> one.value() == 0);
+    }
+
     private double begins(String tenant, String result) {
         return registry.get("holdfast.tenant.begins").tags("tenant", tenant, "result", result).counter().count();
     }

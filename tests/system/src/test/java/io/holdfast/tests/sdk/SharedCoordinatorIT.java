@@ -8,6 +8,7 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.client.Holdfast;
+import io.holdfast.client.MessageNotSentException;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
@@ -16,6 +17,8 @@ import io.holdfast.components.FreePort;
 import io.holdfast.fence.Fence;
 import io.holdfast.tests.process.Eventually;
 import io.holdfast.tests.process.ServerProcess;
+import io.holdfast.tests.sdk.ListeningShop.Ordered;
+import io.holdfast.tests.sdk.ListeningShop.Till;
 import io.holdfast.tests.sdk.TracedServices.Checkout;
 import io.holdfast.tests.sdk.TracedServices.Mail;
 import io.holdfast.tests.sdk.TracedServices.Stock;
@@ -47,6 +50,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplication;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Java services with their own tokens, on a server with tenants and flow rules. */
 @Tag("nightly")
@@ -70,12 +77,14 @@ class SharedCoordinatorIT {
                   zeta-shop: {role: service, tenant: zeta, sha256: "%s"}
                   carts: {role: service, sha256: "%s"}
                   checkout: {role: service, tenant: acme, branches: [checkout], sha256: "%s"}
+                  till: {role: service, sha256: "%s"}
                 flow-rules:
+                - {resource: till, count: 0.001}
                 - {resource: carts, grade: THREAD, count: 1}
                 - {resource: checkout, grade: THREAD, count: 50}
                 version: 1
                 """.formatted(hash("warehouse"), hash("acme-shop"), hash("acme-gateway"), hash("zeta-shop"),
-                hash("carts"), hash("checkout")));
+                hash("carts"), hash("checkout"), hash("till")));
         Path token = Files.writeString(directory.resolve("token"), token("root"));
         ServerProcess server = ServerProcess.start(directory.resolve("data"), FreePort.choose(), "--settings",
                 settings.toString(), "--token-file", token.toString());
@@ -176,6 +185,34 @@ class SharedCoordinatorIT {
                 () -> sagas.stream().allMatch(gid -> shop.status(gid) instanceof Outcome.Confirmed)
                         && SOLD.containsAll(nested));
         assertThat(nested).hasSize(50);
+    }
+
+    @Test
+    void messageOfAnAfterCommitListenerIsDeliveredOrItsRejectionReachesTheCaller() throws Exception {
+        // The client would reject the holdfast.* properties of the test run.
+        StandardEnvironment environment = new StandardEnvironment();
+        environment.getPropertySources().remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
+        environment.getPropertySources().remove(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
+        SpringApplication application = new SpringApplication(ListeningShop.class);
+        application.setEnvironment(environment);
+        try (var shop = application.run("--spring.main.web-application-type=none",
+                "--holdfast.server=" + url, "--holdfast.token=" + token("till"))) {
+            Holdfast holdfast = shop.getBean(Holdfast.class);
+            TransactionTemplate database = new TransactionTemplate(shop.getBean(PlatformTransactionManager.class));
+            Runnable order = () -> shop.publishEvent(new Ordered(5));
+
+            // The Saga uses the rule's only slot. Its nested messages are exempt, and the next ten use up the overdraft.
+            holdfast.saga().then(holdfast.branch(Till.class)::charge, new Ordered(12)).run().get();
+            holdfast.tcc().run(order).get();
+            database.executeWithoutResult(status -> order.run());
+            assertThat(ListeningShop.SENT).hasSize(22);
+            Eventually.holds("all are delivered", LIMIT, () -> MAILED.containsAll(ListeningShop.SENT));
+
+            assertThatThrownBy(() -> holdfast.tcc().run(order)).isInstanceOf(MessageNotSentException.class);
+            assertThatThrownBy(() -> database.executeWithoutResult(status -> order.run()))
+                    .isInstanceOf(MessageNotSentException.class).hasMessageContaining("till/default/QPS");
+            database.executeWithoutResult(status -> shop.publishEvent(new Ordered(0)));
+        }
     }
 
     private static void assertRejected(ThrowingCallable begin, String rule) {

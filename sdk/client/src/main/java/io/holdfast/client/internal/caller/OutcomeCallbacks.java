@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.caller;
 
+import io.holdfast.client.MessageNotSentException;
 import io.holdfast.client.Outcome;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -35,13 +36,23 @@ public final class OutcomeCallbacks implements OutcomeCallback {
             hasEnded = true;
         }
         prepared.addAll(registered);
+        MessageNotSentException unsent = null;
         for (OutcomeCallback callback : prepared) {
             try {
                 callback.afterOutcome(outcome);
+            } catch (MessageNotSentException e) {
+                if (unsent == null) {
+                    unsent = e;
+                } else {
+                    unsent.addSuppressed(e);
+                }
             } catch (RuntimeException e) {
                 LOG.atError().setCause(e)
                         .log("A listener failed after a global transaction completed");
             }
+        }
+        if (unsent != null) {
+            throw unsent;
         }
     }
 }

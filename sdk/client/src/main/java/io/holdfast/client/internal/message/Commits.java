@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.message;
 
+import io.holdfast.api.UnavailableException;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -58,4 +59,13 @@ public interface Commits {
      * @throws IllegalStateException if there is no transaction that writes to the database of the fence
      */
     String send(Sender sender);
+
+    /** Whether this thread runs a listener of a transaction that has ended. */
+    default boolean isAfterCompletion() {
+        return false;
+    }
+
+    /** Called on the sender's thread if a flow rule has rejected its message. */
+    default void rejected(UnavailableException rejection) {
+    }
 }

@@ -3,6 +3,7 @@ package io.holdfast.client.internal.message;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
+import io.holdfast.api.UnavailableException;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.OpenTransaction;
@@ -91,6 +92,9 @@ final class OutgoingMessage implements Commits.Part {
                     () -> begin(saga.traced(trace.location().context(), trace.location().parentGid())));
         } catch (RuntimeException | Error e) {
             trace.threw(e);
+            if (e instanceof UnavailableException rejection && rejection.rule() != null) {
+                check.framework().rejected(rejection);
+            }
             failed();
             ended();
             throw e;

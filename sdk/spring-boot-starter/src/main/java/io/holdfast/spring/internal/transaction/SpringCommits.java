@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.api.UnavailableException;
 import io.holdfast.client.internal.message.Commits;
 import io.holdfast.fence.internal.AbortedTransactions;
 import io.holdfast.fence.internal.MessageMarkers;
@@ -73,6 +74,16 @@ public final class SpringCommits implements Commits {
         } finally {
             DataSourceUtils.releaseConnection(connection, database);
         }
+    }
+
+    @Override
+    public boolean isAfterCompletion() {
+        return RejectedMessages.isInListener();
+    }
+
+    @Override
+    public void rejected(UnavailableException rejection) {
+        RejectedMessages.add(rejection);
     }
 
     private static IllegalStateException notTaken(SQLException cause) {

@@ -80,6 +80,7 @@ public final class TransactionGuard implements BeanPostProcessor {
 
         @Override
         public void beforeCommit(TransactionExecution transaction) {
+            RejectedMessages.beforeListeners();
             if (HAS_SHARDS && transaction.isNewTransaction() && transaction instanceof TransactionStatus status) {
                 SpringCommits.requireAtomic(status);
             }
@@ -101,14 +102,21 @@ public final class TransactionGuard implements BeanPostProcessor {
 
         @Override
         public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
-            if (Library.JPA.isPresent()) {
-                SuspendedSessions.ended(transaction);
+            ended(transaction);
+            if (failure == null) {
+                RejectedMessages.afterCommitListeners();
             }
         }
 
         @Override
         public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
-            afterCommit(transaction, failure);
+            ended(transaction);
+        }
+
+        private static void ended(TransactionExecution transaction) {
+            if (Library.JPA.isPresent()) {
+                SuspendedSessions.ended(transaction);
+            }
         }
 
         @Override

@@ -92,6 +92,7 @@ public final class TransactionalEvents {
             if (phase == TransactionPhase.AFTER_COMPLETION
                     || phase == TransactionPhase.AFTER_COMMIT && outcome instanceof Outcome.Confirmed
                     || phase == TransactionPhase.AFTER_ROLLBACK && outcome instanceof Outcome.Cancelled) {
+                RejectedMessages.beforeListeners();
                 boolean wasAfterOutcome = IS_AFTER_OUTCOME.get();
                 IS_AFTER_OUTCOME.set(true);
                 try {
@@ -102,6 +103,9 @@ public final class TransactionalEvents {
                     }
                 } finally {
                     IS_AFTER_OUTCOME.set(wasAfterOutcome);
+                    if (outcome instanceof Outcome.Confirmed) {
+                        RejectedMessages.afterCommitListeners();
+                    }
                 }
             } else if (phase != TransactionPhase.BEFORE_COMMIT && outcome instanceof Outcome.Pending) {
                 LOG.error("A listener of {} does not run, because the outcome of transaction {} is unknown",
