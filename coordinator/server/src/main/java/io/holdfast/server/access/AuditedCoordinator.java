@@ -5,7 +5,10 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.config.Principal;
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
+import io.holdfast.core.StoredValue;
+import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.server.audit.AuditEvent;
@@ -13,9 +16,10 @@ import io.holdfast.server.audit.AuditLog;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the operator commands of one session to the audit log, and its commands that another decorator denies. */
+/** Writes the operator commands of one session to the audit log, and its requests that another decorator denies. */
 final class AuditedCoordinator extends ForwardingCoordinator {
 
     private static final String OK = "ok";
@@ -36,13 +40,32 @@ final class AuditedCoordinator extends ForwardingCoordinator {
             audit.started(event);
             return next.submit(command).whenComplete((reply, failure) -> audit.finished(event, result(reply, failure)));
         }
-        CompletableFuture<Reply> result = next.submit(command);
-        // Decorators deny at once, so accepted commands need no callback.
+        return recordingDenial(next.submit(command), () -> describe(command));
+    }
+
+    @Override
+    public CompletableFuture<@Nullable TransactionView> find(String gid) {
+        return this.<@Nullable TransactionView>recordingDenial(next.find(gid), session::requestEvent);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Transaction> peek(String gid) {
+        return this.<@Nullable Transaction>recordingDenial(next.peek(gid), session::requestEvent);
+    }
+
+    @Override
+    public CompletableFuture<List<StoredValue>> values(String namespace, String firstKey, int most) {
+        return recordingDenial(next.values(namespace, firstKey, most), session::requestEvent);
+    }
+
+    private <T extends @Nullable Object> CompletableFuture<T> recordingDenial(CompletableFuture<T> result,
+            Supplier<AuditEvent> event) {
+        // Decorators deny at once, so accepted requests need no callback.
         if (result.isDone()) {
-            var unused = result.whenComplete((reply, failure) -> {
-                Reply.Refused refusal = refusal(reply, failure);
+            var unused = result.whenComplete((value, failure) -> {
+                Reply.Refused refusal = refusal(value instanceof Reply reply ? reply : null, failure);
                 if (refusal != null && refusal.code() == ErrorCode.FORBIDDEN) {
-                    session.recordDenial(describe(command), refusal.code(), refusal.message());
+                    session.recordDenial(event.get(), refusal.code(), refusal.message());
                 }
             });
         }

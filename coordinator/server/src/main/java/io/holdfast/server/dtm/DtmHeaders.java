@@ -35,7 +35,8 @@ record DtmHeaders(List<Header> headers, @Nullable String traceparent) {
 
     /** These change from one attempt of a request to the next. */
     private static final Pattern TRACING = Pattern
-            .compile("(?i).*trace.*|.*span-?id|.*request-?id|.*correlation-?id|baggage|b3|x-b3-.*|sw8.*");
+            .compile(
+                    "(?i).*trace([-_].*|id|parent|state|context)?|.*span-?id|.*request-?id|.*correlation-?id|baggage|b3|x-b3-.*|sw8.*");
 
     /** Whether the calls of a transaction carry exactly these headers. A header can select the tenant, so it is part of the content. */
     static boolean areSentBy(Transaction stored, List<Header> requested) {
@@ -53,7 +54,9 @@ record DtmHeaders(List<Header> headers, @Nullable String traceparent) {
             return submitted;
         }
         return new Command.CallChanges(submitted.requestTimeoutMillis(), submitted.retryMillis(), Stream.concat(
-                stored.terms().callHeaders().stream().filter(header -> !TRACING.matcher(header.name()).matches()),
+                stored.terms().callHeaders().stream()
+                        .filter(header -> submitted.headers().stream()
+                                .noneMatch(newer -> newer.name().equalsIgnoreCase(header.name()))),
                 submitted.headers().stream()).toList());
     }
 

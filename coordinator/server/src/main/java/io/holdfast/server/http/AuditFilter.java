@@ -42,7 +42,9 @@ public final class AuditFilter implements RequestFilter {
 
     private static boolean isAudited(HttpMethod method, String path) {
         return switch (ServerOperations.TABLE.classify(method, path)) {
-            case MIGRATION, MEMBERSHIP -> true;
+            case MIGRATION -> true;
+            // Nodes poll each other for their settings.
+            case MEMBERSHIP -> !path.endsWith("/cluster/settings");
             case BACKUP -> method != HttpMethod.GET;
             default -> false;
         };

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps callers without credentials away from tenants that have tokens. Otherwise, omitting a token would lift its restrictions. */
+/** Keeps callers without credentials away from declared tenants. Otherwise, omitting or revoking a token would lift its restrictions. */
 final class AnonymousCoordinator extends ForwardingCoordinator {
 
     /** Folded, because a participant's barrier table may not distinguish spellings. */
@@ -71,7 +71,7 @@ final class AnonymousCoordinator extends ForwardingCoordinator {
         for (String id : ids) {
             if (isolated.contains(TenantNames.of(DtmIds.folded(id)))) {
                 return CompletableFuture.failedFuture(new ApiProblem(ErrorCode.FORBIDDEN,
-                        id + " belongs to a tenant that has tokens, so a trusted network may not use it",
+                        id + " belongs to a declared tenant, so a trusted network may not use it",
                         "a token of tenant " + TenantNames.of(id) + ", or one without a tenant", null));
             }
         }

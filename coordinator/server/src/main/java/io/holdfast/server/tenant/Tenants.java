@@ -21,7 +21,7 @@ public final class Tenants {
     /** Guarded by {@link LiveSettings}, which runs one listener at a time. */
     private Set<String> declared;
     private boolean isCounting;
-    /** Has an entry for each tenant that has a token. */
+    /** By tenant. */
     private volatile Map<String, Set<String>> reservedBranches = Map.of();
 
     public Tenants(LiveSettings settings, MeterRegistry registry) {
@@ -87,7 +87,8 @@ public final class Tenants {
 
     /** Restricts the view of a caller that is admitted only by its address. */
     public Coordinator withoutCredentials(Coordinator view) {
-        return reservedBranches.isEmpty() ? view : new AnonymousCoordinator(view, reservedBranches.keySet());
+        Set<String> tenants = settings.current().tenants();
+        return tenants.isEmpty() ? view : new AnonymousCoordinator(view, tenants);
     }
 
     private boolean reserves(String tenant, String branch) {

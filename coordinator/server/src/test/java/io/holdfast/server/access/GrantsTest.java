@@ -73,10 +73,11 @@ class GrantsTest {
         for (String type : List.of("tcc", "msg")) {
             String request = "{'gid':'%1$s','trans_type':'%1$s','branch_headers':{'%2$s':'a=1'}"
                     + (type.equals("msg") ? ",'steps':[{'action':'http://127.0.0.1/a'}]}" : "}");
-            accept("prepare", String.format(Locale.ROOT, request, type, "X-Shop"), "service");
+            accept("prepare", String.format(Locale.ROOT, request, type, "X-Request-Id':'1','X-Shop"), "service");
             accept("submit", String.format(Locale.ROOT, request, type, "baggage"), "service");
 
-            assertThat(server.get("/api/dtmsvr/query?gid=" + type, as("service")).text()).contains("X-Shop", "baggage");
+            assertThat(server.get("/api/dtmsvr/query?gid=" + type, as("service")).text()).contains("X-Shop",
+                    "X-Request-Id", "baggage");
         }
     }
 

@@ -126,10 +126,10 @@ class TenantsTest {
         begin(acme, "acme:1", "");
 
         List.<Runnable>of(() -> anonymous.find("acme:1").join(), () -> cancel(anonymous, "acme:1"),
-                () -> begin(anonymous, "ACME:2", ""),
+                () -> begin(anonymous, "ACME:2", ""), () -> begin(anonymous, "zeta:1", ""),
                 () -> begin(anonymous, "g", "acme:key"), () -> anonymous.values("dtm-topics", "acme:a", 1).join())
                 .forEach(request -> assertThatThrownBy(request::run).hasMessageContaining("a trusted network may not"));
-        assertThat(begin(anonymous, "zeta:1", "")).isInstanceOf(Reply.Done.class);
+        assertThat(begin(anonymous, "other:1", "")).isInstanceOf(Reply.Done.class);
     }
 
     @Test
