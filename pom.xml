@@ -98,7 +98,7 @@
     <spring-boot.version>3.5.16</spring-boot.version>
     <tomcat.version>10.1.55</tomcat.version>
     <!-- Test JVMs are short: C1 alone starts them faster. Benchmarks and servers never get this flag. -->
-    <test.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g</test.jvm.flags>
+    <test.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -Xmx1g</test.jvm.flags>
     <argLine />
     <!-- Where a module builds, inside its folder. -Pquick has its own place, so that it never mixes with what the gate checks. -->
     <holdfast.target>target</holdfast.target>
