@@ -8,8 +8,11 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.OutcomeCallback;
+import io.holdfast.client.internal.link.Identity;
 import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.ExpectedTenant;
 import io.holdfast.client.internal.propagation.Tenants;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.task.support.ContextPropagatingTaskDecorator;
 import org.springframework.jdbc.core.JdbcTemplate;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -34,6 +38,13 @@ class LostTenantTest extends TwoTenants {
 
     private static final String REFUSAL = "could use another tenant's data";
     private static final InheritableThreadLocal<@Nullable String> INHERITED = new InheritableThreadLocal<>();
+
+    private static final Identity DECLARING = new Identity() {
+        @Override
+        public boolean hasDeclaredTenants() {
+            return true;
+        }
+    };
 
     private final ExecutorService pool = Executors.newSingleThreadExecutor();
 
@@ -164,12 +175,49 @@ class LostTenantTest extends TwoTenants {
     void withoutATenantSourceAHandlerAndItsTasksCannotUseTheDefaultTarget() {
         application(router(true)).run(context -> {
             Callable<List<String>> query = () -> entries(context.getBean(DataSource.class));
-            Tenants declared = new Tenants(() -> true);
+            Tenants declared = new Tenants(() -> DECLARING);
             assertThatThrownBy(() -> declared.onOwnThread("acme:1", query)).hasStackTraceContaining(REFUSAL);
             assertThatThrownBy(declared.deliver("acme", () -> pool.submit(TransactionContext.propagating(query)))::get)
                     .hasStackTraceContaining(REFUSAL);
             assertThat(declared.onOwnThread("order:1", query)).isEmpty();
-            assertThat(new Tenants(() -> false).onOwnThread("acme:1", query)).isEmpty();
+            assertThat(new Tenants(() -> Identity.UNRESTRICTED).onOwnThread("acme:1", query)).isEmpty();
         });
+    }
+
+    @Test
+    void aTenantDoesNotStayOnAThreadAfterContextPropagation() {
+        applicationWith(RestoringTenants.class).run(context -> {
+            KEY.set("acme");
+            context.getBean(
+                    Holdfast.class).tcc().run(
+                            () -> CompletableFuture
+                                    .runAsync(new ContextPropagatingTaskDecorator()
+                                            .decorate(TransactionContext.propagating(() -> read(context))), pool)
+                                    .join())
+                    .get();
+            assertThat(pool.submit(() -> ExpectedTenant.capture() == null).get()).isTrue();
+        });
+    }
+
+    @Test
+    void aTaskThatAnOperationAwaitsCannotReadWithoutItsTenant() {
+        applicationWith(RestoringTenants.class).run(context -> assertThatThrownBy(
+                () -> context.getBean(ClientRuntime.class).tenants().deliver("acme", () -> readInPlainTask(context)))
+                .hasStackTraceContaining(REFUSAL));
+    }
+
+    private boolean readInPlainTask(ApplicationContext context) {
+        CompletableFuture.runAsync(() -> read(context), pool).join();
+        return true;
+    }
+
+    @Test
+    void aSwitchBetweenDeclaredTenantsNeedsCallAs() {
+        Tenants tenants = new Tenants(() -> DECLARING);
+        tenants.use(KEY::get);
+        KEY.set("zeta");
+        assertThat(tenants.branchId("stock.1", "zeta")).isEqualTo("stock.1");
+        assertThatThrownBy(() -> tenants.branchId("stock.1", "acme")).hasMessageContaining("callAs");
+        assertThatThrownBy(() -> tenants.requireTenantOf("order-1")).hasMessageContaining("callAs");
     }
 }

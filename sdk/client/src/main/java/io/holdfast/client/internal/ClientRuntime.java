@@ -82,7 +82,7 @@ public final class ClientRuntime extends Client {
     private final Watchers watchers = new Watchers();
     private final Tracing tracing = new Tracing();
     private final AtomicReference<@Nullable CommitCheck> commitCheck = new AtomicReference<>();
-    private final Tenants tenants = new Tenants(() -> link().identity().hasDeclaredTenants());
+    private final Tenants tenants = new Tenants(() -> link().identity());
     private final List<CallerState> callerStates = new CopyOnWriteArrayList<>();
     private final List<DatabaseCheck> databaseChecks = new CopyOnWriteArrayList<>();
     private volatile boolean isTakingCalls;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The tenant and the database that a thread had selected when it added a call to a plan. The plan may run under others.
  *
- * @param tenant null for none, and if Holdfast cannot restore it
+ * @param tenant null for none
  * @param route  of the target of a router; null for none, and for a branch of another service
  */
 public record Selection(@Nullable String tenant, @Nullable String route) {
@@ -20,7 +20,7 @@ public record Selection(@Nullable String tenant, @Nullable String route) {
 
     static Selection current(ClientRuntime client, Contract contract) {
         BranchRouting routing = routingOf(client, contract);
-        return new Selection(client.tenants().restorable(), routing == null ? null : routing.selectedRoute());
+        return new Selection(client.tenants().ofApplication(), routing == null ? null : routing.selectedRoute());
     }
 
     private static @Nullable BranchRouting routingOf(ClientRuntime client, Contract contract) {

@@ -19,9 +19,15 @@ record BodyStack(List<StackTraceElement> frames) {
 
     /** Empty if it runs none. */
     static BodyStack of(Thread thread) {
+        return of(thread, false);
+    }
+
+    /** @param includesOwners whether operations and listeners count as bodies */
+    static BodyStack of(Thread thread, boolean includesOwners) {
         List<StackTraceElement> stack = Arrays.asList(thread.getStackTrace());
         for (int i = 0; i < stack.size(); i++) {
-            if (is(stack.get(i), TccPlan.class, "asBody") || is(stack.get(i), IncomingRequest.class, "handle")) {
+            if (is(stack.get(i), TccPlan.class, "asBody") || is(stack.get(i), IncomingRequest.class, "handle")
+                    || includesOwners && is(stack.get(i), ExpectedTenant.class, "callAsOwner")) {
                 return new BodyStack(stack.subList(0, i));
             }
         }

@@ -2,7 +2,9 @@ package io.holdfast.client.internal.propagation;
 
 import io.holdfast.client.internal.caller.OpenTransaction;
 import io.holdfast.client.internal.participant.BranchScope;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 /**
@@ -15,10 +17,18 @@ public record ExpectedTenant(Tenants tenants, @Nullable String name) {
 
     private static final ThreadLocal<@Nullable ExpectedTenant> CARRIED = new ThreadLocal<>();
 
+    /** The threads that run a body, an operation or a listener of a tenant, and may wait for tasks that carry nothing. */
+    private static final Map<Thread, ExpectedTenant> OWNERS = new ConcurrentHashMap<>();
+
     /** The value for {@link #set} on a thread that continues the work of this one. */
     public static @Nullable ExpectedTenant capture() {
         Tenants tenants = Tenants.ofThread();
         return tenants == null ? null : tenants.handedOver();
+    }
+
+    /** The value of the last {@link #set}. */
+    public static @Nullable ExpectedTenant carried() {
+        return CARRIED.get();
     }
 
     public static void set(@Nullable ExpectedTenant expected) {
@@ -32,6 +42,19 @@ public record ExpectedTenant(Tenants tenants, @Nullable String name) {
             return code.call();
         } finally {
             CARRIED.set(outer);
+        }
+    }
+
+    /** As {@link #call}. Tasks that the code waits for are verified too. */
+    <T extends @Nullable Object> T callAsOwner(Callable<T> code) throws Exception {
+        if (name == null || !tenants.areEnforced()) {
+            return call(code);
+        }
+        ExpectedTenant outer = OWNERS.put(Thread.currentThread(), this);
+        try {
+            return call(code);
+        } finally {
+            OWNERS.compute(Thread.currentThread(), (thread, own) -> outer);
         }
     }
 
@@ -58,7 +81,7 @@ public record ExpectedTenant(Tenants tenants, @Nullable String name) {
     /** Whether {@link #verify()} may throw. Cheap. */
     public static boolean needsVerification() {
         ExpectedTenant expected = unselected();
-        return expected == null ? Strays.isPossible() : expected.tenants.areRestorable();
+        return expected == null ? mayBeAwaited() : expected.tenants.areRestorable();
     }
 
     /** @throws IllegalStateException if the {@code TenantSource} shows that this thread has lost its tenant */
@@ -69,14 +92,21 @@ public record ExpectedTenant(Tenants tenants, @Nullable String name) {
     /** @throws IllegalStateException if the application's selection on this thread contradicts the expected tenant */
     public static void verify(Predicate<ExpectedTenant> isContradicted) {
         ExpectedTenant expected = unselected();
-        if (expected == null && !Tenants.isManaged()) {
-            OpenTransaction waiting = Strays
-                    .originIfAny(body -> body.tenants().areEnforced() && isContradicted.test(of(body)));
-            expected = waiting == null ? null : of(waiting);
+        if (expected == null && mayBeAwaited()) {
+            expected = Strays.waitingAmong(OWNERS, isContradicted);
+            if (expected == null) {
+                OpenTransaction waiting = Strays
+                        .originIfAny(body -> body.tenants().areEnforced() && isContradicted.test(of(body)));
+                expected = waiting == null ? null : of(waiting);
+            }
         }
         if (expected != null && isContradicted.test(expected)) {
             throw expected.violation();
         }
+    }
+
+    private static boolean mayBeAwaited() {
+        return !Tenants.isManaged() && (!OWNERS.isEmpty() && Strays.mayRunTask() || Strays.isPossible());
     }
 
     private static ExpectedTenant of(OpenTransaction transaction) {

@@ -41,6 +41,7 @@ public final class Strays {
     private static final Map<Thread, OpenTransaction> BODIES = new ConcurrentHashMap<>();
     private static final Map<Object, Expected> FUTURES = new ConcurrentHashMap<>();
     private static final Map<Source, Long> UNRELATED = new ConcurrentHashMap<>();
+    private static final Map<Source, Long> UNRELATED_TO_OWNERS = new ConcurrentHashMap<>();
     /** A parallel stream returns with its first exception, while its other elements are still being processed. */
     private static final Map<Source, Sibling> PARALLEL = new ConcurrentHashMap<>();
     private static final Set<MethodName> CARRYING = ConcurrentHashMap.newKeySet();
@@ -123,8 +124,7 @@ public final class Strays {
     }
 
     private static @Nullable OpenTransaction originOf(Source source) {
-        // A stage gets its transaction from whichever thread completes the future, so a carrying executor proves nothing.
-        if (!source.isStage() && CARRYING.stream().anyMatch(source::isIn)) {
+        if (isCarried(source)) {
             return null;
         }
         Sibling sibling = PARALLEL.get(source);
@@ -168,6 +168,42 @@ public final class Strays {
             LockSupport.parkNanos(SAMPLE_NANOS);
         }
         return null;
+    }
+
+    static boolean mayRunTask() {
+        return !RUNS_NO_TASKS.get() && Scope.bound() == null;
+    }
+
+    /** The value of a thread of interest that waits for the task of this thread; null for none. */
+    static <T> @Nullable T waitingAmong(Map<Thread, T> owners, Predicate<T> isOfInterest) {
+        List<Map.Entry<Thread, T>> candidates = owners.entrySet().stream()
+                .filter(owner -> isOfInterest.test(owner.getValue())).toList();
+        for (Source source : candidates.isEmpty() ? List.<Source>of() : sources()) {
+            Long checkedNanos = UNRELATED_TO_OWNERS.get(source);
+            boolean hasCandidate = !isCarried(source)
+                    && (checkedNanos == null || System.nanoTime() - checkedNanos >= UNRELATED_NANOS);
+            for (int sample = 0; hasCandidate && sample < SAMPLES; sample++) {
+                LockSupport.parkNanos(sample == 0 ? 0 : SAMPLE_NANOS);
+                hasCandidate = false;
+                for (Map.Entry<Thread, T> owner : candidates) {
+                    BodyStack stack = BodyStack.of(owner.getKey(), true);
+                    int start = stack.outermost(frame -> source.isIn(frame.getClassName(), frame.getMethodName()));
+                    if (start >= 0 && waitsIn(stack, start, source)) {
+                        return owner.getValue();
+                    }
+                    hasCandidate |= start >= 0;
+                }
+                if (sample == 0 && !hasCandidate) {
+                    UNRELATED_TO_OWNERS.put(source, System.nanoTime());
+                }
+            }
+        }
+        return null;
+    }
+
+    /** A stage gets its transaction from whichever thread completes the future, so a carrying executor proves nothing for it. */
+    private static boolean isCarried(Source source) {
+        return !source.isStage() && CARRYING.stream().anyMatch(source::isIn);
     }
 
     /** A lambda that waits for a latch may be a concurrent task of the same method. */

@@ -5,6 +5,7 @@ import io.holdfast.api.internal.TenantNames;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.internal.caller.Capture;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.Identity;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.fence.internal.CleanThread;
 import java.sql.SQLException;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,7 +34,7 @@ public final class Tenants {
 
     private final AtomicBoolean hasWarned = new AtomicBoolean();
     private final InheritanceProbe inheritance = new InheritanceProbe(this::ofApplication);
-    private final BooleanSupplier areDeclared;
+    private final Supplier<Identity> coordinator;
     private volatile @Nullable TenantSource source;
     /** Whether the source implements {@link TenantSource#callAs}. */
     private volatile boolean restores;
@@ -46,9 +46,8 @@ public final class Tenants {
     /** The tenant that {@link #joining} has selected on this thread. */
     private final ThreadLocal<@Nullable String> joinedTenant = new ThreadLocal<>();
 
-    /** @param areDeclared whether the coordinator declares tenants */
-    public Tenants(BooleanSupplier areDeclared) {
-        this.areDeclared = areDeclared;
+    public Tenants(Supplier<Identity> coordinator) {
+        this.coordinator = coordinator;
     }
 
     public void use(TenantSource application) {
@@ -64,8 +63,22 @@ public final class Tenants {
 
     /** The id of a new branch, with the tenant of this thread if the application has switched away from that of the transaction. */
     public String branchId(String id, @Nullable String ofTransaction) {
+        requireRestorableSwitch(ofApplication(), ofTransaction);
         String tenant = switched();
         return tenant == null || tenant.equals(ofTransaction) ? id : BranchTenant.addTo(id, tenant);
+    }
+
+    /** Without {@code callAs}, a branch in another service always runs as the tenant of its transaction. */
+    private void requireRestorableSwitch(@Nullable String selected, @Nullable String ofTransaction) {
+        if (restores || isDefault(selected) || Objects.equals(selected, ofTransaction)) {
+            return;
+        }
+        coordinator.get().awaitFirstReply();
+        if (areEnforced()) {
+            throw new IllegalStateException("a call is made as tenant " + selected + ", but would run "
+                    + (ofTransaction == null ? "without a tenant" : "as tenant " + ofTransaction)
+                    + ". Implement TenantSource.callAs to switch tenants within a transaction");
+        }
     }
 
     /** @throws IllegalArgumentException if the gid of a transaction without a tenant looks as if it had one */
@@ -79,6 +92,7 @@ public final class Tenants {
 
     /** @throws IllegalStateException if the application has switched the tenant, which the context of a request cannot express */
     public void requireTenantOf(String gid) {
+        requireRestorableSwitch(ofApplication(), BranchTenant.ofGid(gid));
         // A reactive client sends a request from the thread of the previous response.
         String tenant = ExpectedTenant.unselected() != null && isDefault(restorable()) ? null : switched();
         if (tenant != null && !TenantNames.owns(tenant, gid)) {
@@ -157,7 +171,7 @@ public final class Tenants {
     }
 
     /** The application's tenant on this thread; null if it has none, or Holdfast could not make it current again. */
-    public @Nullable String restorable() {
+    private @Nullable String restorable() {
         return restores ? ofApplication() : null;
     }
 
@@ -182,7 +196,7 @@ public final class Tenants {
 
     /** Whether the tenant of a gid must select the database. Otherwise a prefix may be no more than a naming convention. */
     boolean areEnforced() {
-        return restores || areDeclared.getAsBoolean();
+        return restores || coordinator.get().hasDeclaredTenants();
     }
 
     /** The tenant for which work that this thread hands over is meant; null if unknown. */
@@ -258,7 +272,8 @@ public final class Tenants {
             return managing(code);
         }
         boolean isSelected = restores || tenant == null || isCurrent(tenant);
-        return new ExpectedTenant(this, tenant).call(isSelected ? () -> managing(() -> joining(gid, code)) : code);
+        return new ExpectedTenant(this, tenant)
+                .callAsOwner(isSelected ? () -> managing(() -> joining(gid, code)) : code);
     }
 
     /** Runs a delivery as its tenant; null for none. */
@@ -267,7 +282,8 @@ public final class Tenants {
             // A service may only be a participant, and still hand work to Reactor.
             ThreadContexts.beforeTransaction();
         }
-        return new ExpectedTenant(this, tenant).call(() -> managing(() -> callAs(tenant, () -> watching(delivery))));
+        return new ExpectedTenant(this, tenant)
+                .callAsOwner(() -> managing(() -> callAs(tenant, () -> watching(delivery))));
     }
 
     /** Runs code on the thread on which its tenant was selected. */
@@ -312,6 +328,8 @@ public final class Tenants {
     /** Plans a call for the tenant that was current when it was added. A plan that was built without any belongs to the tenant that runs it. */
     public <T> T planning(Capture.Call call, List<List<Capture.Call>> stages, Supplier<T> plan) {
         String tenant = call.selection().tenant();
+        String current = ofApplication();
+        requireRestorableSwitch(tenant, isDefault(current) ? ofCaller() : current);
         if (!restores || stages.stream().flatMap(List::stream).map(one -> one.selection().tenant())
                 .allMatch(this::isDefault)) {
             return plan.get();
@@ -332,7 +350,7 @@ public final class Tenants {
         return tenant.equals(ofApplication());
     }
 
-    private @Nullable String ofApplication() {
+    public @Nullable String ofApplication() {
         TenantSource application = source;
         try {
             String tenant = application == null ? null : application.tenant();

@@ -4,7 +4,14 @@ import io.holdfast.client.internal.propagation.ExpectedTenant;
 import io.micrometer.context.ThreadLocalAccessor;
 import org.jspecify.annotations.Nullable;
 /** Carries the {@link ExpectedTenant} through Reactor. Public for the service loader. */
-public final class ExpectedTenantAccessor implements ThreadLocalAccessor<ExpectedTenant> {
+public final class ExpectedTenantAccessor implements ThreadLocalAccessor<ExpectedTenantAccessor.Snapshot> {
+
+    /**
+     * Micrometer reads one value both to hand it over and to restore it later.
+     *
+     * @param handedOver may be derived from the thread's transaction, so it must not stay on that thread
+     */
+    public record Snapshot(@Nullable ExpectedTenant handedOver, @Nullable ExpectedTenant own) {}
 
     @Override
     public Object key() {
@@ -12,13 +19,20 @@ public final class ExpectedTenantAccessor implements ThreadLocalAccessor<Expecte
     }
 
     @Override
-    public @Nullable ExpectedTenant getValue() {
-        return ExpectedTenant.capture();
+    public @Nullable Snapshot getValue() {
+        ExpectedTenant handedOver = ExpectedTenant.capture();
+        ExpectedTenant own = ExpectedTenant.carried();
+        return handedOver == null && own == null ? null : new Snapshot(handedOver, own);
     }
 
     @Override
-    public void setValue(ExpectedTenant expected) {
-        ExpectedTenant.set(expected);
+    public void setValue(Snapshot snapshot) {
+        ExpectedTenant.set(snapshot.handedOver());
+    }
+
+    @Override
+    public void restore(Snapshot previous) {
+        ExpectedTenant.set(previous.own());
     }
 
     @Override
