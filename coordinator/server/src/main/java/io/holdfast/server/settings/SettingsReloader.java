@@ -30,6 +30,7 @@ public final class SettingsReloader implements AutoCloseable {
     /** Covers the first connection to etcd, without letting an unresponsive source prevent the start. */
     private static final long FIRST_READ_SECONDS = 10;
 
+    private final @Nullable SettingsSource source;
     private final String name;
     private final Path copy;
     private final Path reservationsFile;
@@ -59,6 +60,7 @@ public final class SettingsReloader implements AutoCloseable {
     }
 
     private SettingsReloader(@Nullable SettingsSource source, Path data, boolean hasToken, InstantSource clock) {
+        this.source = source;
         this.name = String.valueOf(source);
         this.copy = data.resolve(COPY);
         this.reservationsFile = data.resolve("settings.reservations.json");
@@ -148,9 +150,10 @@ public final class SettingsReloader implements AutoCloseable {
         failure = null;
         readAt = clock.instant();
         if (!text.equals(lastText)) {
+            Instant changedAt = lastText == null ? changeTimeOfFirstRead() : readAt;
             lastText = text;
             try {
-                apply(name, new SettingsCopy(text, readAt));
+                apply(name, new SettingsCopy(text, changedAt));
                 refusal = null;
                 isUnsaved = true;
             } catch (RuntimeException e) {
@@ -164,6 +167,15 @@ public final class SettingsReloader implements AutoCloseable {
         }
         save();
         publish();
+    }
+
+    /** Each node has its own file, so a restart must not make an outdated one the newest document of the cluster. */
+    private Instant changeTimeOfFirstRead() {
+        if (!(source instanceof FileSource(Path file))) {
+            return readAt;
+        }
+        Instant modified = Instant.ofEpochMilli(Math.max(file.toFile().lastModified(), copy.toFile().lastModified()));
+        return modified.isBefore(readAt) ? modified : readAt;
     }
 
     /**

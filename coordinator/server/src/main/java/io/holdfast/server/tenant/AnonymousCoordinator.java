@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /** Keeps callers without credentials away from declared tenants. Otherwise, omitting or revoking a token would lift its restrictions. */
 final class AnonymousCoordinator extends ForwardingCoordinator {
 
+    private static final RoutingCheck ROUTING = new RoutingCheck(null, branch -> false);
+
     /** Folded, because a participant's barrier table may not distinguish spellings. */
     private final Set<String> isolated;
 
@@ -32,6 +34,10 @@ final class AnonymousCoordinator extends ForwardingCoordinator {
 
     @Override
     public CompletableFuture<Reply> submit(Command command) {
+        String refusal = ROUTING.refusal(command);
+        if (refusal != null) {
+            return CompletableFuture.completedFuture(new Reply.Refused(ErrorCode.FORBIDDEN, refusal, null));
+        }
         List<String> ids = switch (command) {
             case Command.Begin begin -> List.of(begin.gid(), begin.attributes().businessKey());
             case Command.OfKind change -> List.of(change.gid());

@@ -18,11 +18,14 @@ final class RoutingCheck {
     /** dtm's Python barrier puts IDs into SQL without escaping them. */
     private static final Pattern QUOTING = Pattern.compile("['\"\\\\]");
 
-    private final String tenant;
+    private final @Nullable String tenant;
     private final Predicate<String> isReserved;
 
-    /** @param isReserved whether a token of the tenant reserves a branch name, so that no shared service receives its calls */
-    RoutingCheck(String tenant, Predicate<String> isReserved) {
+    /**
+     * @param tenant null for a caller without credentials
+     * @param isReserved whether a token of the tenant reserves a branch name, so that no shared service receives its calls
+     */
+    RoutingCheck(@Nullable String tenant, Predicate<String> isReserved) {
         this.tenant = tenant;
         this.isReserved = isReserved;
     }
@@ -59,8 +62,8 @@ final class RoutingCheck {
             }
             String switched = TenantNames.ofBranchId(branch.branchId());
             if (switched != null && !switched.equals(tenant)) {
-                return "branch " + branch.branchId() + " would run as another tenant; allowed: branches of tenant "
-                        + tenant;
+                return "branch " + branch.branchId() + " would run as another tenant; allowed: "
+                        + (tenant == null ? "a caller with a token" : "branches of tenant " + tenant);
             }
             String forward = ofAddress(branch.forwardUrl(), isSender);
             String refusal = forward != null ? forward : ofAddress(branch.backwardUrl(), isSender);
@@ -85,6 +88,9 @@ final class RoutingCheck {
         if (address != null
                 && (address.name().equals(BranchAddress.COMMIT_CHECK) ? isSender : isReserved.test(address.name()))) {
             return null;
+        }
+        if (tenant == null) {
+            return "a trusted network may not select the database of " + text + "; allowed: a caller with a token";
         }
         return "tenant " + tenant + " may not select the database of " + text
                 + "; allowed: a branch that is listed in the branches of one of the tenant's tokens";

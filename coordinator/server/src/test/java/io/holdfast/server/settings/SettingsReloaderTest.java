@@ -7,6 +7,7 @@ import io.holdfast.config.Role;
 import io.holdfast.files.DurableFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +133,17 @@ class SettingsReloaderTest {
         Files.writeString(file(), sections + "\nversion: 1");
         try (SettingsReloader reloader = start()) {
             return reloader.live().current().tokens();
+        }
+    }
+
+    @Test
+    void aRestartDoesNotMakeAnUnchangedFileNewer() throws Exception {
+        Instant written = Instant.parse("2020-01-01T00:00:00Z");
+        Files.setLastModifiedTime(Files.writeString(file(), "version: 1"), FileTime.from(written));
+        now = written.plusSeconds(60);
+        start().close();
+        try (SettingsReloader reloader = start()) {
+            assertThat(reloader.live().status().copy()).extracting(SettingsCopy::readAt).isEqualTo(written);
         }
     }
 }

@@ -129,6 +129,7 @@ class TenantsTest {
                 () -> begin(anonymous, "ACME:2", ""), () -> begin(anonymous, "zeta:1", ""),
                 () -> begin(anonymous, "g", "acme:key"), () -> anonymous.values("dtm-topics", "acme:a", 1).join())
                 .forEach(request -> assertThatThrownBy(request::run).hasMessageContaining("a trusted network may not"));
+        assertRefused(begin(anonymous, "g", "", branch("p:tenant:acme:")), ErrorCode.FORBIDDEN);
         assertThat(begin(anonymous, "other:1", "")).isInstanceOf(Reply.Done.class);
     }
 
