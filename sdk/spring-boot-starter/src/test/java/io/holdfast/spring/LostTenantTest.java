@@ -212,12 +212,41 @@ class LostTenantTest extends TwoTenants {
     }
 
     @Test
-    void aSwitchBetweenDeclaredTenantsNeedsCallAs() {
+    void aSwitchBetweenDeclaredTenantsNeedsCallAs() throws Exception {
         Tenants tenants = new Tenants(() -> DECLARING);
         tenants.use(KEY::get);
         KEY.set("zeta");
         assertThat(tenants.branchId("stock.1", "zeta")).isEqualTo("stock.1");
         assertThatThrownBy(() -> tenants.branchId("stock.1", "acme")).hasMessageContaining("callAs");
         assertThatThrownBy(() -> tenants.requireTenantOf("order-1")).hasMessageContaining("callAs");
+        assertThatThrownBy(pool.submit(tenants.carry(() -> tenants.branchId("stock.1", "acme")))::get)
+                .hasMessageContaining("callAs");
+    }
+
+    @Test
+    void aClearedTenantIsNotSilentlyRestored() {
+        applicationWith(RestoringTenants.class).run(context -> {
+            ClientRuntime client = context.getBean(ClientRuntime.class);
+            KEY.set("acme");
+            String gid = client.tcc().and(context.getBean(Stock.class)::reserve, "tea").hold();
+            KEY.remove();
+            client.resume(gid).run(() -> {
+                KEY.remove();
+                CompletableFuture.runAsync(() -> assertThat(KEY.get()).isNull(), TransactionContext.propagating(pool))
+                        .join();
+                assertThatThrownBy(client.tenants()::selected).hasMessageContaining("an event is published without");
+            }).get();
+        });
+    }
+
+    @Test
+    void anActionWithoutASelectionFollowsItsTenantAsATryDoes() {
+        application(router(true)).run(context -> {
+            ClientRuntime client = context.getBean(ClientRuntime.class);
+            client.tenants().asCoordinator("acme",
+                    () -> client.saga().gid("acme:1").then(context.getBean(Payment.class)::pay, "tea").start());
+            settle(context);
+            assertThat(entries(acme)).containsExactly("pay");
+        });
     }
 }

@@ -519,7 +519,7 @@ public final class OpenTransaction {
 
     /** Wraps a task so that it runs as the tenant of this thread, or else {@link #asTenant}. */
     <T extends @Nullable Object> Callable<T> withTenant(Callable<T> task) {
-        return client.tenants().<T>carry(() -> asTenant(task));
+        return client.tenants().<T>carry(Tenants.isManaged() ? task : () -> asTenant(task));
     }
 
     private JoinHeader nextCall(boolean isObserved) {

@@ -61,6 +61,9 @@ public final class BranchRouting {
             return address;
         }
         try {
+            if (isLeftToTenant()) {
+                return address;
+            }
             String origin = routes.currentPrimary();
             if (origin != null) {
                 requireReachable(origin, tenants.ofCall());
@@ -72,6 +75,15 @@ public final class BranchRouting {
         } catch (SQLException e) {
             throw new IllegalStateException("the database of " + address + " cannot be reached: " + e.getMessage(), e);
         }
+    }
+
+    /** A caller that selects nothing has not chosen the default target. Its action follows the gid's tenant, as its Try would. */
+    private boolean isLeftToTenant() throws SQLException {
+        if (!routes.isSelectable() || tenants.areRestorable() || routes.hasSelection()) {
+            return false;
+        }
+        String tenant = tenants.ofCall();
+        return tenant != null ? !tenants.isCurrent(tenant) && routes.withKey(tenant) != null : tenants.areDeclared();
     }
 
     /** The route of the target that this thread has selected on a router; null for none, and if it cannot be reached. */

@@ -71,9 +71,6 @@ public final class IncomingRequest {
 
     /** Runs the handler of a server that reports the response before the caller can see it. */
     public <E extends Exception> void handle(Handler<E> handler) throws E {
-        if (scope.tenant() != null) {
-            client.link().identity().awaitFirstReply();
-        }
         Object before = CurrentScope.replace(scope);
         OpenTransaction outer = Strays.enter(transaction);
         LogContext logging = transaction.openLogContext();

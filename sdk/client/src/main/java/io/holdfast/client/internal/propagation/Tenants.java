@@ -63,9 +63,16 @@ public final class Tenants {
 
     /** The id of a new branch, with the tenant of this thread if the application has switched away from that of the transaction. */
     public String branchId(String id, @Nullable String ofTransaction) {
-        requireRestorableSwitch(ofApplication(), ofTransaction);
+        requireRestorableSwitch(intended(), ofTransaction);
         String tenant = switched();
         return tenant == null || tenant.equals(ofTransaction) ? id : BranchTenant.addTo(id, tenant);
+    }
+
+    /** The application's tenant on this thread or, if it has none, on the thread that has handed over the work. */
+    private @Nullable String intended() {
+        String tenant = ofApplication();
+        ExpectedTenant expected = areConfigured() && isDefault(tenant) ? ExpectedTenant.unselected() : null;
+        return expected == null ? tenant : expected.name();
     }
 
     /** Without {@code callAs}, a branch in another service always runs as the tenant of its transaction. */
@@ -73,8 +80,7 @@ public final class Tenants {
         if (restores || isDefault(selected) || Objects.equals(selected, ofTransaction)) {
             return;
         }
-        coordinator.get().awaitFirstReply();
-        if (areEnforced()) {
+        if (areDeclared()) {
             throw new IllegalStateException("a call is made as tenant " + selected + ", but would run "
                     + (ofTransaction == null ? "without a tenant" : "as tenant " + ofTransaction)
                     + ". Implement TenantSource.callAs to switch tenants within a transaction");
@@ -92,7 +98,7 @@ public final class Tenants {
 
     /** @throws IllegalStateException if the application has switched the tenant, which the context of a request cannot express */
     public void requireTenantOf(String gid) {
-        requireRestorableSwitch(ofApplication(), BranchTenant.ofGid(gid));
+        requireRestorableSwitch(intended(), BranchTenant.ofGid(gid));
         // A reactive client sends a request from the thread of the previous response.
         String tenant = ExpectedTenant.unselected() != null && isDefault(restorable()) ? null : switched();
         if (tenant != null && !TenantNames.owns(tenant, gid)) {
@@ -159,14 +165,14 @@ public final class Tenants {
             return isDefault(tenant) ? null : tenant;
         }
         if (tenant == null) {
-            throw withoutTenant();
+            throw withoutTenant("a branch is called");
         }
         return tenant;
     }
 
-    private static IllegalStateException withoutTenant() {
+    private static IllegalStateException withoutTenant(String what) {
         return new IllegalStateException(
-                "a branch is called without a tenant in a transaction that has one, so it would run as that"
+                what + " without a tenant in a transaction that has one, so it would run as that"
                         + " tenant. Select a tenant, for example one that maps to the default database");
     }
 
@@ -199,24 +205,38 @@ public final class Tenants {
         return restores || coordinator.get().hasDeclaredTenants();
     }
 
+    /** Whether the coordinator declares tenants. The first call may wait for it. */
+    public boolean areDeclared() {
+        coordinator.get().awaitFirstReply();
+        return coordinator.get().hasDeclaredTenants();
+    }
+
     /** The tenant for which work that this thread hands over is meant; null if unknown. */
     @Nullable
     ExpectedTenant handedOver() {
         ExpectedTenant expected = ExpectedTenant.ofThread();
-        String tenant = restorable();
-        boolean isSelected = restores
-                && (isManaged() || !isDefault(tenant) && (expected == null || !contradicts(expected.name())));
-        return isSelected ? new ExpectedTenant(this, tenant) : areEnforced() ? expected : null;
+        if (!areEnforced()) {
+            return null;
+        }
+        String tenant = ofApplication();
+        boolean isSelected = restores && isManaged()
+                || !isDefault(tenant) && (expected == null || !contradicts(expected.name()));
+        return isSelected ? new ExpectedTenant(this, tenant) : expected;
     }
 
-    static boolean isManaged() {
+    /** Whether the tenant was in place on this thread, so that any change is deliberate. */
+    public static boolean isManaged() {
         return MANAGING.get() != null;
     }
 
     /** Runs later code as the tenant that the application has selected on this thread, if any. */
     public Restorer selected() {
         String tenant = restorable();
-        return isDefault(tenant) ? Callable::call : code -> callAs(tenant, code);
+        boolean isReset = restores && isManaged() && isDefault(tenant) && !isDefault(ofCaller());
+        if (isReset && tenant == null) {
+            throw withoutTenant("an event is published");
+        }
+        return isDefault(tenant) && !isReset ? Callable::call : code -> callAs(tenant, code);
     }
 
     /** Wraps a task if this thread works for a transaction; see {@link #carry}. */
@@ -250,17 +270,21 @@ public final class Tenants {
             throw expected.violation();
         }
         boolean isSwitchDeliberate = beganWithTenant.get();
+        String joined = joinedTenant.get();
         return () -> expected.call(() -> {
             // A TenantSource cannot remove a tenant that the thread already has.
             if (isDefault(tenant) && !isDefault(ofApplication()) && (tenant == null || !isSwitchDeliberate)) {
                 return task.call();
             }
             boolean wasDeliberate = beganWithTenant.get();
+            String wasJoined = joinedTenant.get();
             beganWithTenant.set(isSwitchDeliberate);
+            joinedTenant.set(joined);
             try {
                 return managing(() -> callAs(tenant, task));
             } finally {
                 beganWithTenant.set(wasDeliberate);
+                joinedTenant.set(wasJoined);
             }
         });
     }
@@ -268,7 +292,7 @@ public final class Tenants {
     /** Runs a body, a joined handler or a listener on the thread that has begun, resumed or received its transaction. */
     public <T extends @Nullable Object> T onOwnThread(String gid, Callable<T> code) throws Exception {
         String tenant = BranchTenant.ofGid(gid);
-        if (!areEnforced()) {
+        if (!restores && !((areConfigured() || tenant != null) && areDeclared())) {
             return managing(code);
         }
         boolean isSelected = restores || tenant == null || isCurrent(tenant);
@@ -335,7 +359,7 @@ public final class Tenants {
             return plan.get();
         }
         if (tenant == null && !isDefault(ofApplication())) {
-            throw withoutTenant();
+            throw withoutTenant("a branch is called");
         }
         try {
             return watching(() -> callAs(tenant, plan::get));
