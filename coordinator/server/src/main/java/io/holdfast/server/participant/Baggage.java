@@ -56,6 +56,15 @@ public final class Baggage {
         return with(baggage, CORRELATION_ID, gid);
     }
 
+    /** Adds the gids of the outermost and the enclosing transaction that {@code source} names and {@code baggage} lacks. */
+    static String withEnclosingIds(String baggage, String source) {
+        String parent = id(source, PARENT_ID, "");
+        String correlated = correlated(baggage, correlationId(source, parent));
+        return parent.isEmpty() || !id(baggage, PARENT_ID, "").isEmpty()
+                ? correlated
+                : with(correlated, PARENT_ID, parent);
+    }
+
     private static String with(String baggage, String name, String gid) {
         String member = name + "=" + URLEncoder.encode(gid, StandardCharsets.UTF_8).replace("+", "%20");
         return baggage.isBlank() ? member : baggage + "," + member;

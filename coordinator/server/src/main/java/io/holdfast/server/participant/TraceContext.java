@@ -57,22 +57,24 @@ public record TraceContext(String traceparent, String tracestate, String baggage
 
     /** Adds trace state, baggage and request id to the headers for participants. Headers that the client has set take precedence. */
     public List<Header> addedTo(List<Header> headers) {
-        if ((tracestate.isEmpty() && baggage.isEmpty() && requestId.isEmpty()) || headers.size() > MAX_OTHER_HEADERS
-                || headers.stream().mapToInt(one -> one.name().length() + one.value().length())
-                        .sum() > MAX_OTHER_CHARS) {
+        if (tracestate.isEmpty() && baggage.isEmpty() && requestId.isEmpty()) {
             return headers;
         }
+        boolean hasCapacity = headers.size() <= MAX_OTHER_HEADERS && headers.stream()
+                .mapToInt(one -> one.name().length() + one.value().length()).sum() <= MAX_OTHER_CHARS;
         List<Header> all = new ArrayList<>(headers);
-        if (header(headers, Tracestate.HEADER).isEmpty() && Tracestate.isValid(tracestate)
+        if (hasCapacity && header(headers, Tracestate.HEADER).isEmpty() && Tracestate.isValid(tracestate)
                 && Traceparent.parse(traceparent) != null) {
             set(all, Tracestate.HEADER, tracestate);
         }
-        if (header(headers, Traceparent.TRACE_ID_HEADER).isEmpty() && REQUEST_ID.matcher(requestId).matches()) {
+        if (hasCapacity && header(headers, Traceparent.TRACE_ID_HEADER).isEmpty()
+                && REQUEST_ID.matcher(requestId).matches()) {
             set(all, Traceparent.TRACE_ID_HEADER, requestId);
         }
         String explicit = header(headers, Baggage.HEADER);
-        String merged = Baggage.correlated(explicit.isEmpty() ? Baggage.otherMembers(baggage) : explicit,
-                Baggage.correlationId(baggage, ""));
+        // Tenant checks and flow rules depend on the enclosing transactions, so their gids are always kept.
+        String merged = Baggage.withEnclosingIds(
+                explicit.isEmpty() && hasCapacity ? Baggage.otherMembers(baggage) : explicit, baggage);
         if (!merged.equals(explicit)) {
             set(all, Baggage.HEADER, merged);
         }

@@ -47,4 +47,13 @@ class TraceContextTest {
                 .addedTo(List.of(id, new Header("Baggage", "b=2"))))
                 .containsExactly(id, new Header("baggage", "b=2,txn.correlation_id=g"));
     }
+
+    @Test
+    void theParentIsKeptBesideTheClientsOwnBaggageAndLargeHeaders() {
+        for (Header own : List.of(new Header("baggage", "team=a"), new Header("x-jwt", "a".repeat(9_000)))) {
+            assertThat(Baggage.parentId(TraceContext.header(
+                    withBaggage("txn.correlation_id=outer,txn.parent_id=acme%3A1").addedTo(List.of(own)), "baggage")))
+                    .isEqualTo("acme:1");
+        }
+    }
 }
