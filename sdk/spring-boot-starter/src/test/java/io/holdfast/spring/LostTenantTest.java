@@ -249,4 +249,27 @@ class LostTenantTest extends TwoTenants {
             assertThat(entries(acme)).containsExactly("pay");
         });
     }
+
+    @Test
+    void aTaskThatACarryingTaskAwaitsIsVerifiedToo() {
+        applicationWith(RestoringTenants.class).run(context -> {
+            KEY.set("acme");
+            assertThatThrownBy(context.getBean(Holdfast.class).tcc()
+                    .run(() -> inCarryingTask(() -> readInPlainTask(context)))::get).hasStackTraceContaining(REFUSAL);
+            KEY.remove();
+            assertThatThrownBy(context.getBean(Holdfast.class).tcc()
+                    .run(() -> inCarryingTask(() -> orderInPlainTask(context)))::get)
+                    .hasStackTraceContaining("does not carry the transaction");
+            assertThat(entries(usual)).isEmpty();
+        });
+    }
+
+    private static void inCarryingTask(Runnable work) {
+        CompletableFuture.runAsync(TransactionContext.propagating(work), task -> new Thread(task).start()).join();
+    }
+
+    private void orderInPlainTask(ApplicationContext context) {
+        CompletableFuture.runAsync(() -> context.getBean(Holdfast.class).tcc()
+                .and(context.getBean(Stock.class)::reserve, "tea").run().get(), pool).join();
+    }
 }

@@ -110,8 +110,7 @@ final class LimitedCoordinator extends ForwardingCoordinator {
 
     /** Checks again after the lookup, because a {@code THREAD} rule briefly counts a begin twice while the engine applies it. */
     private CompletableFuture<Reply> admitOrRefuse(Command.Begin begin, List<Limit> limits) {
-        boolean isAfterCommit = begin.kindTerms().kind() == TransactionKind.MESSAGE
-                && Boolean.parseBoolean(begin.attributes().label(MessageLabels.AFTER_COMMIT));
+        boolean isAfterCommit = Boolean.parseBoolean(begin.attributes().label(MessageLabels.AFTER_COMMIT));
         return switch (isAfterCommit ? control.overdraw(limits) : admit(begin, limits)) {
             case Verdict.Admitted admitted -> start(begin, admitted);
             case Verdict.Refused refused -> refuse(refused);

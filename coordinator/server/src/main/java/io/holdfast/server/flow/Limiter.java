@@ -14,7 +14,7 @@ sealed interface Limiter permits RateLimiter, UnfinishedLimiter {
     /** Returns the time until the next begin may start; 0 for now. */
     long delayNanos(FlowRule rule, long nowNanos);
 
-    /** Returns whether an after-commit message may still exceed a rule whose count is positive. */
+    /** Returns whether an after-commit listener may still exceed a rule whose count is positive. */
     boolean mayOverdraw(FlowRule rule, long nowNanos);
 
     void charge(FlowRule rule, long nowNanos);

@@ -282,7 +282,7 @@ class FlowControlTest {
         assertThat(IntStream.range(0, 300)
                 .filter(i -> !submit(begin("m" + i, late).as(message)).isCompletedExceptionally())).hasSize(admitted);
         clock.advance(9 * SECOND);
-        assertThat(submit(begin("not-a-message", late))).isCompletedExceptionally();
+        assertThat(submit(begin("ordinary"))).isCompletedExceptionally();
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.holdfast.api.Ids;
 import io.holdfast.api.Mode;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.Operation;
+import io.holdfast.api.UnavailableException;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.api.internal.TenantNames;
 import io.holdfast.client.Client;
@@ -185,6 +186,13 @@ public final class ClientRuntime extends Client {
 
     public Surroundings surroundings() {
         return surroundings;
+    }
+
+    /** Tells the framework about a rejection by a flow rule, because it would only log the exception of a listener. */
+    public void reportIfRejected(@Nullable Throwable failure) {
+        if (failure instanceof UnavailableException rejection && rejection.rule() != null) {
+            surroundings.rejected(rejection);
+        }
     }
 
     /** A {@link TenantSource} also selects the database, so the token's tenant never overrides it, even if it reports none. */

@@ -1,5 +1,6 @@
 package io.holdfast.client.internal;
 
+import io.holdfast.api.UnavailableException;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -72,5 +73,14 @@ public interface Surroundings {
     /** The tenant of a new transaction; null for none. */
     default @Nullable String tenant() {
         return null;
+    }
+
+    /** Whether this thread runs a listener of a transaction that has ended. */
+    default boolean isAfterCompletion() {
+        return false;
+    }
+
+    /** Called on the caller's thread if a flow rule has rejected its transaction or message. */
+    default void rejected(UnavailableException rejection) {
     }
 }

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.UnavailableException;
+import io.holdfast.client.AfterCommitRejectedException;
 import io.holdfast.client.Holdfast;
-import io.holdfast.client.MessageNotSentException;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
@@ -53,6 +53,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Java services with their own tokens, on a server with tenants and flow rules. */
@@ -208,9 +210,18 @@ class SharedCoordinatorIT {
             assertThat(ListeningShop.SENT).hasSize(22);
             Eventually.holds("all are delivered", LIMIT, () -> MAILED.containsAll(ListeningShop.SENT));
 
-            assertThatThrownBy(() -> holdfast.tcc().run(order)).isInstanceOf(MessageNotSentException.class);
+            assertThatThrownBy(() -> holdfast.tcc().run(order)).isInstanceOf(AfterCommitRejectedException.class);
             assertThatThrownBy(() -> database.executeWithoutResult(status -> order.run()))
-                    .isInstanceOf(MessageNotSentException.class).hasMessageContaining("till/default/QPS");
+                    .isInstanceOf(AfterCommitRejectedException.class).hasMessageContaining("till/default/QPS");
+            TransactionSynchronization startsSaga = new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    holdfast.saga().then(holdfast.branch(Till.class)::charge, new Ordered(0)).start();
+                }
+            };
+            assertThatThrownBy(() -> database.executeWithoutResult(
+                    status -> TransactionSynchronizationManager.registerSynchronization(startsSaga)))
+                    .isInstanceOf(AfterCommitRejectedException.class);
             database.executeWithoutResult(status -> shop.publishEvent(new Ordered(0)));
         }
     }

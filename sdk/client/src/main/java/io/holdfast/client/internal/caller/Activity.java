@@ -96,7 +96,7 @@ public final class Activity {
     }
 
     /** Waits briefly for the end. */
-    synchronized void awaitEnd() {
+    public synchronized void awaitEnd() {
         await(() -> hasEnded);
     }
 
@@ -126,7 +126,7 @@ public final class Activity {
     }
 
     /** Whether it has ended, and work that the end has interrupted has returned too. */
-    boolean isOver() {
+    public boolean isOver() {
         return hasEnded && isIdle();
     }
 

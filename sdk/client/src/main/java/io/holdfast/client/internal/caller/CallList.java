@@ -2,6 +2,7 @@ package io.holdfast.client.internal.caller;
 
 import io.holdfast.api.Ids;
 import io.holdfast.api.Operation;
+import io.holdfast.api.internal.MessageLabels;
 import io.holdfast.client.Calls;
 import io.holdfast.client.Saga;
 import io.holdfast.client.internal.ClientRuntime;
@@ -85,6 +86,13 @@ public abstract class CallList<P> implements Calls<P> {
     public P label(String name, String value) {
         labels.put(name, value);
         return self();
+    }
+
+    /** Requests the overdraft of flow rules for a listener, whose transaction can no longer be refused. */
+    protected final void markIfAfterCommit() {
+        if (client.surroundings().isAfterCompletion()) {
+            LibraryLabels.addIfPossible(labels, MessageLabels.AFTER_COMMIT, "true");
+        }
     }
 
     /** The id of a new transaction: that of the plan, or one that a repeated branch finds again, or a new one. */

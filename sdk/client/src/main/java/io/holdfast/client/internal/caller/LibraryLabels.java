@@ -3,7 +3,7 @@ package io.holdfast.client.internal.caller;
 import java.util.Map;
 
 /** The labels that the library adds to those of the application. */
-public final class LibraryLabels {
+final class LibraryLabels {
 
     /** The coordinator refuses more. */
     static final int MAX_LABELS = 16;
@@ -12,7 +12,7 @@ public final class LibraryLabels {
     }
 
     /** Adds a label, unless the application has used the room for it. The last place is reserved for the attempt of a TCC. */
-    public static void addIfPossible(Map<String, String> labels, String name, String value) {
+    static void addIfPossible(Map<String, String> labels, String name, String value) {
         if (labels.size() < MAX_LABELS - 1) {
             labels.put(name, value);
         }

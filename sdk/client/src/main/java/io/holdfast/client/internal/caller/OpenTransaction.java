@@ -29,6 +29,7 @@ import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.client.internal.propagation.Reservations;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.SentRequests;
+import io.holdfast.client.internal.propagation.Strays;
 import io.holdfast.client.internal.propagation.Tasks;
 import io.holdfast.client.internal.propagation.Tenants;
 import io.holdfast.client.internal.propagation.ThreadContexts;
@@ -519,7 +520,8 @@ public final class OpenTransaction {
 
     /** Wraps a task so that it runs as the tenant of this thread, or else {@link #asTenant}. */
     <T extends @Nullable Object> Callable<T> withTenant(Callable<T> task) {
-        return client.tenants().<T>carry(Tenants.isManaged() ? task : () -> asTenant(task));
+        Callable<T> watched = () -> Strays.inTask(this, task);
+        return client.tenants().<T>carry(Tenants.isManaged() ? watched : () -> asTenant(watched));
     }
 
     private JoinHeader nextCall(boolean isObserved) {

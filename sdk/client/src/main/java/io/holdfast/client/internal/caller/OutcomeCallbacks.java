@@ -1,6 +1,6 @@
 package io.holdfast.client.internal.caller;
 
-import io.holdfast.client.MessageNotSentException;
+import io.holdfast.client.AfterCommitRejectedException;
 import io.holdfast.client.Outcome;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -36,11 +36,11 @@ public final class OutcomeCallbacks implements OutcomeCallback {
             hasEnded = true;
         }
         prepared.addAll(registered);
-        MessageNotSentException unsent = null;
+        AfterCommitRejectedException unsent = null;
         for (OutcomeCallback callback : prepared) {
             try {
                 callback.afterOutcome(outcome);
-            } catch (MessageNotSentException e) {
+            } catch (AfterCommitRejectedException e) {
                 if (unsent == null) {
                     unsent = e;
                 } else {

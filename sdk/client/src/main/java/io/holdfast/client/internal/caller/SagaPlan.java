@@ -77,6 +77,7 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         try {
             return submitOnce(id, bound, isWaitedFor);
         } catch (UnavailableException e) {
+            client.reportIfRejected(e);
             // A flow rule never rejects a gid that the coordinator knows.
             boolean isFirstAttempt = gid == null || e.rule() != null && !client.unansweredSagas().mayArrive(id);
             if (isFirstAttempt && !(Scope.current() instanceof BranchScope)) {
@@ -89,6 +90,7 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
 
     private String submitOnce(String id, Duration bound, boolean isWaitedFor) {
         begin();
+        markIfAfterCommit();
         Scope scope = Scope.current();
         if (scope instanceof BodyScope) {
             throw new IllegalStateException(

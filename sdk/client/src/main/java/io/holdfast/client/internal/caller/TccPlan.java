@@ -107,6 +107,9 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
         requireNothingOpen();
         OpenTransaction transaction = open(scope, true);
         Outcome<T> outcome = client.awaited(transaction.gid(), Mode.TCC, () -> execute(transaction, body, hasValue));
+        if (outcome instanceof Outcome.Cancelled<T> cancelled) {
+            client.reportIfRejected(cancelled.cause());
+        }
         transaction.afterOutcome(outcome);
         return outcome;
     }
@@ -195,6 +198,7 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
             throw new IllegalStateException("the deadline of transaction " + held
                     + " cannot be changed. Set deadline(...) before the first hold()");
         }
+        markIfAfterCommit();
         OpenTransaction.Terms terms = new OpenTransaction.Terms(gid != null || scope instanceof BranchScope,
                 deadline == null ? client.settings().deadline() : deadline, labels, answerLimit());
         return held != null
@@ -299,6 +303,7 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
             transaction.traceFrom(trace.location());
             return reserve(transaction);
         } catch (Throwable e) {
+            client.reportIfRejected(e);
             if (!(e instanceof CancelledException)) {
                 trace.threw(e);
             }

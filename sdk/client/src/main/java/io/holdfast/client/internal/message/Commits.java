@@ -1,6 +1,5 @@
 package io.holdfast.client.internal.message;
 
-import io.holdfast.api.UnavailableException;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -60,12 +59,4 @@ public interface Commits {
      */
     String send(Sender sender);
 
-    /** Whether this thread runs a listener of a transaction that has ended. */
-    default boolean isAfterCompletion() {
-        return false;
-    }
-
-    /** Called on the sender's thread if a flow rule has rejected its message. */
-    default void rejected(UnavailableException rejection) {
-    }
 }

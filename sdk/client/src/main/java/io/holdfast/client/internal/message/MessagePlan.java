@@ -1,6 +1,5 @@
 package io.holdfast.client.internal.message;
 
-import io.holdfast.api.internal.MessageLabels;
 import io.holdfast.client.Message;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.BodyScope;
@@ -8,7 +7,6 @@ import io.holdfast.client.internal.caller.CallList;
 import io.holdfast.client.internal.caller.Capture;
 import io.holdfast.client.internal.caller.DerivedGid;
 import io.holdfast.client.internal.caller.LegacyTransactions;
-import io.holdfast.client.internal.caller.LibraryLabels;
 import io.holdfast.client.internal.caller.Lookups;
 import io.holdfast.client.internal.caller.Steps;
 import io.holdfast.client.internal.link.NewBranch;
@@ -90,9 +88,7 @@ final class MessagePlan extends CallList<Message> implements Message {
     }
 
     private OutgoingMessage write(Connection transaction, Phase phase, boolean submitsNow) throws SQLException {
-        if (commits.framework().isAfterCompletion()) {
-            LibraryLabels.addIfPossible(labels, MessageLabels.AFTER_COMMIT, "true");
-        }
+        markIfAfterCommit();
         if (gid == null && !(Scope.current() instanceof BranchScope)) {
             OutgoingMessage message = withUniqueGid(gidFor(null), transaction);
             if (submitsNow) {

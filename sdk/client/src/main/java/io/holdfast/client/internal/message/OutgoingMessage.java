@@ -3,7 +3,6 @@ package io.holdfast.client.internal.message;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
-import io.holdfast.api.UnavailableException;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.OpenTransaction;
@@ -92,9 +91,7 @@ final class OutgoingMessage implements Commits.Part {
                     () -> begin(saga.traced(trace.location().context(), trace.location().parentGid())));
         } catch (RuntimeException | Error e) {
             trace.threw(e);
-            if (e instanceof UnavailableException rejection && rejection.rule() != null) {
-                check.framework().rejected(rejection);
-            }
+            client.reportIfRejected(e);
             failed();
             ended();
             throw e;

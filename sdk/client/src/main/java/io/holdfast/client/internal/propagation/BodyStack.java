@@ -22,12 +22,12 @@ record BodyStack(List<StackTraceElement> frames) {
         return of(thread, false);
     }
 
-    /** @param includesOwners whether operations and listeners count as bodies */
-    static BodyStack of(Thread thread, boolean includesOwners) {
+    /** @param includesWaiters whether the code of {@link Waiters} counts as a body */
+    static BodyStack of(Thread thread, boolean includesWaiters) {
         List<StackTraceElement> stack = Arrays.asList(thread.getStackTrace());
         for (int i = 0; i < stack.size(); i++) {
             if (is(stack.get(i), TccPlan.class, "asBody") || is(stack.get(i), IncomingRequest.class, "handle")
-                    || includesOwners && is(stack.get(i), ExpectedTenant.class, "callAsOwner")) {
+                    || includesWaiters && is(stack.get(i), Waiters.class, "call")) {
                 return new BodyStack(stack.subList(0, i));
             }
         }

@@ -2,9 +2,7 @@ package io.holdfast.client.internal.propagation;
 
 import io.holdfast.client.internal.caller.OpenTransaction;
 import io.holdfast.client.internal.participant.BranchScope;
-import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 /**
@@ -17,8 +15,8 @@ public record ExpectedTenant(Tenants tenants, @Nullable String name) {
 
     private static final ThreadLocal<@Nullable ExpectedTenant> CARRIED = new ThreadLocal<>();
 
-    /** The threads that run a body, an operation or a listener of a tenant, and may wait for tasks that carry nothing. */
-    private static final Map<Thread, ExpectedTenant> OWNERS = new ConcurrentHashMap<>();
+    /** The threads that run a body, an operation, a listener or a task of a tenant, and may wait for tasks that carry nothing. */
+    private static final Waiters<ExpectedTenant> WAITERS = new Waiters<>();
 
     /** The value for {@link #set} on a thread that continues the work of this one. */
     public static @Nullable ExpectedTenant capture() {
@@ -39,22 +37,9 @@ public record ExpectedTenant(Tenants tenants, @Nullable String name) {
         ExpectedTenant outer = CARRIED.get();
         CARRIED.set(this);
         try {
-            return code.call();
+            return name == null || !tenants.areEnforced() ? code.call() : WAITERS.call(this, code);
         } finally {
             CARRIED.set(outer);
-        }
-    }
-
-    /** As {@link #call}. Tasks that the code waits for are verified too. */
-    <T extends @Nullable Object> T callAsOwner(Callable<T> code) throws Exception {
-        if (name == null || !tenants.areEnforced()) {
-            return call(code);
-        }
-        ExpectedTenant outer = OWNERS.put(Thread.currentThread(), this);
-        try {
-            return call(code);
-        } finally {
-            OWNERS.compute(Thread.currentThread(), (thread, own) -> outer);
         }
     }
 
@@ -93,7 +78,7 @@ public record ExpectedTenant(Tenants tenants, @Nullable String name) {
     public static void verify(Predicate<ExpectedTenant> isContradicted) {
         ExpectedTenant expected = unselected();
         if (expected == null && mayBeAwaited()) {
-            expected = Strays.waitingAmong(OWNERS, isContradicted);
+            expected = WAITERS.waitingForThisThread(isContradicted);
             if (expected == null) {
                 OpenTransaction waiting = Strays
                         .originIfAny(body -> body.tenants().areEnforced() && isContradicted.test(of(body)));
@@ -106,7 +91,7 @@ public record ExpectedTenant(Tenants tenants, @Nullable String name) {
     }
 
     private static boolean mayBeAwaited() {
-        return !Tenants.isManaged() && (!OWNERS.isEmpty() && Strays.mayRunTask() || Strays.isPossible());
+        return !Tenants.isManaged() && (!WAITERS.isEmpty() && Strays.mayRunTask() || Strays.isPossible());
     }
 
     private static ExpectedTenant of(OpenTransaction transaction) {

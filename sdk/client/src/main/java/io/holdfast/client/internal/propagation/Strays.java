@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -33,15 +34,15 @@ public final class Strays {
             "io.holdfast.spring.internal.propagation.JoinedExecutorService",
             "org.springframework.scheduling.", "org.springframework.core.task.", "org.springframework.security.");
     /** A task may start before its caller has begun to wait. */
-    private static final int SAMPLES = 10;
-    private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    static final int SAMPLES = 10;
+    static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     /** Reading the stacks of all bodies is expensive, so a source that is in none of them is not checked again at once. */
-    private static final long UNRELATED_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long UNRELATED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final Map<Thread, OpenTransaction> BODIES = new ConcurrentHashMap<>();
     private static final Map<Object, Expected> FUTURES = new ConcurrentHashMap<>();
     private static final Map<Source, Long> UNRELATED = new ConcurrentHashMap<>();
-    private static final Map<Source, Long> UNRELATED_TO_OWNERS = new ConcurrentHashMap<>();
+    private static final Waiters<OpenTransaction> TASKS = new Waiters<>();
     /** A parallel stream returns with its first exception, while its other elements are still being processed. */
     private static final Map<Source, Sibling> PARALLEL = new ConcurrentHashMap<>();
     private static final Set<MethodName> CARRYING = ConcurrentHashMap.newKeySet();
@@ -65,7 +66,7 @@ public final class Strays {
      * @param method null for a method reference, which does not tell
      * @param isStage whether the completion of a future has started it
      */
-    private record Source(String type, @Nullable String method, boolean isStage) {
+    record Source(String type, @Nullable String method, boolean isStage) {
 
         boolean isIn(MethodName other) {
             return isIn(other.type(), other.method());
@@ -120,7 +121,23 @@ public final class Strays {
                 return origin;
             }
         }
-        return sources.isEmpty() ? originOfCoroutine() : null;
+        return sources.isEmpty() ? originOfCoroutine() : originBehindTask();
+    }
+
+    /** Runs a task that carries its transaction, and may itself wait for tasks that do not. */
+    public static <T extends @Nullable Object> T inTask(OpenTransaction transaction, Callable<T> task)
+            throws Exception {
+        return TASKS.call(transaction, task);
+    }
+
+    /** A body that does not wait for the carrying task ends soon, which makes both tasks independent. */
+    private static @Nullable OpenTransaction originBehindTask() {
+        OpenTransaction transaction = TASKS.waitingForThisThread(open -> !open.activity().isOver());
+        if (transaction == null) {
+            return null;
+        }
+        transaction.activity().awaitEnd();
+        return transaction.activity().isOver() ? null : transaction;
     }
 
     private static @Nullable OpenTransaction originOf(Source source) {
@@ -174,40 +191,13 @@ public final class Strays {
         return !RUNS_NO_TASKS.get() && Scope.bound() == null;
     }
 
-    /** The value of a thread of interest that waits for the task of this thread; null for none. */
-    static <T> @Nullable T waitingAmong(Map<Thread, T> owners, Predicate<T> isOfInterest) {
-        List<Map.Entry<Thread, T>> candidates = owners.entrySet().stream()
-                .filter(owner -> isOfInterest.test(owner.getValue())).toList();
-        for (Source source : candidates.isEmpty() ? List.<Source>of() : sources()) {
-            Long checkedNanos = UNRELATED_TO_OWNERS.get(source);
-            boolean hasCandidate = !isCarried(source)
-                    && (checkedNanos == null || System.nanoTime() - checkedNanos >= UNRELATED_NANOS);
-            for (int sample = 0; hasCandidate && sample < SAMPLES; sample++) {
-                LockSupport.parkNanos(sample == 0 ? 0 : SAMPLE_NANOS);
-                hasCandidate = false;
-                for (Map.Entry<Thread, T> owner : candidates) {
-                    BodyStack stack = BodyStack.of(owner.getKey(), true);
-                    int start = stack.outermost(frame -> source.isIn(frame.getClassName(), frame.getMethodName()));
-                    if (start >= 0 && waitsIn(stack, start, source)) {
-                        return owner.getValue();
-                    }
-                    hasCandidate |= start >= 0;
-                }
-                if (sample == 0 && !hasCandidate) {
-                    UNRELATED_TO_OWNERS.put(source, System.nanoTime());
-                }
-            }
-        }
-        return null;
-    }
-
     /** A stage gets its transaction from whichever thread completes the future, so a carrying executor proves nothing for it. */
-    private static boolean isCarried(Source source) {
+    static boolean isCarried(Source source) {
         return !source.isStage() && CARRYING.stream().anyMatch(source::isIn);
     }
 
     /** A lambda that waits for a latch may be a concurrent task of the same method. */
-    private static boolean waitsIn(BodyStack stack, int caller, Source source) {
+    static boolean waitsIn(BodyStack stack, int caller, Source source) {
         return stack.waitsForTask(caller) || stack.frames().get(caller).getMethodName().equals(source.method())
                 && stack.waitsForLatch(caller);
     }
@@ -280,7 +270,7 @@ public final class Strays {
     }
 
     /** The lambdas of the application that an executor of the JDK or a future has called on this thread. */
-    private static List<Source> sources() {
+    static List<Source> sources() {
         if (RUNS_NO_TASKS.get()) {
             return List.of();
         }

@@ -236,7 +236,9 @@ public final class Tenants {
         if (isReset && tenant == null) {
             throw withoutTenant("an event is published");
         }
-        return isDefault(tenant) && !isReset ? Callable::call : code -> callAs(tenant, code);
+        return isDefault(tenant) && !isReset
+                ? Callable::call
+                : code -> new ExpectedTenant(this, tenant).call(() -> callAs(tenant, code));
     }
 
     /** Wraps a task if this thread works for a transaction; see {@link #carry}. */
@@ -297,7 +299,7 @@ public final class Tenants {
         }
         boolean isSelected = restores || tenant == null || isCurrent(tenant);
         return new ExpectedTenant(this, tenant)
-                .callAsOwner(isSelected ? () -> managing(() -> joining(gid, code)) : code);
+                .call(isSelected ? () -> managing(() -> joining(gid, code)) : code);
     }
 
     /** Runs a delivery as its tenant; null for none. */
@@ -307,7 +309,7 @@ public final class Tenants {
             ThreadContexts.beforeTransaction();
         }
         return new ExpectedTenant(this, tenant)
-                .callAsOwner(() -> managing(() -> callAs(tenant, () -> watching(delivery))));
+                .call(() -> managing(() -> callAs(tenant, () -> watching(delivery))));
     }
 
     /** Runs code on the thread on which its tenant was selected. */

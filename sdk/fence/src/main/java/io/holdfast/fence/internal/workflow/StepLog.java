@@ -60,7 +60,8 @@ record StepLog(StepTable table, Transactions transactions, BranchCall call) {
             committed = Attempts.run(transactions, STEP_LIMIT, locked::get, (connection, met) -> {
                 StepState now = table.lock(connection, call);
                 if (now == null) {
-                    throw new IllegalStateException("the steps of " + call + " are missing in " + table.table());
+                    throw new IllegalStateException("the steps of " + call + " are missing in " + table.table()
+                            + ". Do not switch to another tenant's database around a step");
                 }
                 locked.set(true);
                 table.beginChange(connection, call);

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.caller;
 
+import io.holdfast.api.UnavailableException;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.spring.internal.analysis.LaterWrites;
@@ -10,6 +11,7 @@ import io.holdfast.spring.internal.jpa.StaleEntities;
 import io.holdfast.spring.internal.jpa.SuspendedSessions;
 import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.transaction.DynamicTransactions;
+import io.holdfast.spring.internal.transaction.ListenerRejections;
 import io.holdfast.spring.internal.transaction.MyBatisCaches;
 import io.holdfast.spring.internal.transaction.TransactionProgress;
 import java.util.ArrayList;
@@ -201,5 +203,15 @@ public final class SpringSurroundings extends TenantSurroundings {
                             : " Send a message, or use the intent fence for this branch. In a workflow, start() a"
                                     + " Saga and query its outcome"));
         }
+    }
+
+    @Override
+    public boolean isAfterCompletion() {
+        return ListenerRejections.isInListener();
+    }
+
+    @Override
+    public void rejected(UnavailableException rejection) {
+        ListenerRejections.add(rejection);
     }
 }

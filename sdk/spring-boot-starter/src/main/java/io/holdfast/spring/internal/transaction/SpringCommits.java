@@ -1,6 +1,5 @@
 package io.holdfast.spring.internal.transaction;
 
-import io.holdfast.api.UnavailableException;
 import io.holdfast.client.internal.message.Commits;
 import io.holdfast.fence.internal.AbortedTransactions;
 import io.holdfast.fence.internal.MessageMarkers;
@@ -74,16 +73,6 @@ public final class SpringCommits implements Commits {
         } finally {
             DataSourceUtils.releaseConnection(connection, database);
         }
-    }
-
-    @Override
-    public boolean isAfterCompletion() {
-        return RejectedMessages.isInListener();
-    }
-
-    @Override
-    public void rejected(UnavailableException rejection) {
-        RejectedMessages.add(rejection);
     }
 
     private static IllegalStateException notTaken(SQLException cause) {

@@ -80,7 +80,7 @@ public final class TransactionGuard implements BeanPostProcessor {
 
         @Override
         public void beforeCommit(TransactionExecution transaction) {
-            RejectedMessages.beforeListeners();
+            ListenerRejections.beforeListeners();
             if (HAS_SHARDS && transaction.isNewTransaction() && transaction instanceof TransactionStatus status) {
                 SpringCommits.requireAtomic(status);
             }
@@ -104,7 +104,7 @@ public final class TransactionGuard implements BeanPostProcessor {
         public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
             ended(transaction);
             if (failure == null) {
-                RejectedMessages.afterCommitListeners();
+                ListenerRejections.afterCommitListeners();
             }
         }
 

@@ -92,7 +92,7 @@ public final class TransactionalEvents {
             if (phase == TransactionPhase.AFTER_COMPLETION
                     || phase == TransactionPhase.AFTER_COMMIT && outcome instanceof Outcome.Confirmed
                     || phase == TransactionPhase.AFTER_ROLLBACK && outcome instanceof Outcome.Cancelled) {
-                RejectedMessages.beforeListeners();
+                ListenerRejections.beforeListeners();
                 boolean wasAfterOutcome = IS_AFTER_OUTCOME.get();
                 IS_AFTER_OUTCOME.set(true);
                 try {
@@ -104,7 +104,7 @@ public final class TransactionalEvents {
                 } finally {
                     IS_AFTER_OUTCOME.set(wasAfterOutcome);
                     if (outcome instanceof Outcome.Confirmed) {
-                        RejectedMessages.afterCommitListeners();
+                        ListenerRejections.afterCommitListeners();
                     }
                 }
             } else if (phase != TransactionPhase.BEFORE_COMMIT && outcome instanceof Outcome.Pending) {

@@ -1,24 +1,24 @@
 package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.api.UnavailableException;
-import io.holdfast.client.MessageNotSentException;
+import io.holdfast.client.AfterCommitRejectedException;
 import org.jspecify.annotations.Nullable;
 
-/** Carries the rejection of a listener's message to the caller of the committed transaction. Spring would only log it. */
-final class RejectedMessages {
+/** Carries the rejection of a listener's message or transaction to the caller of the committed transaction. Spring would only log it. */
+public final class ListenerRejections {
 
     private static final ThreadLocal<@Nullable UnavailableException> PENDING = new ThreadLocal<>();
 
-    private RejectedMessages() {
+    private ListenerRejections() {
     }
 
     /** Whether this thread runs a listener of a database transaction or global transaction that has ended. */
-    static boolean isInListener() {
+    public static boolean isInListener() {
         return TransactionalEvents.isAfterOutcome()
                 || TransactionProgress.ofCurrentThread() == TransactionProgress.COMPLETED;
     }
 
-    static void add(UnavailableException rejection) {
+    public static void add(UnavailableException rejection) {
         if (isInListener()) {
             PENDING.set(rejection);
         }
@@ -29,11 +29,11 @@ final class RejectedMessages {
         var unused = take();
     }
 
-    /** @throws MessageNotSentException if a message was rejected since {@link #beforeListeners} */
+    /** @throws AfterCommitRejectedException if a message was rejected since {@link #beforeListeners} */
     static void afterCommitListeners() {
         UnavailableException rejection = take();
         if (rejection != null) {
-            throw new MessageNotSentException(rejection);
+            throw new AfterCommitRejectedException(rejection);
         }
     }
 
