@@ -7,6 +7,7 @@ import io.holdfast.core.Command;
 import io.holdfast.core.Transaction;
 import io.holdfast.protocol.dtm.DtmBody;
 import io.holdfast.protocol.dtm.DtmProblem;
+import io.holdfast.server.participant.TraceContext;
 import io.holdfast.server.participant.Traceparent;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,20 +48,18 @@ record DtmHeaders(List<Header> headers, @Nullable String traceparent) {
         return content(requested).isEmpty();
     }
 
-    /** The headers of a submit replace those of the prepare, unless they only add tracing. */
+    /** The headers of a submit replace those of the prepare, unless they only add tracing. The trace and the enclosing gids always remain. */
     static Command.CallChanges keepingContent(Command.CallChanges submitted, @Nullable Transaction stored) {
-        if (stored == null || !addsOnlyTracing(submitted)) {
+        if (stored == null || submitted.headers().isEmpty()) {
             return submitted;
         }
-        return new Command.CallChanges(submitted.requestTimeoutMillis(), submitted.retryMillis(), Stream.concat(
-                stored.terms().callHeaders().stream()
-                        .filter(header -> submitted.headers().stream()
-                                .noneMatch(newer -> newer.name().equalsIgnoreCase(header.name()))),
-                submitted.headers().stream()).toList());
-    }
-
-    static boolean addsOnlyTracing(Command.CallChanges submitted) {
-        return !submitted.headers().isEmpty() && areOmitted(submitted.headers());
+        List<Header> headers = new ArrayList<>(submitted.headers());
+        if (areOmitted(headers)) {
+            headers.addAll(0, stored.terms().callHeaders().stream().filter(header -> submitted.headers().stream()
+                    .noneMatch(newer -> newer.name().equalsIgnoreCase(header.name()))).toList());
+        }
+        return new Command.CallChanges(submitted.requestTimeoutMillis(), submitted.retryMillis(),
+                TraceContext.of(stored.terms().attributes()).addedTo(headers));
     }
 
     private static Set<Header> content(List<Header> headers) {

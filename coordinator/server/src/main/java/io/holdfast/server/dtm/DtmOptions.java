@@ -67,7 +67,6 @@ record DtmOptions(long deadlineMillis, CallPolicy policy, Attributes attributes)
     /** The call settings in the submit of a TCC. */
     static Command.CallChanges atSubmit(DtmRequest request) throws DtmProblem {
         DtmBody body = request.body();
-        // These replace all stored headers, including the trace headers of the prepare.
         List<Header> headers = DtmHeaders.of(body).headers();
         return new Command.CallChanges(body.seconds("request_timeout", 0, MAX_REQUEST_TIMEOUT_SECONDS) * 1_000,
                 body.seconds("retry_interval", 0, MAX_RETRY_SECONDS) * 1_000,

@@ -230,7 +230,7 @@ final class DtmTcc {
 
     private static CompletableFuture<Reply> confirm(DtmRequest request, String gid, TransactionKind kind,
             Command.CallChanges calls) {
-        CompletableFuture<Command.CallChanges> complete = DtmHeaders.addsOnlyTracing(calls)
+        CompletableFuture<Command.CallChanges> complete = !calls.headers().isEmpty()
                 ? DtmStored.find(request.coordinator(), gid)
                         .thenApply(stored -> DtmHeaders.keepingContent(calls, stored))
                 : CompletableFuture.completedFuture(calls);

@@ -145,4 +145,14 @@ class GrantsTest {
         server.get("/api/v1/transactions/g/wait?timeoutMillis=1", as("viewer"));
         assertThat(server.coordinator.end()).isCancelled();
     }
+
+    @Test
+    void headersOfASubmitKeepTheEnclosingTransaction() {
+        accept("prepare", "{'gid':'inner','trans_type':'tcc','branch_headers':{'baggage':'txn.correlation_id=outer'}}",
+                "service");
+        accept("submit", "{'gid':'inner','trans_type':'tcc','branch_headers':{'x':'1'}}", "service");
+
+        assertThat(server.get("/api/dtmsvr/query?gid=inner", as("service")).text())
+                .contains("txn.correlation_id=outer");
+    }
 }
