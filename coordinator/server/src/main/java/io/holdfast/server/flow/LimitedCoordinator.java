@@ -67,12 +67,13 @@ final class LimitedCoordinator extends ForwardingCoordinator {
             }
             Set<String> added = without(switched, tenantsOf(open));
             return tenantsOfParents(open.terms().attributes()).thenCompose(
-                    exempt -> register(register, control.table().ofTenants(resources, without(added, exempt))));
+                    exempt -> register(register, isAfterCommit(open.terms().attributes()),
+                            control.table().ofTenants(resources, without(added, exempt))));
         });
     }
 
-    private CompletableFuture<Reply> register(Command.Register register, List<Limit> limits) {
-        return switch (control.admit(limits, false)) {
+    private CompletableFuture<Reply> register(Command.Register register, boolean isAfterCommit, List<Limit> limits) {
+        return switch (isAfterCommit ? control.overdraw(limits) : control.admit(limits, false)) {
             case Verdict.Admitted admitted -> completedFuture(register).thenCompose(next::submit)
                     .whenComplete((done, failure) -> admitted.release()).copy();
             case Verdict.Refused refused -> refuse(refused);
@@ -110,11 +111,14 @@ final class LimitedCoordinator extends ForwardingCoordinator {
 
     /** Checks again after the lookup, because a {@code THREAD} rule briefly counts a begin twice while the engine applies it. */
     private CompletableFuture<Reply> admitOrRefuse(Command.Begin begin, List<Limit> limits) {
-        boolean isAfterCommit = Boolean.parseBoolean(begin.attributes().label(MessageLabels.AFTER_COMMIT));
-        return switch (isAfterCommit ? control.overdraw(limits) : admit(begin, limits)) {
+        return switch (isAfterCommit(begin.attributes()) ? control.overdraw(limits) : admit(begin, limits)) {
             case Verdict.Admitted admitted -> start(begin, admitted);
             case Verdict.Refused refused -> refuse(refused);
         };
+    }
+
+    private static boolean isAfterCommit(Attributes attributes) {
+        return Boolean.parseBoolean(attributes.label(MessageLabels.AFTER_COMMIT));
     }
 
     private CompletableFuture<Reply> start(Command.Begin begin, Verdict.Admitted admitted) {

@@ -286,6 +286,17 @@ class FlowControlTest {
     }
 
     @Test
+    void switchOfAnAfterCommitTransactionUsesTheOverdraft() {
+        rules("{resource: '*', limitApp: t0, count: 0.1}");
+        assertThat(submit(begin("t0:first"))).isCompleted();
+        assertThat(submit(begin("ordinary"))).isCompleted();
+        assertThat(submit(begin("late", Attributes.NONE.withLabel(MessageLabels.AFTER_COMMIT, "true")))).isCompleted();
+
+        assertThat(submit(new Command.Register("ordinary", switchingToT0("a")))).isCompletedExceptionally();
+        assertThat(submit(new Command.Register("late", switchingToT0("a")))).isCompleted();
+    }
+
+    @Test
     void closedTenantRefusesNewSwitchesButLetsEarlierOnesFinish() {
         assertThat(submit(begin("running"))).isCompleted();
         assertThat(submit(new Command.Register("running", switchingToT0("a")))).isCompleted();

@@ -213,6 +213,11 @@ class SharedCoordinatorIT {
             assertThatThrownBy(() -> holdfast.tcc().run(order)).isInstanceOf(AfterCommitRejectedException.class);
             assertThatThrownBy(() -> database.executeWithoutResult(status -> order.run()))
                     .isInstanceOf(AfterCommitRejectedException.class).hasMessageContaining("till/default/QPS");
+            TransactionTemplate inner = new TransactionTemplate(shop.getBean(PlatformTransactionManager.class));
+            inner.setPropagationBehavior(TransactionTemplate.PROPAGATION_REQUIRES_NEW);
+            assertThatThrownBy(
+                    () -> database.executeWithoutResult(outer -> inner.executeWithoutResult(status -> order.run())))
+                    .isInstanceOf(IllegalStateException.class).hasMessageContaining("an inner transaction");
             TransactionSynchronization startsSaga = new TransactionSynchronization() {
                 @Override
                 public void afterCompletion(int status) {

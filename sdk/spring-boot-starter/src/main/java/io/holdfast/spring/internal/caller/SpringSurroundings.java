@@ -207,7 +207,7 @@ public final class SpringSurroundings extends TenantSurroundings {
 
     @Override
     public boolean isAfterCompletion() {
-        return ListenerRejections.isInListener();
+        return ListenerRejections.mayBeInListener() && ListenerRejections.isInListener();
     }
 
     @Override

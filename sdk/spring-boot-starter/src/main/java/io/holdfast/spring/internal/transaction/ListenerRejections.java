@@ -2,7 +2,9 @@ package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.api.UnavailableException;
 import io.holdfast.client.AfterCommitRejectedException;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Carries the rejection of a listener's message or transaction to the caller of the committed transaction. Spring would only log it. */
 public final class ListenerRejections {
@@ -18,6 +20,11 @@ public final class ListenerRejections {
                 || TransactionProgress.ofCurrentThread() == TransactionProgress.COMPLETED;
     }
 
+    /** Saves most callers the stack walk of {@link #isInListener}. Spring reports a transaction as active until its listeners have run. */
+    public static boolean mayBeInListener() {
+        return TransactionalEvents.isAfterOutcome() || TransactionSynchronizationManager.isActualTransactionActive();
+    }
+
     public static void add(UnavailableException rejection) {
         if (isInListener()) {
             PENDING.set(rejection);
@@ -29,11 +36,20 @@ public final class ListenerRejections {
         var unused = take();
     }
 
-    /** @throws AfterCommitRejectedException if a message was rejected since {@link #beforeListeners} */
-    static void afterCommitListeners() {
+    /**
+    * @param isEnclosed whether another database transaction is suspended, which the exception would roll back
+    * @throws AfterCommitRejectedException if work was rejected since {@link #beforeListeners}
+    */
+    static void afterCommitListeners(boolean isEnclosed) {
         UnavailableException rejection = take();
         if (rejection != null) {
-            throw new AfterCommitRejectedException(rejection);
+            // A handler of the public exception may rely on everything having committed.
+            throw isEnclosed || CurrentScope.isKnown()
+                    ? new IllegalStateException(
+                            "an inner transaction has committed, but the work of its after-commit listener was rejected: "
+                                    + rejection.getMessage(),
+                            rejection)
+                    : new AfterCommitRejectedException(rejection);
         }
     }
 

@@ -20,6 +20,7 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.AbstractTransactionStatus;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -104,7 +105,8 @@ public final class TransactionGuard implements BeanPostProcessor {
         public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
             ended(transaction);
             if (failure == null) {
-                ListenerRejections.afterCommitListeners();
+                ListenerRejections.afterCommitListeners(transaction instanceof DefaultTransactionStatus status
+                        && status.getSuspendedResources() != null);
             }
         }
 

@@ -104,7 +104,7 @@ public final class TransactionalEvents {
                 } finally {
                     IS_AFTER_OUTCOME.set(wasAfterOutcome);
                     if (outcome instanceof Outcome.Confirmed) {
-                        ListenerRejections.afterCommitListeners();
+                        ListenerRejections.afterCommitListeners(false);
                     }
                 }
             } else if (phase != TransactionPhase.BEFORE_COMMIT && outcome instanceof Outcome.Pending) {
