@@ -148,11 +148,11 @@ public final class TargetRouter implements RoutingDataSource {
     /** Refuses another target than the tenant's on a thread that has lost the tenant of its transaction. */
     public void requireTenant() {
         ExpectedTenant.verify(expected -> {
-            DataSource own = expected.name() == null || selected() != null
-                    ? null
-                    : routingTargets().get(expected.name());
-            return own != null && !own.equals(target.get()) && (!hasRoutingSelection() || inheritance.isInherited())
-                    && !isBeforeHandler();
+            if (expected.name() == null || selected() != null || hasRoutingSelection() && !inheritance.isInherited()) {
+                return false;
+            }
+            DataSource own = routingTargets().get(expected.name());
+            return own != null && !own.equals(target.get()) && !isBeforeHandler();
         });
     }
 
