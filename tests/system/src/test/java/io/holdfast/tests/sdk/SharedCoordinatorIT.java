@@ -213,6 +213,8 @@ class SharedCoordinatorIT {
             assertThatThrownBy(() -> holdfast.tcc().run(order)).isInstanceOf(AfterCommitRejectedException.class);
             assertThatThrownBy(() -> database.executeWithoutResult(status -> order.run()))
                     .isInstanceOf(AfterCommitRejectedException.class).hasMessageContaining("till/default/QPS");
+            Runnable global = () -> holdfast.tcc().run(order).get();
+            assertThatThrownBy(TransactionContext.propagating(global)::run).hasMessageContaining("till/default/QPS");
             TransactionTemplate inner = new TransactionTemplate(shop.getBean(PlatformTransactionManager.class));
             inner.setPropagationBehavior(TransactionTemplate.PROPAGATION_REQUIRES_NEW);
             assertThatThrownBy(

@@ -8,6 +8,6 @@ public interface OutcomeCallback {
     /** The body has returned. This is still a part of it, so an exception cancels the transaction. */
     void beforeDecision();
 
-    /** An exception is logged, because the outcome is final. Only a {@code AfterCommitRejectedException} reaches the caller. */
+    /** An exception is logged, because the outcome is final. Only a rejection by a flow rule reaches the caller. */
     void afterOutcome(Outcome<?> outcome);
 }

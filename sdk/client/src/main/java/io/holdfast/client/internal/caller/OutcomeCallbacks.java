@@ -36,11 +36,11 @@ public final class OutcomeCallbacks implements OutcomeCallback {
             hasEnded = true;
         }
         prepared.addAll(registered);
-        AfterCommitRejectedException unsent = null;
+        RuntimeException unsent = null;
         for (OutcomeCallback callback : prepared) {
             try {
                 callback.afterOutcome(outcome);
-            } catch (AfterCommitRejectedException e) {
+            } catch (AfterCommitRejectedException | EnclosedRejectionException e) {
                 if (unsent == null) {
                     unsent = e;
                 } else {

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.api.UnavailableException;
 import io.holdfast.client.AfterCommitRejectedException;
+import io.holdfast.client.internal.caller.EnclosedRejectionException;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -45,10 +46,7 @@ public final class ListenerRejections {
         if (rejection != null) {
             // A handler of the public exception may rely on everything having committed.
             throw isEnclosed || CurrentScope.isKnown()
-                    ? new IllegalStateException(
-                            "an inner transaction has committed, but the work of its after-commit listener was rejected: "
-                                    + rejection.getMessage(),
-                            rejection)
+                    ? new EnclosedRejectionException(rejection)
                     : new AfterCommitRejectedException(rejection);
         }
     }
