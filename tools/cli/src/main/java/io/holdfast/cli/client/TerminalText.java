@@ -1,51 +1,25 @@
 package io.holdfast.cli.client;
 
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
-import java.util.regex.Pattern;
+import io.holdfast.server.process.ShellText;
 
-/** Makes external text safe for a terminal and for a shell command. */
+/** Makes external text safe for a terminal and for a shell command, by the same rules as the server's health report. */
 public final class TerminalText {
-
-    private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_.:/@%+=,-]+");
 
     private TerminalText() {
     }
 
-    /** Quotes the text so that a shell reads it as one word. */
+    /** See {@link ShellText#quoted}. */
     public static String quoted(String text) {
-        return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
+        return ShellText.quoted(text);
     }
 
-    /**
-     * Quotes an argument of our command line without changing its value, and escapes characters that are unsafe on a terminal.
-     */
+    /** See {@link ShellText#argument}. */
     public static String argument(String word) {
-        if (word.equals(oneLine(word))) {
-            return quoted(word);
-        }
-        StringBuilder escaped = new StringBuilder("$'");
-        word.codePoints().forEach(c -> {
-            String one = Character.toString(c);
-            if (c == '\\' || c == '\'') {
-                escaped.append('\\').append(one);
-            } else if (c == ' ' || one.equals(oneLine(one))) {
-                escaped.append(one);
-            } else {
-                for (byte b : one.getBytes(StandardCharsets.UTF_8)) {
-                    escaped.append("\\x").append(HexFormat.of().toHexDigits(b));
-                }
-            }
-        });
-        return escaped.append('\'').toString();
+        return ShellText.argument(word);
     }
 
-    /** Returns one line without control and format characters, which could change the terminal or the direction of the text. */
+    /** See {@link ShellText#oneLine}. */
     public static String oneLine(String text) {
-        StringBuilder line = new StringBuilder(text.length());
-        text.codePoints().map(c -> Character.isWhitespace(c) ? ' ' : c)
-                .filter(c -> !Character.isISOControl(c) && Character.getType(c) != Character.FORMAT)
-                .forEach(line::appendCodePoint);
-        return line.toString();
+        return ShellText.oneLine(text);
     }
 }

@@ -1,0 +1,28 @@
+package io.holdfast.server.health;
+
+import io.holdfast.server.process.ShellText;
+import java.util.Arrays;
+import java.util.stream.Collectors;
+
+/**
+ * A command that can be pasted into a shell.
+ *
+ * @param text       with every word quoted
+ * @param usesServer whether options such as {@code --server} can be appended
+ */
+public record ShellCommand(String text, boolean usesServer) {
+
+    public static ShellCommand of(String... words) {
+        return new ShellCommand(Arrays.stream(words).map(ShellText::argument).collect(Collectors.joining(" ")), false);
+    }
+
+    /** A subcommand that contacts the server. Pass external values as {@code --option=value}, because they may start with a dash. */
+    public static ShellCommand holdfast(String... arguments) {
+        return new ShellCommand("holdfast " + of(arguments).text(), true);
+    }
+
+    /** @param options already quoted, each preceded by a space */
+    public ShellCommand withServerOptions(String options) {
+        return usesServer && !options.isEmpty() ? new ShellCommand(text + options, false) : this;
+    }
+}
