@@ -84,7 +84,7 @@ public final class AccessPolicy {
             return null;
         }
         OperationClass operation = operations.classify(headers.method(), path);
-        if (operation == OperationClass.HEALTH) {
+        if (operation == OperationClass.HEALTH || operation == OperationClass.PUBLIC) {
             return null;
         }
         return switch (caller) {

@@ -6,6 +6,8 @@ import java.util.Set;
 public enum OperationClass {
     /** Liveness and readiness probes, which need no credentials. */
     HEALTH(Scope.TENANT, Role.values()),
+    /** The console's static files, and signing in and out, which need no credentials. */
+    PUBLIC(Scope.TENANT, Role.values()),
     /** Asking for the features of the server. */
     HANDSHAKE(Scope.TENANT, Role.values()),
     /** Running a transaction. */

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Assigns an {@link OperationClass} to each endpoint. In a path template, {@code :name} matches one segment. Immutable. */
+/**
+ * Assigns an {@link OperationClass} to each endpoint. In a path template, {@code :name} matches one segment. A literal prefix followed by
+ * {@code *} matches all paths below it. Immutable.
+ */
 public final class OperationTable {
 
     public static final OperationTable EMPTY = new OperationTable(Map.of());
@@ -26,7 +29,11 @@ public final class OperationTable {
     private OperationTable(Map<Endpoint, OperationClass> endpoints) {
         this.endpoints = endpoints;
         endpoints.forEach((endpoint, operation) -> {
-            if (endpoint.template().contains(PARAMETER)) {
+            if (endpoint.template().endsWith("/*")) {
+                String prefix = endpoint.template().substring(0, endpoint.template().length() - 1);
+                templates
+                        .add(new Template(endpoint.method(), Pattern.compile(Pattern.quote(prefix) + ".*"), operation));
+            } else if (endpoint.template().contains(PARAMETER)) {
                 List<String> literals = Arrays.stream(endpoint.template().split(PARAMETER + "\\w+", -1))
                         .map(Pattern::quote).toList();
                 templates.add(

@@ -86,7 +86,12 @@ public final class ConfigLoader {
                 workers(), flag(Setting.MUST_EXIST), discovery(), (int) number(Setting.DTM_GRPC_PORT),
                 new DtmCalls((int) number(Setting.DTM_XA_REPEAT_MILLIS),
                         flag(Setting.DTM_SEQUENTIAL_CALLS) ? CallOrder.SEQUENTIAL : CallOrder.PARALLEL),
-                trusted(), settingsSource());
+                trusted(), settingsSource(), console());
+    }
+
+    private ConsoleConfig console() {
+        return new ConsoleConfig(flag(Setting.CONSOLE), confidential(Setting.LINKS_TRACE),
+                confidential(Setting.LINKS_LOGS), confidential(Setting.LINKS_MIGRATION));
     }
 
     private @Nullable SettingsSource settingsSource() {

@@ -29,11 +29,15 @@ sealed interface Form {
     /** Any number of values. */
     record Texts(String usual) implements Form {}
 
-    /** Yes or no; no if nothing is configured. */
-    record Flag() implements Form {
+    /** Yes or no. */
+    record Flag(boolean isOnByDefault) implements Form {
+
+        Flag() {
+            this(false);
+        }
         @Override
         public String usual() {
-            return "false";
+            return Boolean.toString(isOnByDefault);
         }
     }
 

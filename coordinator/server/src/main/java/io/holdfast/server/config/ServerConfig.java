@@ -39,13 +39,15 @@ import org.jspecify.annotations.Nullable;
  * @param dtmCalls        how the participants of dtm's clients are called
  * @param trusted         the networks that may run transactions without the token
  * @param settings        the source of the run-time settings; null for none
+ * @param console         the web console
  */
 public record ServerConfig(Path data, String listen, int port, List<String> allow, @Nullable AccessToken token,
         @Nullable Tls tls, boolean insecure, Limits limits, SnapshotOptions snapshots, int maxRequestBytes,
         int drainMillis,
         @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers, boolean mustExist,
         @Nullable DiscoveryConfig discovery,
-        int dtmGrpcPort, DtmCalls dtmCalls, TrustedNetworks trusted, @Nullable SettingsSource settings) {
+        int dtmGrpcPort, DtmCalls dtmCalls, TrustedNetworks trusted, @Nullable SettingsSource settings,
+        ConsoleConfig console) {
 
     public static final int DEFAULT_PORT = 36_789;
     public static final int DEFAULT_MAX_REQUEST_BYTES = Bounds.DEFAULT_MAX_REQUEST_BYTES;
@@ -84,7 +86,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
             @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers) {
         this(data, listen, port, allow, token, tls, insecure, limits, snapshots, maxRequestBytes, drainMillis, backups,
                 cluster,
-                workers, false, null, 0, DtmCalls.DEFAULT, TrustedNetworks.NONE, null);
+                workers, false, null, 0, DtmCalls.DEFAULT, TrustedNetworks.NONE, null, ConsoleConfig.DEFAULT);
     }
 
     private static void requireFit(ClusterConfig cluster, String listen, int port, @Nullable Tls tls,
@@ -126,7 +128,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
                         other.limits, other.snapshots, other.maxRequestBytes, other.drainMillis, other.backups,
                         other.cluster, other.workers, other.mustExist, other.discovery, other.dtmGrpcPort,
                         other.dtmCalls,
-                        other.trusted, other.settings)
+                        other.trusted, other.settings, other.console)
                         .equals(this);
     }
 

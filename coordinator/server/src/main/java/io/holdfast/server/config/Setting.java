@@ -60,6 +60,18 @@ public enum Setting implements ConfigKey {
             "Suspends all participant calls, so that you can inspect transactions after a restore."
                     + " Deadlines still expire.",
             "--paused"),
+    CONSOLE("console", new Form.Flag(true),
+            "Serves the web console at `/console/`. `off` removes the console and its sign-in."),
+
+    LINKS_TRACE("links.trace", new Form.Text(""),
+            "URL template for the console's link to a trace, such as `https://jaeger.example/trace/{traceId}`."),
+
+    LINKS_LOGS("links.logs", new Form.Text(""),
+            "URL template for the console's link to the logs of a transaction, such as `https://logs.example/?q={gid}`."),
+
+    LINKS_MIGRATION("links.migration", new Form.Text(""),
+            "URL of the migration controller's page, to which the console links."),
+
     DRAIN_MILLIS("drainMillis", Form.millis(ServerConfig.DEFAULT_DRAIN_MILLIS, 0, 600_000),
             "Maximum time to wait for in-flight requests during shutdown."),
     MAX_UNFINISHED("limits.maxUnfinished", Form.count(Limits.DEFAULT.maxUnfinished(), 1, 100_000_000),
