@@ -29,6 +29,7 @@
     <module>coordinator/etcd</module>
     <module>coordinator/protocol</module>
     <module>coordinator/discovery</module>
+    <module>coordinator/console</module>
     <module>coordinator/server</module>
     <module>tools/simulator</module>
     <module>tools/local-servers</module>
@@ -132,6 +133,7 @@
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-discovery</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-etcd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocol</artifactId><version>${project.version}</version></dependency>

@@ -14,6 +14,7 @@
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-router</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-etcd</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-discovery</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-console</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-config</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocol</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId></dependency>

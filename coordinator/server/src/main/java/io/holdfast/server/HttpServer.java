@@ -9,6 +9,7 @@ import io.grpc.BindableService;
 import io.holdfast.config.AccessPolicy;
 import io.holdfast.config.ConfigException;
 import io.holdfast.config.tls.ServerCertificate;
+import io.holdfast.console.ConsoleFiles;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.server.access.AccessControl;
 import io.holdfast.server.api.NativeApi;
@@ -24,6 +25,7 @@ import io.holdfast.server.cluster.ForwardToLeader;
 import io.holdfast.server.cluster.MemberEndpoints;
 import io.holdfast.server.config.ClusterConfig;
 import io.holdfast.server.config.ServerConfig;
+import io.holdfast.server.console.ConsoleEndpoints;
 import io.holdfast.server.dtm.DtmCallOrder;
 import io.holdfast.server.dtm.DtmEndpoints;
 import io.holdfast.server.dtm.DtmGidCase;
@@ -205,6 +207,9 @@ public final class HttpServer implements AutoCloseable {
         // After the listeners of credentials and decorators, whose new state it reads.
         settings.onChange(changed -> access.refresh());
         jwt.onKeysChanged(access::refresh);
+        if (config.console().isEnabled()) {
+            new ConsoleEndpoints().bind(builder);
+        }
         forward = new ForwardToLeader(traffic, bodies, LEADER_WAIT_MILLIS, trust, policy);
         DirectRequests direct = new RequestPipeline(List.of(
                 // First, so that it also formats the rejections of the other filters.
@@ -341,7 +346,15 @@ public final class HttpServer implements AutoCloseable {
 
     /** The URL for clients, for example {@code http://127.0.0.1:36789}. */
     public String url() {
-        String host = config.listenAddress().getHostAddress();
+        return url(config.listenAddress().getHostAddress());
+    }
+
+    /** The URL of the console. Browsers refuse to open a wildcard address. */
+    String consoleUrl() {
+        return (config.listenAddress().isAnyLocalAddress() ? url("localhost") : url()) + ConsoleFiles.PATH;
+    }
+
+    private String url(String host) {
         return (config.tls() == null ? "http://" : "https://") + (host.indexOf(':') < 0 ? host : "[" + host + "]")
                 + ":" + port();
     }

@@ -248,6 +248,9 @@ public final class ServerCommand implements Callable<Integer> {
                 PrintWriter out = commandLine().getOut();
                 out.println("holdfast " + Version.CURRENT + " listening on " + server.url() + " data="
                         + settings.data().toAbsolutePath().normalize());
+                if (settings.console().isEnabled()) {
+                    out.println("console: " + server.consoleUrl());
+                }
                 out.flush();
                 watch.start();
                 branches.start(() -> running.figures().thenApply(figures -> figures.calls().branchBacklog()));

@@ -40,7 +40,7 @@ class AccessMatrixTest {
 
     /** The table of docs/operations/access.md, stated independently of the server's. */
     private static final List<Row> TABLE = List.of(
-            new Row("service worker viewer operator tenants", "\\w+ /health/.*|" + GRPC + "Hello"),
+            new Row("service worker viewer operator tenants", ServerOperationsTest.OPEN + "|" + GRPC + "Hello"),
             new Row("service operator tenants", "POST /api/json-rpc"
                     + "|POST /api/v1/(gids|sagas|heartbeats|transactions(/x/(branches|decision|block))?)|"
                     + DTM + "(newGid|prepare(Workflow)?|submit|abort|register\\w*Branch|(un)?subscribe)|"
@@ -103,7 +103,7 @@ class AccessMatrixTest {
     private void check(HttpMethod method, String path) throws IOException {
         List<Row> rows = TABLE.stream().filter(row -> (method + " " + path).matches("(?i)" + row.endpoints())).toList();
         assertThat(rows).as("rows for %s %s", method, path).hasSize(1);
-        int anonymous = path.startsWith("/health/") ? 200 : 401;
+        int anonymous = (method + " " + path).matches(ServerOperationsTest.OPEN) ? 200 : 401;
         assertThat(access(send(method, path, null, ""))).as("%s without a token", path).isEqualTo(anonymous);
         assertThat(access(send(method, path, "unknown", ""))).as("%s with an unknown token", path).isEqualTo(anonymous);
         for (Role role : Role.values()) {

@@ -120,7 +120,8 @@ class ServerCommandTest {
         assertThat(run((config, participants) -> engine, "--port", "0", "--data", data())).isEqualTo(1);
 
         assertThat(out.toString())
-                .matches("holdfast \\S+ listening on http://127\\.0\\.0\\.1:\\d+ data=" + data() + "\n");
+                .matches("holdfast \\S+ listening on http://127\\.0\\.0\\.1:\\d+ data=" + data()
+                        + "\nconsole: http://127\\.0\\.0\\.1:\\d+/console/\n");
         assertThat(err.toString()).contains("the disk refused a write");
         assertThat(engine.closed).isTrue();
     }

@@ -19,8 +19,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ServerOperationsTest {
 
+    /** The endpoints that need no credentials. */
+    static final String OPEN = "\\w+ /health/.*|(GET|HEAD) /console(/.*)?|(POST|DELETE) /api/v1/session";
     /** Stated independently of the table, so that granting another endpoint takes two deliberate changes. */
-    private static final Pattern GRANTED = Pattern.compile("\\w+ /(health/.*|api/ping|api/json-rpc)"
+    private static final Pattern GRANTED = Pattern.compile(OPEN + "|\\w+ /(api/ping|api/json-rpc)"
             + "|POST /api/v1/(gids|sagas|heartbeats|transactions(/x/(branches|decision|block))?)"
             + "|GET /api/v1/transactions/x(/wait|/events)?"
             + "|(?i:\\w+ /(api/dtmsvr|dtmgimp.Dtm)/(version|newGid|query|prepare(Workflow)?|submit|abort|register\\w*Branch))"
@@ -63,7 +65,7 @@ class ServerOperationsTest {
                 for (HttpMethod method : methods(route)) {
                     boolean isGranted = isTrusted
                             ? GRANTED.matcher(method + " " + path).matches()
-                            : path.startsWith("/health/");
+                            : (method + " " + path).matches(OPEN);
                     assertThat(client.execute(RequestHeaders.of(method, path)).status().code() != 401)
                             .as("%s %s is admitted", method, path).isEqualTo(isGranted);
                 }

@@ -13,6 +13,7 @@ import static io.holdfast.config.OperationClass.MEMBERSHIP;
 import static io.holdfast.config.OperationClass.MIGRATION;
 import static io.holdfast.config.OperationClass.MONITORING;
 import static io.holdfast.config.OperationClass.OPERATOR;
+import static io.holdfast.config.OperationClass.PUBLIC;
 import static io.holdfast.config.OperationClass.QUERY;
 import static io.holdfast.config.OperationClass.TRANSACTION;
 import static io.holdfast.config.OperationClass.WORKER;
@@ -29,6 +30,7 @@ public final class ServerOperations {
 
     public static final OperationTable TABLE = DtmOperationClasses.TABLE
             .with(HEALTH, Set.of(GET, HEAD, OPTIONS), "/health/", "live", "ready")
+            .with(PUBLIC, Set.of(GET, HEAD), "/", "console", "console/*")
             .with(TRANSACTION, POST, REST, "gids", "transactions", "sagas", "heartbeats", "transactions/:gid/branches",
                     "transactions/:gid/decision", "transactions/:gid/block")
             .with(QUERY, GET, REST, "transactions/:gid", "transactions/:gid/wait", "transactions/:gid/events")
