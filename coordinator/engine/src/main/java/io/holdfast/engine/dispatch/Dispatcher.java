@@ -9,6 +9,7 @@ import io.holdfast.core.Outcome.Obligation;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Text;
 import io.holdfast.core.Transaction;
+import io.holdfast.engine.CallHistory;
 import io.holdfast.engine.Clock;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.ErrorTexts;
@@ -83,6 +84,7 @@ public final class Dispatcher {
     private final ArrayDeque<Target> round = new ArrayDeque<>();
     private final PriorityQueue<Due> due = new PriorityQueue<>((a, b) -> Long.signum(a.atNanos - b.atNanos));
     private final Schedule schedule;
+    private final CallRecorder recorder;
     private final Map<String, ConcurrencyLimit> limits = new HashMap<>();
     private Map<String, Integer> configuredLimits = Map.of();
     private long bootNumber;
@@ -102,11 +104,13 @@ public final class Dispatcher {
         this.random = random;
         this.options = options;
         this.schedule = new Schedule(clock, outbox::logicalNowMillis);
+        this.recorder = new CallRecorder(clock);
     }
 
     /** Sets the first part of the epochs that calls carry. */
     public void boot(long number) {
         bootNumber = number;
+        recorder.restart();
     }
 
     /** Adds calls that are owed from now on. */
@@ -315,6 +319,15 @@ public final class Dispatcher {
                 && open.isEmpty() && crowded.isEmpty() && inFlight == 0 && schedule.isEmpty();
     }
 
+    public CallRecorder recorder() {
+        return recorder;
+    }
+
+    /** The state and history of each participant. Visits every pending call. */
+    public CallHistory.ParticipantList participants() {
+        return recorder.participants(targets, byGid.values());
+    }
+
     /** Diagnostics of one transaction. */
     public List<PendingCall> pending(String gid) {
         long now = clock.nanos();
@@ -463,6 +476,7 @@ public final class Dispatcher {
         task.fresh = false;
         task.attempts++;
         task.startedAtNanos = clock.nanos();
+        task.startedWallMillis = clock.wallMillis();
         task.probe = task.target.started(task.endpoint, task.startedAtNanos);
         inFlight++;
         callsStarted++;
@@ -494,6 +508,7 @@ public final class Dispatcher {
     /** Takes the result of a call, on the agent's thread. */
     public void ended(Object ticket, Result result) {
         Task task = (Task) ticket;
+        recorder.ended(task, result);
         inFlight--;
         if (task.target.concurrencyLimit != null) {
             task.target.concurrencyLimit.ended(this::enterRound);
@@ -628,7 +643,7 @@ public final class Dispatcher {
      * Participants may send malformed text, or more than an entry can hold. Neither may stop this thread or block the
      * log.
      */
-    private static String loggable(String said) {
+    static String loggable(String said) {
         return WellFormed.repaired(Text.clip(ErrorTexts.redact(said)));
     }
 

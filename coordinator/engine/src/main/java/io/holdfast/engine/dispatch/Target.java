@@ -1,5 +1,7 @@
 package io.holdfast.engine.dispatch;
 
+import io.holdfast.engine.CallHistory.OpenBreaker;
+import io.holdfast.engine.Clock;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -46,6 +48,7 @@ final class Target {
     private int limit;
     private int connectFailures;
     private boolean open;
+    private long openedAtNanos;
     private boolean probing;
     private long probeAtNanos;
     private long probeWaitMillis;
@@ -66,6 +69,12 @@ final class Target {
     static String name(String url, String partition) {
         String authority = Address.authority(url);
         return partition.isEmpty() ? authority : authority + " (" + partition + ")";
+    }
+
+    /** The partition in its {@link #name}; empty for none. */
+    String partition() {
+        String suffix = name.substring(Address.authority(url).length());
+        return suffix.isEmpty() ? "" : suffix.substring(" (".length(), suffix.length() - 1);
     }
 
     /** Applies a new limit, against which the calls in flight count; null removes it. */
@@ -226,6 +235,8 @@ final class Target {
         }
         if (open) {
             probeWaitMillis = Math.min(options.probeMaxMillis(), probeWaitMillis * 2);
+        } else {
+            openedAtNanos = nowNanos;
         }
         open = true;
         probeAtNanos = nowNanos + Backoff.spread(probeWaitMillis * 1_000_000L, random);
@@ -245,6 +256,17 @@ final class Target {
     /** Lets the next probe through at once. */
     void probeNow(long nowNanos) {
         probeAtNanos = nowNanos;
+    }
+
+    /** Returns null if the breaker is closed. */
+    @Nullable
+    OpenBreaker openBreaker(Clock clock) {
+        long now = clock.nanos();
+        long wall = clock.wallMillis();
+        return open
+                ? new OpenBreaker(wall - (now - openedAtNanos) / 1_000_000,
+                        wall + Math.max(0, probeAtNanos - now) / 1_000_000)
+                : null;
     }
 
     boolean isOpen() {

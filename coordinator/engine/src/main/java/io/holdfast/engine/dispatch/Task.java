@@ -41,6 +41,9 @@ final class Task {
     int attempts;
     /** When the last attempt began; meaningless before the first. */
     long startedAtNanos;
+    long startedWallMillis;
+    /** The duration of the last attempt that has ended. */
+    int tookMillis;
     String lastError = "";
     /** The kind of error that was logged last, and when. */
     String notedError = "";
