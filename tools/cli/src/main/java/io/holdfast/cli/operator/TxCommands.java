@@ -18,6 +18,7 @@ public final class TxCommands extends CommandGroup {
 
     static CommandLine commandLine(Prompt prompt) {
         return new CommandLine(new TxCommands()).addSubcommand(new TxListCommand()).addSubcommand(new TxShowCommand())
+                .addSubcommand(new TxAttemptsCommand())
                 .addSubcommand(new TxRetryCommand(prompt)).addSubcommand(new TxPauseCommand(prompt))
                 .addSubcommand(new TxResumeCommand(prompt)).addSubcommand(new TxSettleCommand(prompt));
     }

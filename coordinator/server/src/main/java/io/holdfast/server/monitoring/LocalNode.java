@@ -1,0 +1,84 @@
+package io.holdfast.server.monitoring;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.engine.EngineFigures;
+import io.holdfast.protocol.Answers;
+import io.holdfast.server.http.Lifecycle;
+import io.holdfast.server.process.Version;
+import io.holdfast.server.settings.LiveSettings;
+import io.holdfast.server.settings.SettingsDocument;
+import io.holdfast.server.settings.SourceStatus;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.lang.management.ManagementFactory;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Reports the status of this node. Thread-safe. */
+final class LocalNode {
+
+    /** Shorter than the timeout of the node that asks, so that a stalled engine is not mistaken for a node that is down. */
+    private static final long ENGINE_TIMEOUT_MILLIS = 1_500;
+
+    private final Lifecycle lifecycle;
+    private final MeterRegistry registry;
+    private final LiveSettings settings;
+    private final Statistics statistics;
+
+    LocalNode(Lifecycle lifecycle, MeterRegistry registry, LiveSettings settings, Statistics statistics) {
+        this.lifecycle = lifecycle;
+        this.registry = registry;
+        this.settings = settings;
+        this.statistics = statistics;
+    }
+
+    CompletableFuture<ObjectNode> status(String id, CompletableFuture<EngineFigures> engine) {
+        return engine.orTimeout(ENGINE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).handleAsync((figures, failure) -> {
+            ObjectNode json = Answers.object().put("id", id).put("reachable", true).put("leader", lifecycle.leads())
+                    .put("ready",
+                            figures != null && lifecycle.phase() == Lifecycle.Phase.READY && lifecycle.hasLeader());
+            putProcess(json);
+            putSettings(json);
+            if (figures == null) {
+                json.put("problem", "its engine has not started or does not respond");
+            } else {
+                putStorage(json, figures.storage());
+            }
+            return json.put("time", Instant.ofEpochMilli(System.currentTimeMillis()).toString());
+        });
+    }
+
+    private void putProcess(ObjectNode json) {
+        Runtime runtime = Runtime.getRuntime();
+        json.put("version", Version.CURRENT)
+                .put("uptimeSeconds", ManagementFactory.getRuntimeMXBean().getUptime() / 1_000)
+                .put("heapBytes", runtime.totalMemory() - runtime.freeMemory())
+                .put("maxHeapBytes", runtime.maxMemory());
+        Gauge gauge = registry.find("process.cpu.usage").gauge();
+        double cpu = gauge == null ? Double.NaN : gauge.value();
+        if (cpu >= 0) {
+            json.put("cpu", cpu);
+        }
+    }
+
+    private void putSettings(ObjectNode json) {
+        SourceStatus status = settings.status();
+        json.put("settingsRefused", status.refusal() != null);
+        SettingsDocument document = status.document();
+        if (document != null) {
+            json.put("settingsSha256", document.sha256());
+        }
+    }
+
+    private void putStorage(ObjectNode json, EngineFigures.Storage storage) {
+        json.put("appliedEntry", storage.sequence()).put("logFreeBytes", storage.logFreeBytes())
+                .put("logReservedBytes", storage.logReservedBytes())
+                .put("storeFreeBytes", storage.storeFreeBytes()).put("storeReservedBytes", storage.storeReservedBytes())
+                .put("bytesSinceSnapshot", storage.bytesSinceSnapshot()).put("snapshots", storage.snapshots());
+        SyncLatency before = statistics.syncMinuteAgo();
+        SyncLatency now = SyncLatency.read(registry);
+        now.percentileMillis(50, before).ifPresent(millis -> json.put("syncP50Millis", millis));
+        now.percentileMillis(99, before).ifPresent(millis -> json.put("syncP99Millis", millis));
+    }
+}
