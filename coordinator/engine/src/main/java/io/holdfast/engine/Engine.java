@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  * A decision is therefore durable before any call or reply leaves the process (guarantees G1 and G6).
  */
-public final class Engine implements Coordinator, AutoCloseable {
+public final class Engine implements Coordinator, CallHistory, AutoCloseable {
 
     private final ReplicatedLog log;
     private final Clock clock;
@@ -140,6 +141,8 @@ public final class Engine implements Coordinator, AutoCloseable {
                     @Override
                     public void begin(long salt) {
                         gids = new GidIssuer(clock, salt, logAgent::appliedSequence);
+                        long inherited = core.sequence();
+                        dispatch.tell(() -> dispatcher.recorder().inheritedThrough(inherited));
                         onDuty(true);
                     }
 
@@ -553,11 +556,27 @@ public final class Engine implements Coordinator, AutoCloseable {
         return figures;
     }
 
+    @Override
+    public CompletableFuture<Attempts> attempts(Transaction transaction) {
+        return askDispatcher(() -> dispatcher.recorder().attempts(transaction));
+    }
+
+    @Override
+    public CompletableFuture<ParticipantList> participants() {
+        return askDispatcher(dispatcher::participants);
+    }
+
+    private <T> CompletableFuture<T> askDispatcher(Supplier<T> query) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        ask(result, () -> dispatch.ask(result, () -> result.complete(query.get())));
+        return result;
+    }
+
     private EngineFigures.Transactions transactions() {
         long oldest = core.oldestUnfinishedWallMillis();
         return new EngineFigures.Transactions(core.unfinished(), core.limits().maxUnfinished(), core.needAttention(),
                 core.paused(), oldest == 0 ? 0 : Math.max(0, clock.wallMillis() - oldest), core.finishedKept(),
-                core.liveBytes(), core.limits().maxLiveBytes());
+                core.liveBytes(), core.limits().maxLiveBytes(), core.createdOrdinals());
     }
 
     private EngineFigures.Storage storage() {

@@ -20,9 +20,10 @@ public record EngineFigures(Transactions transactions, Storage storage, Calls ca
      * @param finishedKept           finished transactions still kept in memory
      * @param liveBytes              estimated bytes of unfinished transactions
      * @param maxLiveBytes           their bound, over which begin is refused
+     * @param begun                  transactions ever created
      */
     public record Transactions(int unfinished, int maxUnfinished, int needAttention, int paused,
-            long oldestUnfinishedMillis, int finishedKept, long liveBytes, long maxLiveBytes) {}
+            long oldestUnfinishedMillis, int finishedKept, long liveBytes, long maxLiveBytes, long begun) {}
 
     /**
      * @param sequence           last applied entry

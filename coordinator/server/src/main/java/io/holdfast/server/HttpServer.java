@@ -15,6 +15,7 @@ import io.holdfast.server.access.AccessControl;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.api.grpc.GrpcEndpoints;
 import io.holdfast.server.api.grpc.HelloReplies;
+import io.holdfast.server.api.rest.MonitoringEndpoints;
 import io.holdfast.server.api.rest.RestEndpoints;
 import io.holdfast.server.audit.AuditLog;
 import io.holdfast.server.backup.BackupEndpoints;
@@ -51,6 +52,7 @@ import io.holdfast.server.http.ServerMetrics;
 import io.holdfast.server.http.ServerOperations;
 import io.holdfast.server.identity.JwtVerifier;
 import io.holdfast.server.identity.SettingsCredentials;
+import io.holdfast.server.monitoring.Monitoring;
 import io.holdfast.server.ops.OpsEndpoints;
 import io.holdfast.server.ops.SettingsEndpoints;
 import io.holdfast.server.participant.AddressGuard;
@@ -117,6 +119,7 @@ public final class HttpServer implements AutoCloseable {
 
     private final ClusterEndpoints cluster = new ClusterEndpoints();
     private final MemberEndpoints members;
+    private final Monitoring monitoring;
     private final AccessControl access;
     private final ForwardToLeader forward;
     private final HelloReplies hellos;
@@ -194,6 +197,8 @@ public final class HttpServer implements AutoCloseable {
         new GrpcEndpoints(entrance, api, workers, config.token(), hellos, config.maxRequestBytes()).bind(builder, dtm);
         workers.follow(settings);
         new WorkerService(workers).bind(builder);
+        monitoring = new Monitoring(lifecycle, metrics.registry(), settings, config.token());
+        new MonitoringEndpoints(entrance, api, monitoring).bind(builder);
         new WorkerEndpoints(workers).bind(builder, metrics);
         cluster.bind(builder, metrics);
         ClusterConfig group = config.cluster();
@@ -260,6 +265,11 @@ public final class HttpServer implements AutoCloseable {
                     + Arrays.stream(ports(config)).mapToObj(Integer::toString).collect(Collectors.joining(" and "))
                     + ": " + (e.getCause() == null ? e.getMessage() : e.getCause().getMessage()) + owners, e);
         }
+    }
+
+    /** Starts the monitoring API. Called before {@link #serve}. */
+    public void monitor(RunningEngine engine) {
+        monitoring.start(new Monitoring.Sources(engine::figures, engine::callHistory, engine.cluster()));
     }
 
     /** Allows backups. Called before {@link #serve}. */
@@ -381,6 +391,7 @@ public final class HttpServer implements AutoCloseable {
         jwt.close();
         CompletableFuture<Void> stopped = server.stop();
         backups.close();
+        monitoring.close();
         forward.close();
         while (!stopped.isDone() && !(server.activePorts().isEmpty() && server.numConnections() == 0)) {
             LockSupport.parkNanos(CLOSE_POLL_NANOS);

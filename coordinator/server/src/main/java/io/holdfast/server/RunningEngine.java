@@ -1,5 +1,6 @@
 package io.holdfast.server;
 
+import io.holdfast.engine.CallHistory;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.EngineFigures;
 import io.holdfast.engine.StorageException;
@@ -20,6 +21,11 @@ public interface RunningEngine extends AutoCloseable {
 
     /** Current figures of the engine; fails while there is none. */
     CompletableFuture<EngineFigures> figures();
+
+    /** @throws Coordinator.EngineUnavailable while there is no engine that records its calls */
+    default CallHistory callHistory() {
+        throw new Coordinator.EngineUnavailable("this engine does not record its calls");
+    }
 
     /**
      * Completes exceptionally when the engine has stopped because of an error, for example because the disk refused a write. The process

@@ -239,6 +239,7 @@ public final class ServerCommand implements Callable<Integer> {
                 server.offerBackups(running.backupSource());
                 missingSettings.start(running.cluster());
                 server.join(running.cluster());
+                server.monitor(running);
                 catchUp.start();
                 server.serve(running.coordinator(), running.metrics());
                 stop.onHangup(() -> {

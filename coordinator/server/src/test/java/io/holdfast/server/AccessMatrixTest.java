@@ -53,8 +53,10 @@ class AccessMatrixTest {
             new Row("viewer operator", "\\w+ (/api)?/metrics|GET /api/v1/(workers|cluster|settings)"),
             new Row("operator tenants", "POST /api/v1/(transactions/x/)?operator/x|"
                     + DTM + "(forceStop|reset(Next)?CronTime|topic/x|DeleteTopic)|" + GRPC + "Operate(All)?"),
+            new Row("viewer operator", "GET /api/v1/(participants|statistics|nodes|cluster/node)"),
+            new Row("viewer operator tenants", "GET /api/v1/transactions/x/attempts"),
             new Row("operator", "\\w+ /api/v1/(migration|backups)/.*"),
-            new Row("", "\\w+ /api/v1/cluster/.*"));
+            new Row("", "\\w+ /api/v1/cluster/(?!node$).*"));
 
     /** Valid requests for the transaction {@code zeta:1}: method, path, and JSON or protobuf text. */
     private static final String FOREIGN_REQUESTS = """
@@ -63,6 +65,7 @@ class AccessMatrixTest {
             POST /api/v1/transactions/zeta:1/operator/pause {"reason":"test"}
             GET /api/v1/transactions/zeta:1
             GET /api/v1/transactions/zeta:1/wait
+            GET /api/v1/transactions/zeta:1/attempts
             GET /api/v1/transactions/zeta:1/events
             GET /api/dtmsvr/query?gid=zeta:1
             GET /api/dtmsvr/all?gid=zeta:1

@@ -140,6 +140,15 @@ public final class MemberClient implements AutoCloseable {
         }
     }
 
+    /**
+     * Sends a GET request with this node's token. Thread-safe.
+     *
+     * @throws IOException if the node does not respond in time
+     */
+    public HttpResponse<String> get(URI api, String path) throws IOException, InterruptedException {
+        return answer(request(api, path, ANSWER_LIMIT));
+    }
+
     record NodeSettings(SettingsCopy copy, Reservations reservations) {}
 
     /** @throws IOException if the node does not respond, or has no settings */

@@ -49,6 +49,8 @@ public final class ServerOperations {
                     "migration/call-order", "migration/gid-case", "migration/gid-expiry")
             .with(BACKUP, Set.of(GET, POST), REST, "backups/:name")
             .with(MONITORING, GET, REST, "workers", "cluster")
+            .with(MONITORING, GET, REST, "participants", "statistics", "nodes", "cluster/node")
+            .with(LISTING, GET, REST, "transactions/:gid/attempts")
             .with(WORKER, POST, "/holdfast.v1.Workers/", "Work")
             .with(MEMBERSHIP, GET, REST, "cluster/cut", "cluster/settings")
             .with(MEMBERSHIP, POST, REST, "cluster/members", "cluster/members/:id/lead")

@@ -1,6 +1,7 @@
 package io.holdfast.server.node;
 
 import io.holdfast.core.Core;
+import io.holdfast.engine.CallHistory;
 import io.holdfast.engine.Clock;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Engine;
@@ -462,6 +463,11 @@ public final class ClusterNode implements RunningEngine {
     @Override
     public Coordinator coordinator() {
         return coordinator;
+    }
+
+    @Override
+    public CallHistory callHistory() {
+        return current().engine();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.holdfast.server.node;
 
+import io.holdfast.engine.CallHistory;
 import io.holdfast.engine.Clock;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Engine;
@@ -111,6 +112,11 @@ public final class SingleNode implements RunningEngine {
 
     @Override
     public Coordinator coordinator() {
+        return engine;
+    }
+
+    @Override
+    public CallHistory callHistory() {
         return engine;
     }
 
