@@ -1,0 +1,84 @@
+// The report of `holdfast doctor`. A check that did not run is never shown as passed.
+/** @import { Message } from '../i18n.js' */
+/** @import { Get, HealthCheck, OpenPage } from '../types.js' */
+import * as api from '../api.js';
+import { detail, emphasized, hint, lead } from '../components.js';
+import { time } from '../format.js';
+import { SERVER_URL } from '../http.js';
+import { language, rich, t } from '../i18n.js';
+import { html, nothing } from '../lit.js';
+import { block, serverText, shellQuote, text } from '../text.js';
+
+/** Translatable titles. In English, the page uses the server's, which match the command line. @type {Record<string, Message>} */
+const TITLES = {
+  'contract-mismatch': 'Contract mismatches',
+  'call-cycle': 'Call cycles',
+  'outdated-client': 'Outdated clients',
+  'deprecated-branch': 'Deprecated branches',
+  'unprotected-branch': 'Unprotected branches',
+  'idempotency': 'Idempotency',
+  'stuck-transactions': 'Stuck transactions',
+  'orphaned-reservations': 'Orphaned reservations',
+  'nodes': 'Node',
+  'migration': 'Migration',
+  'settings': 'Settings',
+  'redis-eviction': 'Redis eviction',
+  'degradation': 'Performance degradation',
+  'untraced-transactions': 'Untraced transactions',
+  'tokens-and-quotas': 'Tokens and quotas',
+  'orphaned-xa': 'Orphaned XA branches',
+  'missing-instance': 'Missing instances',
+  'fence-mismatch': 'Fence mismatches',
+  'admin-token': 'Services with an admin token',
+};
+
+/** @param {HealthCheck['findings'][number]} finding */
+const findingView = ({ subject, message, advice, command, usesServer }) => html`
+  <div class="finding">
+    <p><strong>${text(subject)}</strong></p>
+    <p>${serverText(message)}</p>
+    ${hint(serverText(advice))}
+    ${command && block(usesServer ? `${command} --server ${shellQuote(SERVER_URL)}` : command)}
+  </div>`;
+
+/** @param {HealthCheck} check */
+const checkView = ({ id, name, title, status, findings, omittedFindings, notes }) => html`
+  <li class=${status === 'found' ? 'attention' : ''}>
+    <h3>${language() !== 'en' && name in TITLES ? t(TITLES[name]) : serverText(title)} <span class="quiet">${id}</span></h3>
+    <div>
+      ${findings.map(findingView)}
+      ${omittedFindings ? hint(t('and {0} more', omittedFindings)) : nothing}
+      ${notes.map(line => detail(serverText(line)))}
+    </div>
+  </li>`;
+
+/** @param {string} title @param {string} className @param {HealthCheck[]} checks */
+const group = (title, className, checks) => !checks.length ? nothing : html`
+  <section><h2>${title}</h2><ul class="checks ${className}">${checks.map(checkView)}</ul></section>`;
+
+/** @param {number} found @param {number} incomplete */
+function headline(found, incomplete) {
+  if (found) return rich(found === 1 ? '{0} check found a risk.' : '{0} checks found risks.', emphasized(found));
+  return incomplete ? emphasized(t('Some checks could not be completed.')) : t('The checks that ran found no risks.');
+}
+
+/** @type {OpenPage} */
+export function open(scope) {
+  const report = scope.load(api.healthReport);
+
+  /** @param {Get<'/api/v1/health-report'>} response */
+  function view({ checkedAt, checks }) {
+    const [found, incomplete, skipped, clean] = ['found', 'incomplete', 'skipped', 'clean']
+      .map(status => checks.filter(check => check.status === status));
+    return html`
+      ${lead(headline(found.length, incomplete.length), html`
+        ${t('{0} of {1} checks passed at {2}.', clean.length, checks.length, time(checkedAt))}
+        <button @click=${() => report.refresh()}>${report.loading ? t('Loading…') : t('Refresh')}</button>`)}
+      ${group(t('Findings'), 'findings', found)}
+      ${group(t('Incomplete'), 'incomplete', incomplete)}
+      ${group(t('Not checked'), 'skipped', skipped)}
+      ${group(t('Passed'), 'passed', clean)}`;
+  }
+
+  return { view: () => report.value && view(report.value) };
+}

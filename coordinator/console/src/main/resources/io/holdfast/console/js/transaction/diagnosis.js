@@ -1,0 +1,78 @@
+// Explains a transaction. The sentences come from the server, in English; other languages add a summary of the structured fields.
+/** @import { Transaction } from '../types.js' */
+import { terms } from '../components.js';
+import { duration } from '../format.js';
+import { language, t } from '../i18n.js';
+import { stateIcon } from '../icons.js';
+import { html, nothing } from '../lit.js';
+import { pageHref } from '../routes.js';
+import { sentence, serverText, text } from '../text.js';
+import { statusName } from '../vocabulary.js';
+import { completedBranches, isPending } from './branch-state.js';
+import { nextCall } from './branches.js';
+
+/** @param {Transaction} transaction */
+export function stateLine(transaction) {
+  const completed = completedBranches(transaction);
+  const total = transaction.branches.length;
+  const translated = transaction.finished || transaction.state === 'TRYING'
+    ? statusName(transaction)
+    : t('{0}; {1} of {2} branches are done', statusName(transaction), completed, total);
+  return html`
+    <p class="state ${transaction.needsAttention ? 'attention' : ''}">
+      ${stateIcon(transaction, completed / total)}
+      <span aria-live="polite">${language() === 'en' ? sentence(transaction.stateText) : translated}</span>
+      ${transaction.needsAttention ? html`<span class="badge">${t('Needs attention')}</span>` : nothing}
+    </p>`;
+}
+
+/** @param {{paused: boolean, state: string, target?: string}} transaction */
+export function waitsFor({ paused, state, target }) {
+  if (paused) return t('An operator');
+  return state === 'TRYING' ? t("The caller's decision") : text(target);
+}
+
+/** @param {string} explanation @param {[string, unknown][]} summary */
+const explained = (explanation, summary) => language() === 'en'
+  ? html`<p>${serverText(explanation)}</p>`
+  : html`${terms(summary)}<p class="quiet">${serverText(explanation)}</p>`;
+
+/** @param {Transaction} transaction */
+function waiting(transaction) {
+  const { target, deadlineInMillis, callback, branches } = transaction;
+  const calls = callback ? [callback] : branches.filter(isPending);
+  const [earliest] = calls.sort((a, b) => (a.nextAttemptAt ?? '').localeCompare(b.nextAttemptAt ?? ''));
+  return html`
+    <div>
+      <h2>${t('Why it is waiting')}</h2>
+      ${explained(transaction.whyStuck, [
+        [t('Waiting for'), waitsFor(transaction)],
+        [t('Attempts'), Math.max(0, ...calls.map(call => call.attempts))],
+      ])}
+      ${transaction.serverPaused ? html`<p><em>${t('The server is paused and calls no participants.')}</em></p>` : nothing}
+      ${target && html`<p><a href=${pageHref('transactions', { target })}>${t('All transactions waiting for this participant')}</a></p>`}
+    </div>
+    <div>
+      <h2>${t('Without intervention')}</h2>
+      ${explained(transaction.ifNothingIsDone, [
+        [t('Next call'), transaction.paused ? t('After an operator resumes it') : earliest && nextCall(transaction, earliest)],
+        [t('Deadline'), deadlineInMillis !== undefined && t('in {0}', duration(deadlineInMillis))],
+      ])}
+    </div>`;
+}
+
+/** A transaction that was settled by hand can still have reservations. @param {Transaction} transaction */
+export function diagnosis(transaction) {
+  const { finished, reason, held } = transaction;
+  if (finished && !reason && !held.length) return nothing;
+  return html`
+    <div class="why">
+      ${finished ? nothing : waiting(transaction)}
+      <div>
+        ${reason && html`<h2>${t('Reason')}</h2><p>${text(reason)}</p>`}
+        ${finished && !held.length ? nothing : html`
+          <h2>${t('Open reservations')}</h2>
+          <p>${held.length ? text(held.join(', ')) : t('None')}</p>`}
+      </div>
+    </div>`;
+}

@@ -1,0 +1,45 @@
+// Display names of the API's enumerations. A value that a newer server added is shown as received.
+/** @import { Message } from './i18n.js' */
+import { t } from './i18n.js';
+import { visible } from './text.js';
+
+/** @param {Record<string, Message>} messages @returns {(value: string) => string} */
+export const names = messages => value => Object.hasOwn(messages, value) ? t(messages[value]) : visible(value);
+
+export const stateName = names({
+  TRYING: 'Undecided',
+  CONFIRMING: 'Confirming',
+  CANCELLING: 'Cancelling',
+  RUNNING: 'Running',
+  COMPENSATING: 'Compensating',
+  CONFIRMED: 'Confirmed',
+  CANCELLED: 'Cancelled',
+  SETTLED_BY_HAND: 'Settled by hand',
+});
+
+/** @param {{state: string, paused: boolean, finished: boolean}} transaction */
+export const statusName = ({ state, paused, finished }) => paused && !finished ? t('Paused') : stateName(state);
+
+/** @type {Record<string, Message>} */
+export const KINDS = { tcc: 'TCC', saga: 'Saga', xa: 'XA', message: 'Message', workflow: 'Workflow' };
+
+export const kindName = names(KINDS);
+
+export const operationName = names({ confirm: 'Confirm', cancel: 'Cancel', action: 'Action', compensate: 'Compensation' });
+
+export const commandName = names({ retry: 'Retry', pause: 'Pause', resume: 'Resume', cancel: 'Cancel', settle: 'Settle by hand' });
+
+export const roleName = names({ viewer: 'Viewer', operator: 'Operator', admin: 'Admin', service: 'Service', worker: 'Worker' });
+
+export const resultName = names({
+  success: 'Succeeded',
+  failure: 'Rejected',
+  ongoing: 'In progress',
+  not_connected: 'Unreachable',
+  timed_out: 'Timed out',
+  connection_lost: 'Connection lost',
+  unexpected_answer: 'Unexpected response',
+  not_allowed: 'Address not allowed',
+  no_body: 'Payload unavailable',
+  worker_lost: 'Worker lost',
+});
