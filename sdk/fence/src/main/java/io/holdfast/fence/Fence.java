@@ -218,4 +218,12 @@ public interface Fence {
     default @Nullable BooleanSupplier watchWrites(BranchCall call) throws Exception {
         return null;
     }
+
+    /**
+     * Returns the effective eviction policy of a store that can evict records, as last observed: {@code noeviction} if it evicts nothing.
+     * Empty for other stores, and while the policy is unknown. The health report shows it. Must not block.
+     */
+    default Optional<String> evictionPolicy() {
+        return Optional.empty();
+    }
 }

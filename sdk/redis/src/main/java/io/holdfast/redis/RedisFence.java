@@ -374,6 +374,11 @@ public final class RedisFence implements Fence, AutoCloseable {
     }
 
     @Override
+    public Optional<String> evictionPolicy() {
+        return redis.evictionPolicy();
+    }
+
+    @Override
     public String id() throws Exception {
         return branches.id();
     }

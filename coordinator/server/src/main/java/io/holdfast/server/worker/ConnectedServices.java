@@ -158,7 +158,7 @@ final class ConnectedServices {
         return policy;
     }
 
-    private BranchOffers offers(String branch, String gid, Attributes attributes) {
+    BranchOffers offers(String branch, String gid, Attributes attributes) {
         BranchOffers all = BranchOffers.of(branch, instances);
         StreamPolicy current = policy;
         return current.restrictsDelivery() ? all.eligible(current, current.audience(branch, gid, attributes)) : all;
@@ -448,17 +448,27 @@ final class ConnectedServices {
 
     /** Counts instances by branch: for a tenant only those that may receive its calls, and all for null. */
     Map<String, Integer> branches(@Nullable String tenant) {
-        StreamPolicy current = policy;
         Map<String, Integer> counts = new TreeMap<>();
         for (ServiceInstance instance : instances) {
-            for (String name : instance.branchNames()) {
-                if (tenant == null
-                        || current.mayReceive(instance.principal(), current.audienceOfNewTransactions(name, tenant))) {
-                    counts.merge(name, 1, Integer::sum);
-                }
-            }
+            visibleBranches(instance, tenant).forEach(name -> counts.merge(name, 1, Integer::sum));
         }
         return counts;
+    }
+
+    List<InstanceView> instances(@Nullable String tenant) {
+        return instances.stream().map(instance -> InstanceView.of(instance, visibleBranches(instance, tenant), tenant))
+                // Every sender of messages offers the commit check, whichever tenants it serves.
+                .filter(view -> tenant == null || tenant.equals(view.tenant())
+                        || view.branches().stream()
+                                .anyMatch(branch -> !branch.name().equals(BranchAddress.COMMIT_CHECK)))
+                .sorted(Comparator.comparing(InstanceView::service)).toList();
+    }
+
+    private List<String> visibleBranches(ServiceInstance instance, @Nullable String tenant) {
+        StreamPolicy current = policy;
+        return instance.branchNames().stream().filter(name -> tenant == null
+                || current.mayReceive(instance.principal(), current.audienceOfNewTransactions(name, tenant))).sorted()
+                .toList();
     }
 
     Map<String, Integer> waitingByBranch() {

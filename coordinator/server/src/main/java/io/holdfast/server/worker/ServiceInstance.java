@@ -47,6 +47,18 @@ final class ServiceInstance {
         return session.principal();
     }
 
+    InstanceDiagnostics diagnostics() {
+        return session.diagnostics();
+    }
+
+    String clientVersion() {
+        return session.clientVersion();
+    }
+
+    int callsInFlight() {
+        return session.figures().taken();
+    }
+
     boolean sendsParent() {
         return session.sendsParent();
     }

@@ -11,6 +11,8 @@ import io.holdfast.config.Principal;
 import io.holdfast.protocol.Answers;
 import io.holdfast.server.access.Session;
 import io.holdfast.server.http.ServerMetrics;
+import java.util.List;
+import java.util.Objects;
 
 /** Shows the workers that are connected to this node, and their load. Thread-safe. */
 public final class WorkerEndpoints {
@@ -20,6 +22,9 @@ public final class WorkerEndpoints {
 
     /** Services connect to each node. */
     public static final String BRANCHES = "/api/v1/branches";
+
+    /** Over all instances. Limits a response to a few megabytes. */
+    private static final int MAX_LISTED_BRANCHES = 20_000;
 
     private final WorkerPool pool;
 
@@ -31,7 +36,8 @@ public final class WorkerEndpoints {
         server.service(Route.builder().path(WORKERS).methods(HttpMethod.GET).build(),
                 metrics.measured("workers", (context, request) -> workers()));
         server.service(Route.builder().path(BRANCHES).methods(HttpMethod.GET).build(),
-                metrics.measured("branches", (context, request) -> branches(Session.of(context).principal())));
+                metrics.measured("branches", (context, request) -> HttpResponse.of(
+                        () -> branches(Session.of(context).principal()), context.blockingTaskExecutor())));
     }
 
     private HttpResponse branches(Principal principal) {
@@ -39,6 +45,18 @@ public final class WorkerEndpoints {
         ArrayNode branches = body.putArray("branches");
         pool.branches(principal.tenant()).forEach(
                 (name, instances) -> branches.addObject().put("name", name).put("instances", instances));
+        List<InstanceView> connected = pool.instances(principal.tenant());
+        ArrayNode listed = body.putArray("instances");
+        int entries = 0;
+        for (InstanceView instance : connected) {
+            if (entries >= MAX_LISTED_BRANCHES) {
+                break;
+            }
+            entries += instance.branches().size()
+                    + Objects.requireNonNullElse(instance.calledBranches(), List.of()).size();
+            listed.addPOJO(instance);
+        }
+        body.put("instancesTruncated", listed.size() < connected.size());
         return Answers.response(HttpStatus.OK, body);
     }
 

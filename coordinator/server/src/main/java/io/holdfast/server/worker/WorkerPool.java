@@ -221,6 +221,15 @@ public final class WorkerPool implements Participants {
         return services.branches(tenant);
     }
 
+    /** The connected instances that may serve a tenant; all for null. */
+    public List<InstanceView> instances(@Nullable String tenant) {
+        return services.instances(tenant);
+    }
+
+    public WorkflowSteps workflowSteps() {
+        return new WorkflowSteps(services);
+    }
+
     Map<String, Integer> waitingByBranch() {
         return services.waitingByBranch();
     }

@@ -10,6 +10,7 @@ import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
 import io.holdfast.engine.lease.LeaseTerms;
 import io.holdfast.engine.lease.LeasedCalls;
+import io.holdfast.rpc.v1.DescribeRequest;
 import io.holdfast.rpc.v1.OfferedBranch;
 import io.holdfast.rpc.v1.PoolFrame;
 import io.holdfast.rpc.v1.PoolWelcome;
@@ -61,6 +62,7 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
     private final AtomicBoolean flushIsDue = new AtomicBoolean();
     private final LeasedCalls<Leased> sent = new LeasedCalls<>(TERMS);
     private final AtomicInteger taken = new AtomicInteger();
+    private final InstanceDiagnostics diagnostics = new InstanceDiagnostics(this::sendQuery);
     private volatile String name = "";
     private volatile int slots;
     private volatile double cpuLoad = -1;
@@ -68,7 +70,7 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
     private volatile Set<BranchAddress> branches = Set.of();
     private volatile Map<String, String> implementations = Map.of();
     private volatile long heardNanos = System.nanoTime();
-    private volatile boolean sendsParent;
+    private volatile String clientVersion = "";
     private volatile boolean leaving;
     private volatile boolean over;
     /** The policy against which the hello was last checked; null before it. */
@@ -178,6 +180,7 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
         if (frame.getResultsCount() > 0) {
             slotsAreFree();
         }
+        diagnostics.receive(frame);
         if (frame.getLeaving()) {
             leaving = true;
             handBackUnsent();
@@ -203,7 +206,8 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
             return false;
         }
         name = said;
-        sendsParent = !hello.getClientVersion().isEmpty();
+        String version = hello.getClientVersion();
+        clientVersion = version.substring(0, Math.min(version.length(), MOST_NAME_CHARS));
         try {
             branches = offered(hello);
         } catch (IllegalArgumentException e) {
@@ -224,7 +228,8 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
             return false;
         }
         to.onNext(PoolFrame.newBuilder().setWelcome(
-                PoolWelcome.newBuilder().setLeaseMillis(TERMS.leaseMillis()).setPingMillis(TERMS.pingMillis()))
+                PoolWelcome.newBuilder().setLeaseMillis(TERMS.leaseMillis()).setPingMillis(TERMS.pingMillis())
+                        .setAcceptsReports(true))
                 .build());
         slots = hello.getSlots();
         heardNanos = System.nanoTime();
@@ -255,7 +260,26 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
 
     /** Whether its client names the parent of a nested transaction. The clients that do not also report no version. */
     boolean sendsParent() {
-        return sendsParent;
+        return !clientVersion.isEmpty();
+    }
+
+    /** Empty if the client reports none. */
+    String clientVersion() {
+        return clientVersion;
+    }
+
+    InstanceDiagnostics diagnostics() {
+        return diagnostics;
+    }
+
+    private void sendQuery(DescribeRequest request) {
+        loop.execute(() -> {
+            if (over) {
+                diagnostics.disconnected();
+            } else {
+                to.onNext(PoolFrame.newBuilder().setHeardPing(toldPing).setDescribe(request).build());
+            }
+        });
     }
 
     private void flush() {
@@ -395,6 +419,7 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
                     .log("a worker has disconnected");
         }
         pool.leave(this);
+        diagnostics.disconnected();
         stopSweepingIfDone();
     }
 

@@ -81,6 +81,7 @@ public final class ClientRuntime extends Client {
     private final Surroundings surroundings;
     private final OpenTransactions.Registration forCleanUp;
     private final ConcurrentMap<String, Offer> offers = new ConcurrentHashMap<>();
+    private final ClientIntrospection introspection = new ClientIntrospection(offers);
     private final Watchers watchers = new Watchers();
     private final Tracing tracing = new Tracing();
     private final AtomicReference<@Nullable CommitCheck> commitCheck = new AtomicReference<>();
@@ -172,6 +173,10 @@ public final class ClientRuntime extends Client {
 
     public Tracing tracing() {
         return tracing;
+    }
+
+    public ClientIntrospection introspection() {
+        return introspection;
     }
 
     public Watchers watchers() {
@@ -549,6 +554,7 @@ public final class ClientRuntime extends Client {
 
     /** A lazy bean may bring its participant after the application has started. */
     private void register(Participant participant) {
+        link.expose(introspection);
         link.offer(participant);
         if (isTakingCalls || surroundings.equals(Surroundings.NONE)) {
             link.takeCalls();

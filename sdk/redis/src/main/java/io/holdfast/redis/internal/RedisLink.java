@@ -11,6 +11,8 @@ import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -95,6 +97,13 @@ public final class RedisLink implements AutoCloseable {
                     + " full: maxmemory-policy is " + policy + ". Set it to noeviction");
         }
         return connected.commands();
+    }
+
+    /** The effective policy at the last inspection; empty until a primary has been inspected. */
+    public Optional<String> evictionPolicy() {
+        return deployment == null || replicas.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Objects.requireNonNullElse(evictionPolicy, "noeviction"));
     }
 
     private Deployment deployment() {

@@ -9,6 +9,7 @@ import io.holdfast.api.UnavailableException;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Tcc;
+import io.holdfast.client.internal.ClientIntrospection;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.Contract;
 import io.holdfast.client.internal.Surroundings;
@@ -62,6 +63,7 @@ public final class OpenTransaction {
     private static final NewBranch HELD = new NewBranch("held", "", new byte[0], List.of());
 
     private final ClientRuntime client;
+    private final @Nullable String callingBranch = ClientIntrospection.currentBranch();
     private final String gid;
     private final Terms terms;
     private final Role role;
@@ -224,6 +226,7 @@ public final class OpenTransaction {
         // The address needs the id of the fence, which may be in a database.
         client.surroundings().beforeWaiting();
         String address = client.address(contract);
+        client.introspection().recordCall(contract, callingBranch);
         byte[] payload = contract.input(input).json();
         checks.passed(input);
         int number;

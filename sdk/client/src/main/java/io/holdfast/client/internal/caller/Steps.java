@@ -2,6 +2,7 @@ package io.holdfast.client.internal.caller;
 
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.client.internal.ClientIntrospection;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.propagation.BranchTenant;
@@ -42,6 +43,9 @@ public final class Steps {
             List<String> first) {
         Tenants tenants = client.tenants();
         String ofTransaction = BranchTenant.ofGid(gid);
+        // A message starts with its commit check. Its sender does not wait for the receivers, so it does not depend on them.
+        String caller = first.isEmpty() ? ClientIntrospection.currentBranch() : null;
+        stages.forEach(stage -> stage.forEach(call -> client.introspection().recordCall(call.contract(), caller)));
         return of(stages, first, (call, id) -> Selection.planning(client, call, stages,
                 () -> new Place(tenants.branchId(id, ofTransaction), client.address(call.contract()))));
     }

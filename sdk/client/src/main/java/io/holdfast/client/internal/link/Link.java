@@ -85,6 +85,10 @@ public interface Link extends AutoCloseable {
     /** Adds a branch that this process does. */
     void offer(Participant participant);
 
+    /** Sets the source of diagnostics, before {@link #takeCalls}. Only a remote coordinator requests them. */
+    default void expose(Introspection introspection) {
+    }
+
     /** Takes the calls to everything that was offered. Called again after more was offered. */
     default void takeCalls() {
     }

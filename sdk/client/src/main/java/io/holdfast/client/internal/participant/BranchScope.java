@@ -109,6 +109,11 @@ public final class BranchScope extends Scope {
         return offer == null ? null : offer.access().tenants();
     }
 
+    /** Null if the library itself implements the operation. */
+    public @Nullable String branchName() {
+        return offer == null ? null : offer.branch();
+    }
+
     /** The location of the call that has opened this scope. */
     public TraceLocation trace() {
         return trace;

@@ -7,10 +7,13 @@ import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.Tenants;
+import io.holdfast.client.internal.workflow.StepResults;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.Passage;
+import io.holdfast.fence.internal.workflow.StepFence;
+import io.holdfast.fence.internal.workflow.StepPage;
 import io.holdfast.fence.internal.xa.PreparedLocks;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -108,6 +111,30 @@ public final class FenceAccess {
         return routes == null
                 ? check.call()
                 : routes.follow(request, scope.tenant(), check, Answer.Rejected.class::isInstance);
+    }
+
+    /** Reads the steps of a workflow as its tenant, in the database in which it runs. Records no route and runs no advice. */
+    public Optional<StepPage> describe(BranchRequest action, StepPage.Query query) throws Exception {
+        if (!(fence instanceof StepFence steps)) {
+            throw new IllegalStateException("the steps of branch " + branch + " cannot be read through a custom fence");
+        }
+        Callable<Optional<StepPage>> read = () -> steps
+                .describe(new BranchCall(action.gid(), action.branchId(), Operation.ACTION), query, StepResults::json);
+        BranchRouting routes = routingOf(action);
+        if (routes == null || BranchAddress.parse(action.address()).route().isEmpty()) {
+            // A route is recorded before the first step, except by an instance that has only the default database.
+            return fence.id().isEmpty() ? Optional.empty() : read.call();
+        }
+        BranchScope scope = new BranchScope(action);
+        return inScope(scope, () -> routes.follow(action, scope.tenant(), read, Optional::isEmpty));
+    }
+
+    public String fenceKind() {
+        return fence.kind();
+    }
+
+    public Optional<String> evictionPolicy() {
+        return fence.evictionPolicy();
     }
 
     /** Another instance of this service may have a routing data source whose default database is the only one of this instance. */

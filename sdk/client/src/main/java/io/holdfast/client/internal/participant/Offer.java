@@ -96,6 +96,10 @@ public final class Offer implements Participant {
         return access.address().fence();
     }
 
+    public Contract contract() {
+        return contract;
+    }
+
     public FenceAccess access() {
         return access;
     }

@@ -26,6 +26,7 @@ import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
@@ -79,6 +80,12 @@ public final class Payloads {
 
     public static JavaType type(Type type) {
         return JSON.constructType(type);
+    }
+
+    static List<BeanPropertyDefinition> properties(JavaType type) {
+        var introspector = JSON.serializationConfig().classIntrospectorInstance();
+        return introspector.introspectForSerialization(type, introspector.introspectClassAnnotations(type))
+                .findProperties();
     }
 
     /** @throws IllegalArgumentException if the value cannot be written */

@@ -12,6 +12,7 @@ import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.link.TraceContext;
+import io.holdfast.rpc.v1.InstanceReport;
 import io.holdfast.rpc.v1.OfferedBranch;
 import io.holdfast.rpc.v1.PoolFrame;
 import io.holdfast.rpc.v1.WorkerCall;
@@ -30,7 +31,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -39,6 +39,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +56,7 @@ final class ParticipantStream {
     private static final long FIRST_RETRY_MILLIS = 100;
     private static final long LAST_RETRY_MILLIS = 2_000;
     private static final int DEFAULT_PING_MILLIS = 500;
+    private static final int REPORT_INTERVAL_SECONDS = 5;
     private static final int MOST_PER_FRAME = 1_000;
     private static final int MOST_ON_ONE_THREAD = 8;
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -61,6 +64,7 @@ final class ParticipantStream {
     private final Node node;
     private final RemoteSettings settings;
     private final Map<String, Participant> participants;
+    private final @Nullable StreamDiagnostics diagnostics;
     private final ExecutorService callers;
     private final ScheduledExecutorService loop;
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -72,10 +76,11 @@ final class ParticipantStream {
     private String lastProblem = "";
 
     ParticipantStream(Node node, RemoteSettings settings, Map<String, Participant> participants,
-            ExecutorService callers, ScheduledExecutorService loop) {
+            @Nullable StreamDiagnostics diagnostics, ExecutorService callers, ScheduledExecutorService loop) {
         this.node = node;
         this.settings = settings;
         this.participants = participants;
+        this.diagnostics = diagnostics;
         this.callers = callers;
         this.loop = loop;
     }
@@ -124,8 +129,7 @@ final class ParticipantStream {
             return;
         }
         WorkerHello.Builder hello = WorkerHello.newBuilder().setName(settings.name()).setService(settings.name())
-                .setSlots(settings.slots()).setClientVersion(
-                        Objects.requireNonNullElse(getClass().getPackage().getImplementationVersion(), "unknown"));
+                .setSlots(settings.slots()).setClientVersion(ClientVersion.CURRENT);
         for (Participant participant : participants.values()) {
             hello.addBranches(OfferedBranch.newBuilder().setName(participant.branch()).setFence(participant.fence())
                     .setImplementation(participant.implementation()));
@@ -282,6 +286,7 @@ final class ParticipantStream {
         private int pingMillis = DEFAULT_PING_MILLIS;
         private long heardNanos = System.nanoTime();
         private boolean isOver;
+        private @Nullable InstanceReport reported;
 
         @Override
         public void beforeStart(ClientCallStreamObserver<WorkerFrame> stream) {
@@ -315,6 +320,39 @@ final class ParticipantStream {
             }
             lease = pings.heard(frame.getHeardPing(), leaseMillis, lease);
             begin(this, frame.getCallsList());
+            if (frame.getWelcome().getAcceptsReports()) {
+                report();
+            }
+            if (frame.hasDescribe()) {
+                diagnose(source -> source.describe(frame.getDescribe()),
+                        reply -> send(WorkerFrame.newBuilder().setDescription(reply).build()));
+            }
+        }
+
+        private void report() {
+            diagnose(StreamDiagnostics::report, current -> {
+                if (current.isPresent() && !current.get().equals(reported)) {
+                    reported = current.get();
+                    send(WorkerFrame.newBuilder().setReport(reported).build());
+                }
+                var unused = loop.schedule(this::report, REPORT_INTERVAL_SECONDS, TimeUnit.SECONDS);
+            });
+        }
+
+        /** Runs a query on another thread, where it cannot delay pings, and handles its result on the loop. */
+        private <T> void diagnose(Function<StreamDiagnostics, T> query, Consumer<T> handler) {
+            StreamDiagnostics source = diagnostics;
+            if (source == null || isOver) {
+                return;
+            }
+            try {
+                callers.execute(() -> {
+                    T result = query.apply(source);
+                    onLoop(() -> handler.accept(result));
+                });
+            } catch (RejectedExecutionException e) {
+                // The client is closing. The node fails its queries when the stream ends.
+            }
         }
 
         private boolean mayBegin() {

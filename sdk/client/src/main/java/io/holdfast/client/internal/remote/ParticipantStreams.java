@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.remote;
 
+import io.holdfast.client.internal.link.Introspection;
 import io.holdfast.client.internal.link.Participant;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ final class ParticipantStreams {
     private ExecutorService callers = newCallers();
     private ScheduledExecutorService loop = newLoop();
     private @Nullable Thread search;
+    private volatile @Nullable StreamDiagnostics diagnostics;
     private boolean isClosed;
 
     ParticipantStreams(List<Node> nodes, RemoteSettings settings) {
@@ -47,6 +49,10 @@ final class ParticipantStreams {
         Thread thread = new Thread(null, task, "holdfast-branch-" + THREADS.incrementAndGet(), 0, false);
         thread.setDaemon(isDaemon);
         return thread;
+    }
+
+    void expose(Introspection introspection) {
+        diagnostics = new StreamDiagnostics(introspection);
     }
 
     void offer(Participant participant) {
@@ -81,7 +87,7 @@ final class ParticipantStreams {
             loop = newLoop();
         }
         for (Node node : nodes) {
-            ParticipantStream stream = new ParticipantStream(node, settings, reachable, callers, loop);
+            ParticipantStream stream = new ParticipantStream(node, settings, reachable, diagnostics, callers, loop);
             streams.add(stream);
             stream.start();
         }

@@ -13,6 +13,7 @@ import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Choice;
 import io.holdfast.client.internal.link.Identity;
+import io.holdfast.client.internal.link.Introspection;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NewTransaction;
@@ -597,6 +598,11 @@ public final class RemoteLink implements Link {
     @Override
     public void offer(Participant participant) {
         streams.offer(participant);
+    }
+
+    @Override
+    public void expose(Introspection introspection) {
+        streams.expose(introspection);
     }
 
     @Override

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the result of the step with this name to and from its stored text. */
-record StepResults<T extends @Nullable Object>(String name, Class<T> type) {
+public record StepResults<T extends @Nullable Object>(String name, Class<T> type) {
 
     /** Begins the line before the JSON, which would fit other types too: 1050 cents would be read as a decimal amount. */
     private static final String TYPE = ":";
@@ -33,7 +33,7 @@ record StepResults<T extends @Nullable Object>(String name, Class<T> type) {
                             + " workflow");
         }
         String text = StepInputs.json(result);
-        int jsonAt = text.startsWith(TYPE) ? text.indexOf('\n') + 1 : 0;
+        int jsonAt = jsonStart(text);
         if (jsonAt > 0 && type != Void.class && !text.startsWith(typeLine())) {
             throw new IllegalStateException("step \"" + name + "\" had a result of the type "
                     + text.substring(TYPE.length(), jsonAt).strip() + " when it ran, but has a different type"
@@ -45,6 +45,20 @@ record StepResults<T extends @Nullable Object>(String name, Class<T> type) {
         } catch (IllegalArgumentException e) {
             throw unreadable(e);
         }
+    }
+
+    /** The JSON in a stored text, for display. The text may be truncated. */
+    public static String json(String stored) {
+        try {
+            String text = StepInputs.json(stored);
+            return text.substring(jsonStart(text));
+        } catch (IndexOutOfBoundsException endsBeforeJson) {
+            return "";
+        }
+    }
+
+    private static int jsonStart(String text) {
+        return text.startsWith(TYPE) ? text.indexOf('\n') + 1 : 0;
     }
 
     private String typeLine() {

@@ -1,5 +1,6 @@
 package io.holdfast.fence.internal.workflow;
 
+import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.FenceResult;
@@ -19,8 +20,10 @@ import io.holdfast.fence.internal.workflow.StepTable.Row;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +113,20 @@ public final class StepFence extends InDatabase<StepTable> implements Fence, Rou
             return now;
         });
         return new Passage(FenceResult.RAN, null);
+    }
+
+    /**
+     * Reads the database of the calling thread. Empty if it has no record of the workflow.
+     *
+     * @param decoder extracts the JSON from a stored result
+     */
+    public Optional<StepPage> describe(BranchCall call, StepPage.Query query, UnaryOperator<String> decoder)
+            throws Exception {
+        FenceDatabase.Use<List<Row>> read = connection -> database.layoutOf(connection).readPage(connection, call,
+                query);
+        return StepPage.of(transactions.selectsDatabase()
+                ? transactions.onSelectedDatabase(connection -> FenceDatabase.autoCommitted(connection, read))
+                : database.alone(read), query, decoder);
     }
 
     @Override

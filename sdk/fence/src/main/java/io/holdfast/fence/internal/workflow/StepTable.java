@@ -24,6 +24,8 @@ public final class StepTable implements OwnTable {
     private static final String CHANGING = BranchState.RUNNING.column();
     /** Ids of transactions are never empty. */
     private static final String ID_KEY = " where gid = '' and branch_id = 'id' and step = 0";
+    /** The coordinator does not wait longer for a page. */
+    private static final int PAGE_TIMEOUT_SECONDS = 5;
 
     /** @param result what the step has returned, or why it has refused */
     record Row(int step, String name, StepState state, String result, long changedAtMillis) {
@@ -154,16 +156,31 @@ public final class StepTable implements OwnTable {
     private List<Row> rows(Connection connection, BranchCall call, String which) throws SQLException {
         try (PreparedStatement select = connection
                 .prepareStatement("select step, name, state, result, changed_at_millis from " + table + KEY + which)) {
-            select.setString(1, branches.column(call.gid()));
-            select.setString(2, branches.column(call.branchId()));
-            try (ResultSet rows = select.executeQuery()) {
-                List<Row> found = new ArrayList<>();
-                while (rows.next()) {
-                    found.add(new Row(rows.getInt(1), rows.getString(2), StepState.ofColumn(rows.getString(3)),
-                            rows.getString(4), rows.getLong(5)));
-                }
-                return found;
+            return rows(select, call);
+        }
+    }
+
+    /** Row 0, one page of steps and the step after it, from one snapshot and without locks. Long results are shortened. */
+    List<Row> readPage(Connection connection, BranchCall call, StepPage.Query query) throws SQLException {
+        String result = query.includesResults() ? "left(result, " + StepPage.MAX_STORED_CHARS + ")" : "''";
+        try (PreparedStatement select = connection.prepareStatement("select step, name, state, " + result
+                + ", changed_at_millis from " + table + KEY + " and (step = 0 or step > " + query.after()
+                + ") order by step limit " + (query.limit() + 2))) {
+            select.setQueryTimeout(PAGE_TIMEOUT_SECONDS);
+            return rows(select, call);
+        }
+    }
+
+    private List<Row> rows(PreparedStatement select, BranchCall call) throws SQLException {
+        select.setString(1, branches.column(call.gid()));
+        select.setString(2, branches.column(call.branchId()));
+        try (ResultSet rows = select.executeQuery()) {
+            List<Row> found = new ArrayList<>();
+            while (rows.next()) {
+                found.add(new Row(rows.getInt(1), rows.getString(2), StepState.ofColumn(rows.getString(3)),
+                        rows.getString(4), rows.getLong(5)));
             }
+            return found;
         }
     }
 
