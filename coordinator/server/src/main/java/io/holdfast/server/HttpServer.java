@@ -17,6 +17,7 @@ import io.holdfast.server.api.grpc.GrpcEndpoints;
 import io.holdfast.server.api.grpc.HelloReplies;
 import io.holdfast.server.api.rest.MonitoringEndpoints;
 import io.holdfast.server.api.rest.RestEndpoints;
+import io.holdfast.server.api.rest.StepEndpoints;
 import io.holdfast.server.audit.AuditLog;
 import io.holdfast.server.backup.BackupEndpoints;
 import io.holdfast.server.backup.BackupSource;
@@ -200,6 +201,7 @@ public final class HttpServer implements AutoCloseable {
         monitoring = new Monitoring(lifecycle, metrics.registry(), settings, config.token());
         new MonitoringEndpoints(entrance, api, monitoring).bind(builder);
         new WorkerEndpoints(workers).bind(builder, metrics);
+        new StepEndpoints(entrance, api, workers.workflowSteps()).bind(builder);
         cluster.bind(builder, metrics);
         ClusterConfig group = config.cluster();
         X509TrustManager trust = group == null ? null : group.trust();

@@ -51,6 +51,7 @@ class AccessMatrixTest {
             new Row("viewer operator tenants", "GET /api/v1/(transactions|branches)|\\w+ /openapi.json|"
                     + DTM + "(all|scanKV|queryKV)|" + GRPC + "List"),
             new Row("viewer operator", "\\w+ (/api)?/metrics|GET /api/v1/(workers|cluster|settings)"),
+            new Row("viewer operator tenants", "GET /api/v1/transactions/x/branches/x/steps"),
             new Row("operator tenants", "POST /api/v1/(transactions/x/)?operator/x|"
                     + DTM + "(forceStop|reset(Next)?CronTime|topic/x|DeleteTopic)|" + GRPC + "Operate(All)?"),
             new Row("viewer operator", "GET /api/v1/(participants|statistics|nodes|cluster/node)"),

@@ -40,6 +40,7 @@ public final class ServerOperations {
             .with(HANDSHAKE, POST, GRPC, "Hello")
             .with(LISTING, GET, REST, "transactions", "branches")
             .with(LISTING, POST, GRPC, "List")
+            .with(LISTING, GET, REST, "transactions/:gid/branches/:branchId/steps")
             .with(MONITORING, GET, REST, "settings")
             .with(MONITORING, Set.of(GET, HEAD), "/", "metrics")
             .with(LISTING, Set.of(GET, HEAD), "/", "openapi.json")

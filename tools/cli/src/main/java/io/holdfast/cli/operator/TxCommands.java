@@ -19,6 +19,7 @@ public final class TxCommands extends CommandGroup {
     static CommandLine commandLine(Prompt prompt) {
         return new CommandLine(new TxCommands()).addSubcommand(new TxListCommand()).addSubcommand(new TxShowCommand())
                 .addSubcommand(new TxAttemptsCommand())
+                .addSubcommand(new TxStepsCommand())
                 .addSubcommand(new TxRetryCommand(prompt)).addSubcommand(new TxPauseCommand(prompt))
                 .addSubcommand(new TxResumeCommand(prompt)).addSubcommand(new TxSettleCommand(prompt));
     }
