@@ -10,6 +10,7 @@ import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +63,15 @@ public interface Coordinator {
      * @return the watch; null if the transaction is unknown. Fails if the engine stops first
      */
     CompletableFuture<@Nullable Watch> watch(String gid, Consumer<Transaction> watcher);
+
+    /** Opens a feed of the durable changes to all transactions whose gid has the prefix. The caller must close it. */
+    CompletableFuture<ChangeFeed> openFeed(String gidPrefix);
+
+    /** Lists the audit trails of unfinished and archived transactions, newest line first. */
+    CompletableFuture<AuditPage> audit(AuditQuery query);
+
+    /** The stored Try result of a branch; null if there is none. It is discarded after the transaction has finished. */
+    CompletableFuture<@Nullable Payload> tryResult(String gid, int branchIndex);
 
     /** Replaces the node's only listener. The views of a coordinator that serve callers do not support this. */
     default void reportUnfinishedTo(UnfinishedListener listener) {
@@ -162,7 +172,7 @@ public interface Coordinator {
      * @param states     empty for any
      * @param businessKey at most one transaction has it, so there is only one page
      * @param cursor     {@link Page#nextCursor} of the page before; empty for the first
-     * @param limit      1 to 1000
+     * @param limit      at least 1
      * @param backwards  the newest first
      * @param gidPrefix  empty for any gid
      */
@@ -192,6 +202,41 @@ public interface Coordinator {
                     paused, pageCursor, pageLimit, backwards, kind, gidPrefix);
         }
 
+        /** Whether it can match a finished transaction. */
+        public boolean includesFinished() {
+            return (states.isEmpty() || states.stream().anyMatch(State::isFinished))
+                    && !Boolean.TRUE.equals(needsAttention) && !Boolean.TRUE.equals(paused);
+        }
+
+        public boolean matches(Transaction transaction) {
+            long created = transaction.terms().createdWallMillis();
+            return (states.isEmpty() || states.contains(transaction.state()))
+                    && transaction.gid().startsWith(gidPrefix)
+                    && (mode == null || mode == transaction.mode())
+                    && (kind == null || kind == transaction.kind())
+                    && (needsAttention == null || needsAttention == transaction.needsAttention())
+                    && (paused == null || paused == transaction.isPaused())
+                    && (createdFromWallMillis == 0 || created >= createdFromWallMillis)
+                    && (createdToWallMillis == 0 || created <= createdToWallMillis);
+        }
+
+        /** The oldest unfinished transactions whose gid has the prefix. */
+        public static ListQuery unfinished(String gidPrefix, int limit) {
+            return new ListQuery(List.of(), null, "", 0, 0, "", limit).withGidPrefix(gidPrefix).unfinishedByDefault();
+        }
+
+        /** Selects the unfinished states, unless the query names states. */
+        public ListQuery unfinishedByDefault() {
+            List<State> unfinished = Arrays.stream(State.values()).filter(state -> !state.isFinished()).toList();
+            return new ListQuery(states.isEmpty() ? unfinished : states, mode, businessKey, createdFromWallMillis,
+                    createdToWallMillis, needsAttention, paused, cursor, limit, backwards, kind, gidPrefix);
+        }
+
+        public ListQuery withBusinessKey(String key) {
+            return new ListQuery(states, mode, key, createdFromWallMillis, createdToWallMillis, needsAttention,
+                    paused, cursor, limit, backwards, kind, gidPrefix);
+        }
+
         public ListQuery withGidPrefix(String prefix) {
             return new ListQuery(states, mode, businessKey, createdFromWallMillis, createdToWallMillis, needsAttention,
                     paused, cursor, limit, backwards, kind, prefix);
@@ -219,7 +264,14 @@ public interface Coordinator {
      * @param calls      the owed calls of each transaction, in the same order
      * @param ordinals   their positions in the order of creation, in the same order
      */
-    record Page(List<Transaction> transactions, String nextCursor, List<List<PendingCall>> calls, List<Long> ordinals) {
+    record Page(List<Transaction> transactions, String nextCursor, List<List<PendingCall>> calls, List<Long> ordinals,
+            Scan scan) {
+
+        /** A page that was not read by a scan. */
+        public Page(List<Transaction> transactions, String nextCursor, List<List<PendingCall>> calls,
+                List<Long> ordinals) {
+            this(transactions, nextCursor, calls, ordinals, new Scan(transactions.size(), 0, List.of()));
+        }
 
         /** A page that needs no positions. */
         public Page(List<Transaction> transactions, String nextCursor, List<List<PendingCall>> calls) {
@@ -231,6 +283,15 @@ public interface Coordinator {
             this(transactions, nextCursor, Collections.nCopies(transactions.size(), List.of()));
         }
     }
+
+    /**
+    * How a page was read. Transactions outside the gid prefix of the query do not count.
+    *
+    * @param examined          the number of transactions that were compared with the filter
+    * @param reachedWallMillis when the last of them was created or, in the archive, finished; 0 for none
+    * @param cursors           for each transaction of the page, the cursor of a page that starts with it
+    */
+    record Scan(int examined, long reachedWallMillis, List<String> cursors) {}
 
     /** The engine is stopping or has failed. The command may or may not have taken effect. */
     final class EngineUnavailable extends RuntimeException {

@@ -32,6 +32,7 @@ final class CoreAgent implements Agent {
     private final Queue<Runnable> tasks;
     private final Map<String, List<CompletableFuture<@Nullable Transaction>>> watchers = new HashMap<>();
     private final Followers followers = new Followers();
+    private final ChangeFeeds feeds = new ChangeFeeds();
     private final UnfinishedReporter unfinished = new UnfinishedReporter();
     private final LogAgent logAgent;
     private final DispatchAgent dispatch;
@@ -196,6 +197,16 @@ final class CoreAgent implements Agent {
         }
     }
 
+    /** Called by queries. */
+    void openFeed(String gidPrefix, CompletableFuture<ChangeFeed> opened) {
+        if (leadership == 0) {
+            opened.completeExceptionally(
+                    new Coordinator.EngineUnavailable("this node is not the leader: retry at the leader"));
+        } else {
+            feeds.open(gidPrefix, opened);
+        }
+    }
+
     @Override
     public String name() {
         return "core";
@@ -258,6 +269,7 @@ final class CoreAgent implements Agent {
         serving = false;
         dispatch.stepDown();
         duties.end();
+        feeds.closeAll();
     }
 
     private void apply(FromLog.Batch batch) {
@@ -298,6 +310,7 @@ final class CoreAgent implements Agent {
             tellWatchers(outcome.changed());
         }
         followers.tell(outcome.changed());
+        feeds.publish(outcome.changed());
         snapshotIfDue(batch.bytes());
     }
 
@@ -354,6 +367,7 @@ final class CoreAgent implements Agent {
         watchers.values().forEach(list -> list.forEach(
                 watcher -> watcher.completeExceptionally(new Coordinator.EngineUnavailable(why))));
         watchers.clear();
+        feeds.closeAll();
         if (asked != null) {
             asked.refuse(why);
             asked = null;

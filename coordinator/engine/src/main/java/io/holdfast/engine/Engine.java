@@ -13,8 +13,10 @@ import io.holdfast.core.Reply;
 import io.holdfast.core.Snapshot;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
+import io.holdfast.core.Unfinished;
 import io.holdfast.engine.dispatch.Dispatcher;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +56,7 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
     private final ArchiveLookups lookups;
     private final EarlierRules earlierRules;
     private final Queries queries;
+    private final UnfinishedIndex unfinished = new UnfinishedIndex();
     private final Consumer<StorageException> onFailure;
     private Core core = new Core();
     private long replayedBytes;
@@ -184,7 +187,7 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
         });
         replay.end(last);
         healedByReplay = core.healing();
-        storeAgent.start(keptBySnapshot);
+        storeAgent.start(keptBySnapshot, core.finishedOrdinals());
         coreAgent.start(core, replayedBytes);
         logAgent.start(core.sequence(), core.nowMillis());
         leadIfAlone(replay.snapshotSequence() == 0);
@@ -410,7 +413,7 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
             } else if (listing.isInArchive()) {
                 listArchive(listing, core.finishedOrdinals() - core.finishedKept(), found);
             } else {
-                completeWithCalls(listing.of(core), found);
+                completeWithCalls(listing.of(core, unfinished), found);
             }
         });
         return found;
@@ -424,7 +427,7 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
         } else {
             dispatch.ask(found, () -> found.complete(new Page(transactions, page.nextCursor(),
                     transactions.stream().map(transaction -> dispatcher.pending(transaction.gid())).toList(),
-                    page.ordinals())));
+                    page.ordinals(), page.scan())));
         }
     }
 
@@ -466,6 +469,30 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
         CompletableFuture<@Nullable Watch> started = new CompletableFuture<>();
         ask(started, () -> coreAgent.follow(gid, watcher, started));
         return started;
+    }
+
+    @Override
+    public CompletableFuture<ChangeFeed> openFeed(String gidPrefix) {
+        CompletableFuture<ChangeFeed> opened = new CompletableFuture<>();
+        ask(opened, () -> coreAgent.openFeed(gidPrefix, opened));
+        return opened;
+    }
+
+    @Override
+    public CompletableFuture<AuditPage> audit(AuditQuery query) {
+        CompletableFuture<CompletableFuture<AuditPage>> asked = new CompletableFuture<>();
+        ask(asked, () -> {
+            List<Unfinished> audited = new ArrayList<>();
+            unfinished.visit(core, 0, false, (ordinal, transaction) -> transaction.audit().isEmpty()
+                    || audited.add(new Unfinished(transaction, ordinal)));
+            asked.complete(storeAgent.audit(query, audited));
+        });
+        return asked.thenCompose(page -> page);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Payload> tryResult(String gid, int branchIndex) {
+        return storeAgent.ask(from -> bodies.find(gid, branchIndex, Outcome.PayloadKind.TRY_RESULT));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.holdfast.engine;
 
 import io.holdfast.core.Command;
+import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
@@ -51,6 +52,21 @@ public abstract class ForwardingCoordinator implements Coordinator {
     @Override
     public CompletableFuture<@Nullable Watch> watch(String gid, Consumer<Transaction> watcher) {
         return next.watch(gid, watcher);
+    }
+
+    @Override
+    public CompletableFuture<ChangeFeed> openFeed(String gidPrefix) {
+        return next.openFeed(gidPrefix);
+    }
+
+    @Override
+    public CompletableFuture<AuditPage> audit(AuditQuery query) {
+        return next.audit(query);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Payload> tryResult(String gid, int branchIndex) {
+        return next.tryResult(gid, branchIndex);
     }
 
     @Override

@@ -92,7 +92,8 @@ final class PayloadStore {
         return found;
     }
 
-    private @Nullable Payload find(String gid, int branchIndex, PayloadKind kind) throws StorageException {
+    @Nullable
+    Payload find(String gid, int branchIndex, PayloadKind kind) throws StorageException {
         Payload found = findInHeap(gid, branchIndex, kind);
         return found == null ? store.body(gid, branchIndex, kind) : found;
     }

@@ -5,6 +5,7 @@ import io.holdfast.core.Finished;
 import io.holdfast.core.Outcome.PayloadKind;
 import io.holdfast.core.Outcome.StoredPayload;
 import io.holdfast.core.Snapshot;
+import io.holdfast.core.Unfinished;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,7 @@ final class StoreAgent implements Agent {
     private final Wakeup wakeup = new Wakeup();
     private final Wakeup coreWakeup;
     private final Events events;
+    private final AuditIndex audit = new AuditIndex(AuditIndex.DEFAULT_MAX_BYTES);
     private final Queue<Message> inbox = new MpscUnboundedAtomicArrayQueue<>(1_024);
     private final int maxQuestions;
     private final AtomicInteger questions = new AtomicInteger();
@@ -84,8 +86,10 @@ final class StoreAgent implements Agent {
      * Continues after a recovery. Called before the first poll.
      *
      * @param keptFrom the first finished transaction, in the order of finishing, that the last snapshot kept in the core
+     * @param finishedOrdinals how many transactions have finished so far
      */
-    void start(long keptFrom) {
+    void start(long keptFrom, long finishedOrdinals) {
+        audit.start(finishedOrdinals);
         keepFromFinishedOrdinal = keptFrom;
         checkFreeBytes();
     }
@@ -121,6 +125,7 @@ final class StoreAgent implements Agent {
         tell(to -> {
             // Adds the payloads that an earlier snapshot has stored, before the next one drops them.
             to.archive(PayloadsAtEnd.added(finished, (gid, index) -> to.body(gid, index, PayloadKind.PAYLOAD)));
+            finished.forEach(audit::add);
             boolean wasBehind = isBehind();
             backlog.addAndGet(-finished.size());
             if (wasBehind && !isBehind()) {
@@ -161,6 +166,11 @@ final class StoreAgent implements Agent {
             Finished found = from.find(gid);
             return found == null && !businessKey.isEmpty() ? from.findByBusinessKey(businessKey) : found;
         });
+    }
+
+    /** Called by the core agent, so that every transaction is either in {@code unfinished} or archived. */
+    CompletableFuture<AuditPage> audit(AuditQuery query, List<Unfinished> unfinished) {
+        return ask(from -> audit.list(from, query, unfinished));
     }
 
     /** A query of the store. */

@@ -215,11 +215,16 @@ public final class NativeOperations {
     }
 
     public CompletableFuture<Page> list(Coordinator coordinator, ListQuery query) {
+        check(query);
+        return coordinator.list(query);
+    }
+
+    /** Rejects a query that exceeds the limits of the API. */
+    public static void check(ListQuery query) {
         Bounds.number("limit", query.limit(), 1, Bounds.MAX_AT_ONCE);
         Bounds.businessKey(query.businessKey());
         Bounds.timeRange("", query.createdFromWallMillis(), query.createdToWallMillis());
         Bounds.cursor(query.cursor());
-        return coordinator.list(query);
     }
 
     /** As {@link Coordinator#watch}; refuses an unknown transaction. */

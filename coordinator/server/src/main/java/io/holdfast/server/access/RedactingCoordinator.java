@@ -2,8 +2,10 @@ package io.holdfast.server.access;
 
 import io.holdfast.core.Attributes;
 import io.holdfast.core.KindTerms;
+import io.holdfast.core.Payload;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
+import io.holdfast.engine.ChangeFeed;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.server.api.Secrets;
@@ -48,12 +50,42 @@ final class RedactingCoordinator extends ForwardingCoordinator {
         return next.list(query).thenApply(page -> new Page(
                 page.transactions().stream().map(RedactingCoordinator::redact).toList(), page.nextCursor(),
                 page.calls(),
-                page.ordinals()));
+                page.ordinals(), page.scan()));
     }
 
     @Override
     public CompletableFuture<@Nullable Watch> watch(String gid, Consumer<Transaction> watcher) {
         return next.watch(gid, changed -> watcher.accept(redact(changed)));
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Payload> tryResult(String gid, int branchIndex) {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<ChangeFeed> openFeed(String gidPrefix) {
+        return next.openFeed(gidPrefix).thenApply(RedactingFeed::new);
+    }
+
+    private record RedactingFeed(ChangeFeed full) implements ChangeFeed {
+
+        @Override
+        public ChangeFeed.Batch poll(int limit) {
+            ChangeFeed.Batch batch = full.poll(limit);
+            return new ChangeFeed.Batch(batch.transactions().stream().map(RedactingCoordinator::redact).toList(),
+                    batch.skipped());
+        }
+
+        @Override
+        public boolean isOpen() {
+            return full.isOpen();
+        }
+
+        @Override
+        public void close() {
+            full.close();
+        }
     }
 
     private static Transaction redact(Transaction full) {

@@ -17,17 +17,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One order for every unfinished transaction that matches a filter.
+ * One order for every unfinished transaction that is selected by a filter or by its gid.
  *
  * @param dryRun       whether to return only the matching transactions
  * @param confirmCount for settle: the number of matches that a dry run returned; null if not given
  * @param cursor       where to continue; empty for the beginning
  */
-public record BatchOrder(OperatorCommand order, Filter filter, boolean dryRun, @Nullable Integer confirmCount,
+public record BatchOrder(OperatorCommand order, Selection selection, boolean dryRun, @Nullable Integer confirmCount,
         String cursor) {
 
     public BatchOrder {
         Bounds.cursor(cursor);
+        if (selection instanceof Gids && !cursor.isEmpty()) {
+            throw ApiProblem.field("cursor", "given", "only with a filter");
+        }
         if (confirmCount != null && order.action() != OperatorAction.SETTLE) {
             throw ApiProblem.field("confirmCount", "given", "only with the action settle");
         }
@@ -35,6 +38,23 @@ public record BatchOrder(OperatorCommand order, Filter filter, boolean dryRun, @
             throw ApiProblem.field("confirmCount", "missing",
                     "the number of matches from a dry run; required because settle permanently stops all "
                             + "participant calls");
+        }
+    }
+
+    /** The transactions to which a command applies. */
+    public sealed interface Selection permits Gids, Filter {}
+
+    /** Exactly these transactions, such as the result of a dry run. */
+    public record Gids(List<String> gids) implements Selection {
+
+        public Gids {
+            if (gids.isEmpty() || gids.size() > Bounds.MAX_AT_ONCE) {
+                throw ApiProblem.field("gids", "a list of " + gids.size(), "1 to " + Bounds.MAX_AT_ONCE + " gids");
+            }
+            for (int i = 0; i < gids.size(); i++) {
+                Bounds.knownGid("gids[" + i + "]", gids.get(i));
+            }
+            gids = gids.stream().distinct().toList();
         }
     }
 
@@ -47,7 +67,7 @@ public record BatchOrder(OperatorCommand order, Filter filter, boolean dryRun, @
      */
     public record Filter(List<State> states, @Nullable Mode mode, long createdFromWallMillis, long createdToWallMillis,
             @Nullable Boolean needsAttention, @Nullable Boolean paused, String errorContains, String target,
-            @Nullable TransactionKind kind) {
+            @Nullable TransactionKind kind) implements Selection {
 
         private static final List<State> UNFINISHED = Arrays.stream(State.values()).filter(s -> !s.isFinished())
                 .toList();
@@ -55,7 +75,7 @@ public record BatchOrder(OperatorCommand order, Filter filter, boolean dryRun, @
         public Filter {
             Bounds.text("filter.errorContains", errorContains, 0, 256);
             Bounds.text("filter.target", target, 0, 256);
-            target = target.isEmpty() ? target : TargetFilter.normalize(target);
+            target = target.isEmpty() ? target : TargetFilter.normalize("filter.target", target);
             if (!errorContains.isEmpty() && errorContains.isBlank()) {
                 throw ApiProblem.field("filter.errorContains", "blank", "a part of an error message");
             }
@@ -80,28 +100,20 @@ public record BatchOrder(OperatorCommand order, Filter filter, boolean dryRun, @
 
         /** Checks the conditions that the list of the engine does not support. */
         boolean matches(Transaction transaction, List<PendingCall> calls) {
-            return (errorContains.isEmpty()
-                    || transaction.branches().stream().anyMatch(branch -> branch.lastError().contains(errorContains))
-                    || calls.stream().anyMatch(call -> call.lastError().contains(errorContains)))
+            return (errorContains.isEmpty() || OwedCall.hasError(transaction, calls, errorContains))
                     && matchesTarget(transaction);
         }
 
         boolean matchesTarget(Transaction transaction) {
-            return target.isEmpty() || pendingUrls(transaction).anyMatch(url -> TargetFilter.matches(target, url));
+            return target.isEmpty() || OwedCall.urls(transaction).anyMatch(url -> TargetFilter.matches(target, url));
         }
 
         /** The targets of the transaction that this filter names only in part. */
         Stream<String> completionsOfTarget(Transaction transaction) {
             return target.isEmpty()
                     ? Stream.empty()
-                    : pendingUrls(transaction).filter(url -> TargetFilter.isIncomplete(target, url))
+                    : OwedCall.urls(transaction).filter(url -> TargetFilter.isIncomplete(target, url))
                             .map(Address::authority);
-        }
-
-        private static Stream<String> pendingUrls(Transaction transaction) {
-            return transaction.isPrepared()
-                    ? OwedCall.callback(transaction).stream()
-                    : transaction.branches().stream().flatMap(branch -> OwedCall.of(transaction, branch).stream());
         }
     }
 

@@ -5,15 +5,20 @@ import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.Page;
+import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.server.access.Session;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One run of a {@link BatchOrder}: collects the matching transactions page by page, then gives the order. */
 final class BatchRun {
@@ -28,6 +33,7 @@ final class BatchRun {
     private final BatchOrder batch;
     private final List<String> gids = new ArrayList<>();
     private final Set<String> suggestedTargets = new TreeSet<>();
+    private final List<BatchOrder.Refusal> excluded = new ArrayList<>();
     private int pages;
     private boolean skippedPaused;
     private boolean skippedPausedWithoutError;
@@ -39,13 +45,49 @@ final class BatchRun {
     }
 
     CompletableFuture<BatchOrder.Result> run() {
-        return collect(batch.cursor()).thenCompose(nextCursor -> {
-            rejectIncompleteTarget(nextCursor);
-            rejectUnknownErrors();
-            return batch.dryRun()
-                    ? CompletableFuture.completedFuture(result(nextCursor, 0, List.of()))
-                    : order(nextCursor);
+        CompletableFuture<String> selected = switch (batch.selection()) {
+            case BatchOrder.Gids named -> lookUp(named.gids()).thenApply(done -> "");
+            case BatchOrder.Filter filter -> collect(filter, batch.cursor()).thenApply(nextCursor -> {
+                rejectIncompleteTarget(nextCursor);
+                rejectUnknownErrors(filter);
+                return nextCursor;
+            });
+        };
+        return selected.thenCompose(nextCursor -> batch.dryRun()
+                ? CompletableFuture.completedFuture(result(nextCursor, 0, List.of()))
+                : order(nextCursor));
+    }
+
+    private CompletableFuture<Void> lookUp(List<String> named) {
+        // The list confirms that this node is current. Unlike find, peek then loads no payloads.
+        return coordinator.list(ListQuery.unfinished("", 1)).thenCompose(current -> {
+            List<CompletableFuture<Optional<Transaction>>> found = named.stream().map(this::lookUp).toList();
+            return CompletableFuture.allOf(found.toArray(CompletableFuture[]::new)).thenRun(() -> {
+                for (int i = 0; i < named.size(); i++) {
+                    select(named.get(i), found.get(i).join().orElse(null));
+                }
+            });
         });
+    }
+
+    private CompletableFuture<Optional<Transaction>> lookUp(String gid) {
+        return coordinator.peek(gid).thenCompose(inMemory -> inMemory != null
+                ? CompletableFuture.completedFuture(Optional.of(inMemory))
+                : coordinator.find(gid).thenApply(view -> Optional.ofNullable(view).map(TransactionView::transaction)));
+    }
+
+    private void select(String gid, @Nullable Transaction transaction) {
+        if (transaction == null) {
+            exclude(gid, ErrorCode.NOT_FOUND, "no transaction has this gid");
+        } else if (transaction.state().isFinished()) {
+            exclude(gid, ErrorCode.WRONG_STATE, "the transaction is finished: state " + transaction.state());
+        } else {
+            gids.add(gid);
+        }
+    }
+
+    private void exclude(String gid, ErrorCode code, String message) {
+        excluded.add(new BatchOrder.Refusal(gid, code.wireName(), message));
     }
 
     /**
@@ -60,9 +102,9 @@ final class BatchRun {
     }
 
     /** A paused transaction keeps at most the type of its last error, so the filter that paused it may no longer match. */
-    private void rejectUnknownErrors() {
+    private void rejectUnknownErrors(BatchOrder.Filter filter) {
         boolean selectsPaused = batch.order().action() == OperatorAction.RESUME
-                || Boolean.TRUE.equals(batch.filter().paused());
+                || Boolean.TRUE.equals(filter.paused());
         if (selectsPaused && (skippedPausedWithoutError || skippedPaused && gids.isEmpty())) {
             throw ApiProblem.field("filter.errorContains",
                     "unreliable, because pausing discards the details of the last error",
@@ -71,25 +113,25 @@ final class BatchRun {
     }
 
     /** Completes with the cursor for further matches. */
-    private CompletableFuture<String> collect(String cursor) {
-        return coordinator.list(batch.filter().query(cursor, Bounds.MAX_AT_ONCE - gids.size()))
-                .thenCompose(page -> take(page)
-                        ? collect(page.nextCursor())
+    private CompletableFuture<String> collect(BatchOrder.Filter filter, String cursor) {
+        return coordinator.list(filter.query(cursor, Bounds.MAX_AT_ONCE - gids.size()))
+                .thenCompose(page -> take(filter, page)
+                        ? collect(filter, page.nextCursor())
                         : CompletableFuture.completedFuture(page.nextCursor()));
     }
 
     /** Returns whether to continue. */
-    private boolean take(Page page) {
+    private boolean take(BatchOrder.Filter filter, Page page) {
         for (int i = 0; i < page.transactions().size(); i++) {
             Transaction transaction = page.transactions().get(i);
-            if (batch.filter().matches(transaction, page.calls().get(i))) {
+            if (filter.matches(transaction, page.calls().get(i))) {
                 gids.add(transaction.gid());
-            } else if (transaction.isPaused() && batch.filter().matchesTarget(transaction)) {
+            } else if (transaction.isPaused() && filter.matchesTarget(transaction)) {
                 skippedPaused = true;
                 skippedPausedWithoutError |= transaction.branches().stream()
                         .allMatch(branch -> branch.lastError().isEmpty());
             } else {
-                batch.filter().completionsOfTarget(transaction).limit(MAX_SUGGESTIONS - suggestedTargets.size())
+                filter.completionsOfTarget(transaction).limit(MAX_SUGGESTIONS - suggestedTargets.size())
                         .forEach(suggestedTargets::add);
             }
         }
@@ -116,6 +158,7 @@ final class BatchRun {
     }
 
     private BatchOrder.Result result(String nextCursor, int applied, List<BatchOrder.Refusal> refused) {
-        return new BatchOrder.Result(batch.dryRun(), List.copyOf(gids), nextCursor, applied, refused);
+        return new BatchOrder.Result(batch.dryRun(), List.copyOf(gids), nextCursor, applied,
+                Stream.concat(excluded.stream(), refused.stream()).toList());
     }
 }

@@ -5,12 +5,28 @@ import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.Callback;
 import io.holdfast.core.Transaction;
+import io.holdfast.engine.Coordinator.PendingCall;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The call that the state of a transaction requires. */
 final class OwedCall {
 
     private OwedCall() {
+    }
+
+    /** The URLs of all pending calls. */
+    static Stream<String> urls(Transaction transaction) {
+        return transaction.isPrepared()
+                ? callback(transaction).stream()
+                : transaction.branches().stream().flatMap(branch -> of(transaction, branch).stream());
+    }
+
+    /** Whether the last error of a branch or pending call contains the text. */
+    static boolean hasError(Transaction transaction, List<PendingCall> calls, String text) {
+        return transaction.branches().stream().anyMatch(branch -> branch.lastError().contains(text))
+                || calls.stream().anyMatch(call -> call.lastError().contains(text));
     }
 
     /** The URL at which the owner of a prepared transaction is called back; empty if there is none. */

@@ -8,21 +8,21 @@ import io.holdfast.engine.operations.ParsedUrl;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The syntax and matching rules of the {@code target} in a batch filter. */
+/** The syntax and matching rules of the {@code target} in a search or batch filter. */
 final class TargetFilter {
 
     private TargetFilter() {
     }
 
     /** Returns the target in the lower-case form that the other methods expect, or throws {@link ApiProblem}. */
-    static String normalize(String text) {
+    static String normalize(String field, String text) {
         String target = text.toLowerCase(Locale.ROOT);
         if (ServiceAddress.isTarget(target)) {
             return target;
         }
         boolean isAddress = BranchAddress.tryParse(target) != null || tryParse("http://" + target).isPresent();
         if (!isAddress || !Address.authority(target).equals(target)) {
-            throw ApiProblem.field("filter.target", ApiProblem.shown(text),
+            throw ApiProblem.field(field, ApiProblem.shown(text),
                     "HOST:PORT without a scheme or path, service:NAME[@GROUP], or branch:NAME[@FENCE]");
         }
         return target;

@@ -1,9 +1,13 @@
 package io.holdfast.server.node;
 
 import io.holdfast.core.Command;
+import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
+import io.holdfast.engine.AuditPage;
+import io.holdfast.engine.AuditQuery;
+import io.holdfast.engine.ChangeFeed;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.UnfinishedListener;
 import java.util.List;
@@ -78,6 +82,24 @@ final class CurrentEngine implements Coordinator {
     public CompletableFuture<@Nullable Watch> watch(String gid, Consumer<Transaction> watcher) {
         Coordinator now = engine;
         return now == null ? CompletableFuture.failedFuture(none()) : now.watch(gid, watcher);
+    }
+
+    @Override
+    public CompletableFuture<ChangeFeed> openFeed(String gidPrefix) {
+        Coordinator now = engine;
+        return now == null ? CompletableFuture.failedFuture(none()) : now.openFeed(gidPrefix);
+    }
+
+    @Override
+    public CompletableFuture<AuditPage> audit(AuditQuery query) {
+        Coordinator now = engine;
+        return now == null ? CompletableFuture.failedFuture(none()) : now.audit(query);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Payload> tryResult(String gid, int branchIndex) {
+        Coordinator now = engine;
+        return now == null ? CompletableFuture.failedFuture(none()) : now.tryResult(gid, branchIndex);
     }
 
     @Override

@@ -5,10 +5,15 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.internal.TenantNames;
 import io.holdfast.core.Command;
+import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
+import io.holdfast.engine.AuditPage;
+import io.holdfast.engine.AuditQuery;
+import io.holdfast.engine.ChangeFeed;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.server.dtm.DtmGidCase;
 import io.holdfast.server.dtm.DtmNamespaces;
 import java.util.List;
@@ -147,6 +152,30 @@ final class TenantCoordinator implements Coordinator {
             return next.list(query.withGidPrefix(prefix));
         }
         return owns(query.gidPrefix()) ? next.list(query) : completedFuture(new Page(List.of(), ""));
+    }
+
+    @Override
+    public CompletableFuture<ChangeFeed> openFeed(String gidPrefix) {
+        return isOwnScope(gidPrefix) ? next.openFeed(prefix) : foreignScope();
+    }
+
+    @Override
+    public CompletableFuture<AuditPage> audit(AuditQuery query) {
+        return isOwnScope(query.gidPrefix()) ? next.audit(query.withGidPrefix(prefix)) : foreignScope();
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Payload> tryResult(String gid, int branchIndex) {
+        return owns(gid) ? next.tryResult(gid, branchIndex) : completedFuture(null);
+    }
+
+    private boolean isOwnScope(String gidPrefix) {
+        return gidPrefix.isEmpty() || gidPrefix.equals(prefix);
+    }
+
+    private <T> CompletableFuture<T> foreignScope() {
+        return CompletableFuture.failedFuture(
+                new ApiProblem(ErrorCode.FORBIDDEN, "this token is limited to the tenant " + tenant, null, null));
     }
 
     @Override

@@ -3,9 +3,13 @@ package io.holdfast.server.testing;
 import io.holdfast.core.Command;
 import io.holdfast.core.Core;
 import io.holdfast.core.Entry;
+import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
+import io.holdfast.engine.AuditPage;
+import io.holdfast.engine.AuditQuery;
+import io.holdfast.engine.ChangeFeed;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.UnfinishedListener;
 import java.util.List;
@@ -182,6 +186,21 @@ public final class RecordingCoordinator implements Coordinator {
     /** How many watch. */
     public int watchers() {
         return watchers.size();
+    }
+
+    @Override
+    public CompletableFuture<ChangeFeed> openFeed(String gidPrefix) {
+        return CompletableFuture.failedFuture(new EngineUnavailable("feeds need a real engine"));
+    }
+
+    @Override
+    public CompletableFuture<AuditPage> audit(AuditQuery query) {
+        return CompletableFuture.completedFuture(new AuditPage(List.of(), null, false));
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Payload> tryResult(String gid, int branchIndex) {
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.config.AccessToken;
 import io.holdfast.core.Limits;
+import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.protocol.Answers;
 import io.holdfast.server.HttpServer;
@@ -138,6 +139,15 @@ public final class TestServer implements AutoCloseable {
                 ConfigLoader.load(null, Map.of(Setting.PORT, List.of("0"), Setting.TOKEN, List.of(TOKEN))), settings);
         var unused = started.coordinator.runsCore();
         return serving(started);
+    }
+
+    /** With named tokens and a real engine. */
+    public static TestServer secured(LiveSettings settings, Coordinator engine) {
+        TestServer started = new TestServer(
+                ConfigLoader.load(null, Map.of(Setting.PORT, List.of("0"), Setting.TOKEN, List.of(TOKEN))), settings);
+        started.server.serve(engine, registry -> {
+        });
+        return started;
     }
 
     private static TestServer serving(TestServer started) {

@@ -13,7 +13,7 @@ import java.util.Objects;
 final class NamedGid {
 
     private static final String GID = "gid";
-    private static final String IN_THE_QUERY = "~";
+    static final String IN_THE_QUERY = "~";
 
     private NamedGid() {
     }

@@ -2,7 +2,10 @@ package io.holdfast.server.api.rest;
 
 import com.linecorp.armeria.common.QueryParams;
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.internal.TenantNames;
+import io.holdfast.config.Principal;
 import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.server.api.rest.JsonBody.Names;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,6 +38,27 @@ final class QueryFields {
             throw ApiProblem.field(name, "empty", "a non-empty value, or omit the parameter");
         }
         return text == null ? "" : text;
+    }
+
+    /** The constant with this lower-case name; null if absent. */
+    <E extends Enum<E>> @Nullable E oneOf(String name, Class<E> type) {
+        return text(name).isEmpty() ? null : Names.parse(name, text(name), type, true);
+    }
+
+    /** The gid prefix that the parameter {@code tenant} selects; empty if absent. */
+    String tenantPrefix(Principal caller) {
+        String tenant = text("tenant");
+        if (tenant.isEmpty()) {
+            return "";
+        }
+        if (!TenantNames.isValid(tenant)) {
+            throw ApiProblem.field("tenant", ApiProblem.shown(tenant), TenantNames.ALLOWED);
+        }
+        if (caller.tenant() != null && !tenant.equals(caller.tenant())) {
+            throw new ApiProblem(ErrorCode.FORBIDDEN, "this token is limited to the tenant " + caller.tenant(), null,
+                    null);
+        }
+        return TenantNames.prefix(tenant);
     }
 
     List<String> texts(String name) {

@@ -43,7 +43,7 @@ final class RequestJson {
     static final Set<String> DECISION = Set.of("decision", "reason", "tryResults", "givenUp");
     static final Set<String> HEARTBEAT = Set.of("gids");
     static final Set<String> OPERATOR = Set.of("reason", "actor", "confirmGid");
-    static final Set<String> BATCH = Set.of("filter", "dryRun", "reason", "actor", "confirmCount", "cursor");
+    static final Set<String> BATCH = Set.of("filter", "gids", "dryRun", "reason", "actor", "confirmCount", "cursor");
     static final Set<String> FILTER = Set.of("states", "mode", "from", "to", "needsAttention", "paused",
             "errorContains", "target", "kind");
 
@@ -185,9 +185,14 @@ final class RequestJson {
         JsonBody body = JsonBody.parse(bytes, BATCH);
         Boolean dryRun = body.flag("dryRun");
         JsonBody filter = body.object("filter", FILTER);
-        if (dryRun == null || filter == null) {
+        // Generated clients always send a filter, and may send an empty list for an unset field.
+        List<String> gids = body.texts("gids");
+        if (!gids.isEmpty() && filter != null && hasCondition(filter)) {
+            throw ApiProblem.field("gids", "given together with filter", "either gids or filter");
+        }
+        if (dryRun == null || (filter == null && !body.has("gids"))) {
             throw ApiProblem.field(dryRun == null ? "dryRun" : "filter", "missing",
-                    dryRun == null ? "true or false" : "an object with at least one condition");
+                    dryRun == null ? "true or false" : "an object with at least one condition, or gids instead");
         }
         Integer confirmCount = body.integer("confirmCount", 0, Bounds.MAX_AT_ONCE);
         // A dry run of a settle needs no reason.
@@ -195,8 +200,14 @@ final class RequestJson {
         boolean asksOnly = dryRun && action == OperatorAction.SETTLE && reason.isBlank();
         BatchOrder order = new BatchOrder(
                 new OperatorCommand(action, body.text("actor"), asksOnly ? "dry run" : reason),
-                filter(filter), dryRun, confirmCount, body.text("cursor"));
-        return new BatchRequest(order, filter.has("states") && filter.texts("states").isEmpty());
+                filter == null || !gids.isEmpty() ? new BatchOrder.Gids(gids) : filter(filter), dryRun, confirmCount,
+                body.text("cursor"));
+        return new BatchRequest(order, filter != null && filter.has("states") && filter.texts("states").isEmpty());
+    }
+
+    private static boolean hasCondition(JsonBody filter) {
+        return FILTER.stream()
+                .anyMatch(name -> name.equals("states") ? !filter.texts(name).isEmpty() : filter.has(name));
     }
 
     private static BatchOrder.Filter filter(JsonBody filter) {

@@ -3,7 +3,9 @@ package io.holdfast.server.api.rest;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.protocol.Answers;
 import io.holdfast.server.access.Session;
@@ -11,6 +13,7 @@ import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.http.Endpoints;
 import io.holdfast.server.http.Entrance;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /** The endpoints of the native interface under {@code /api/v1}, as the OpenAPI document describes them. */
 public final class RestEndpoints {
@@ -21,10 +24,12 @@ public final class RestEndpoints {
     private final Entrance entrance;
     private final RestHandlers handlers;
     private final EventStreams events;
+    private final PayloadHandler payloads;
 
     public RestEndpoints(Entrance entrance, NativeApi api, boolean isServerPaused) {
         this.entrance = entrance;
         this.handlers = new RestHandlers(api, isServerPaused);
+        this.payloads = new PayloadHandler(api.operations());
         this.events = new EventStreams(api, entrance.lifecycle());
     }
 
@@ -40,16 +45,28 @@ public final class RestEndpoints {
         endpoints.post("/api/v1/heartbeats", "heartbeat", on(handlers::heartbeat));
         endpoints.post(ONE + "/operator/{action}", "operate", on(handlers::operate));
         endpoints.post("/api/v1/operator/{action}", "operateAll", on(handlers::operateAll));
-        endpoints.get(TRANSACTIONS, "listTransactions", on(handlers::list));
+        endpoints.get(TRANSACTIONS, "listTransactions", on(SearchHandler::search));
+        endpoints.get("/api/v1/overview", "getOverview", on(new OverviewHandler()::get));
+        endpoints.get("/api/v1/audit", "listAudit", on(AuditHandler::list));
+        endpoints.get(ONE + "/branches/{branchId}/payload", "getPayload", on(payloads::payload));
+        endpoints.get(ONE + "/branches/{branchId}/tryResult", "getTryResult", on(payloads::tryResult));
         endpoints.get(ONE, "getTransaction", on(handlers::get));
         endpoints.get(ONE + "/wait", "waitForEnd", on(handlers::waitForEnd));
-        endpoints.bind(HttpMethod.GET, ONE + "/events", "watchTransaction", (context, request) -> {
+        endpoints.bind(HttpMethod.GET, ONE + "/events", "watchTransaction", streaming(endpoints, events::open));
+        // Not below /transactions, where "events" is a valid gid.
+        endpoints.bind(HttpMethod.GET, "/api/v1/events", "watchTransactions", streaming(endpoints, events::openAll));
+    }
+
+    private static HttpService streaming(Endpoints endpoints,
+            BiFunction<Coordinator, ServiceRequestContext, CompletableFuture<HttpResponse>> open) {
+        return (context, request) -> {
             Coordinator coordinator = Session.of(context).coordinator();
             return coordinator == null
                     ? Answers.starting().toHttpResponse()
-                    : HttpResponse.of(events.open(coordinator, context)
+                    : HttpResponse.of(CompletableFuture.completedFuture(coordinator)
+                            .thenCompose(ready -> open.apply(ready, context))
                             .exceptionally(failure -> endpoints.failed(context.path(), failure).toHttpResponse()));
-        });
+        };
     }
 
     private static Endpoints.Handler on(Handler handler) {

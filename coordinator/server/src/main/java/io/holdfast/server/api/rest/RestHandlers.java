@@ -4,22 +4,14 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.holdfast.api.Mode;
-import io.holdfast.api.State;
-import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Reply;
-import io.holdfast.engine.Coordinator;
-import io.holdfast.engine.Coordinator.ListQuery;
-import io.holdfast.engine.Coordinator.Page;
 import io.holdfast.engine.operations.Beginning;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.protocol.Answers;
 import io.holdfast.server.api.BatchOrder;
 import io.holdfast.server.api.NativeApi;
-import io.holdfast.server.api.rest.JsonBody.Names;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * futures on the thread of the core, which must not be delayed.
  */
 final class RestHandlers {
-
-    private static final Set<String> LIST = Set.of("state", "mode", "kind", "businessKey", "from", "to",
-            "needsAttention", "paused", "limit", "cursor");
 
     private final NativeApi api;
     private final boolean isServerPaused;
@@ -144,39 +133,6 @@ final class RestHandlers {
                 Bounds.DEFAULT_WAIT_MILLIS, 0, Bounds.MAX_WAIT_MILLIS);
         return answer(request, api.waitForEnd(request.coordinator(), request.gid(), millis),
                 transaction -> RestAnswers.state(transaction, TransactionJson.status(transaction)));
-    }
-
-    CompletableFuture<AggregatedHttpResponse> list(RestRequest request) {
-        QueryFields query = request.query(LIST, Set.of("state"));
-        List<State> states = query.texts("state").stream()
-                .map(state -> Names.parse("state", state, State.class, false)).toList();
-        String mode = query.text("mode");
-        String kind = query.text("kind");
-        String cursor = query.text("cursor");
-        return list(request.coordinator(),
-                new ListQuery(states, mode.isEmpty() ? null : Names.parse("mode", mode, Mode.class, true),
-                        query.text("businessKey"), Times.parse("from", query.text("from")),
-                        Times.parse("to", query.text("to")), query.flag("needsAttention"), query.flag("paused"),
-                        cursor, query.number("limit", Bounds.DEFAULT_PAGE, 1, Bounds.MAX_AT_ONCE), false,
-                        kind.isEmpty() ? null : Names.parse("kind", kind, TransactionKind.class, true)),
-                request.readers());
-    }
-
-    private CompletableFuture<AggregatedHttpResponse> list(Coordinator coordinator, ListQuery query,
-            Executor executor) {
-        return api.operations().list(coordinator, query).thenApplyAsync(RestHandlers::page, executor);
-    }
-
-    private static AggregatedHttpResponse page(Page page) {
-        ObjectNode body = Answers.object();
-        ArrayNode transactions = body.putArray("transactions");
-        for (int i = 0; i < page.transactions().size(); i++) {
-            transactions.add(TransactionJson.summary(page.transactions().get(i), page.calls().get(i)));
-        }
-        if (!page.nextCursor().isEmpty()) {
-            body.put("nextCursor", page.nextCursor());
-        }
-        return RestAnswers.ok(body);
     }
 
     private static ObjectNode status(Reply.Done done) {

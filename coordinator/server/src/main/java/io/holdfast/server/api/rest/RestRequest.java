@@ -3,6 +3,7 @@ package io.holdfast.server.api.rest;
 import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import io.holdfast.config.Principal;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.server.http.Endpoints;
 import java.util.Objects;
@@ -14,6 +15,10 @@ record RestRequest(Endpoints.Request received) {
 
     Coordinator coordinator() {
         return received.coordinator();
+    }
+
+    Principal caller() {
+        return received.session().principal();
     }
 
     RequestHeaders headers() {

@@ -197,22 +197,24 @@ final class TransactionJson {
 
     private static void putAudit(ObjectNode json, Transaction transaction) {
         ArrayNode audit = json.putArray("audit");
-        for (Transaction.Audit line : transaction.audit()) {
-            ObjectNode shown = audit.addObject();
-            putTime(shown, "at", line.wallMillis());
-            shown.put("action", Names.of(line.action())).put("actor", line.actor());
-            putText(shown, "reason", line.reason());
-            shown.put("stateBefore", line.stateBefore().name());
-        }
+        transaction.audit().forEach(line -> audit.add(auditLine(line)));
     }
 
-    private static void putText(ObjectNode json, String name, String text) {
+    static ObjectNode auditLine(Transaction.Audit line) {
+        ObjectNode json = Answers.object();
+        putTime(json, "at", line.wallMillis());
+        json.put("action", Names.of(line.action())).put("actor", line.actor());
+        putText(json, "reason", line.reason());
+        return json.put("stateBefore", line.stateBefore().name());
+    }
+
+    static void putText(ObjectNode json, String name, String text) {
         if (!text.isEmpty()) {
             json.put(name, text);
         }
     }
 
-    private static void putTime(ObjectNode json, String name, long wallMillis) {
+    static void putTime(ObjectNode json, String name, long wallMillis) {
         if (wallMillis != 0) {
             json.put(name, Times.text(wallMillis));
         }

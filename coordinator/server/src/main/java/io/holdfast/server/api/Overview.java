@@ -1,0 +1,29 @@
+package io.holdfast.server.api;
+
+import java.util.List;
+
+/**
+ * The unfinished transactions, grouped by what they wait for.
+ *
+ * @param complete      false if there were too many to count in time; the counts then cover the oldest
+ * @param causes        those with the most transactions that need attention first
+ * @param omittedCauses the number of further causes
+ */
+public record Overview(long asOfWallMillis, boolean complete, int unfinished, int needAttention, int paused,
+        List<Cause> causes, int omittedCauses) {
+
+    /** Who has to act next. */
+    public enum Party {
+        PARTICIPANT, CALLER, OPERATOR
+    }
+
+    /**
+     * @param target empty if no call is pending
+     * @param error  the text with which all their last errors start; empty if no call has failed
+     */
+    public record Cause(Party waitsFor, String target, String error, int count, int needAttention, Oldest oldest,
+            long newestWallMillis) {}
+
+    /** The first transaction of a cause. */
+    public record Oldest(String gid, String businessKey, long createdWallMillis) {}
+}

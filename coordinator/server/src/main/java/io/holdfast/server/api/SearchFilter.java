@@ -1,0 +1,99 @@
+package io.holdfast.server.api;
+
+import io.holdfast.core.Attributes;
+import io.holdfast.core.Attributes.Label;
+import io.holdfast.core.Branch;
+import io.holdfast.core.Transaction;
+import io.holdfast.engine.Coordinator.PendingCall;
+import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.engine.operations.Beginning;
+import io.holdfast.engine.operations.Bounds;
+import io.holdfast.server.participant.Baggage;
+import io.holdfast.server.participant.TraceContext;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The conditions of a search that are too expensive for the engine's threads. An empty value matches all.
+ *
+ * @param target        a participant to which a call is pending
+ * @param errorContains part of the last error of an unfinished transaction
+ * @param text          part of the gid, the business key, a label, a reason or an error, in any case; or a trace ID
+ * @param parent        the gid of the enclosing transaction
+ */
+public record SearchFilter(List<Label> labels, String target, String errorContains, String text, String traceId,
+        String parent) {
+
+    private static final SearchFilter NONE = new SearchFilter(List.of(), "", "", "", "", "");
+    private static final int MAX_CHARS = 256;
+    private static final int MAX_LABELS = 32;
+    /** Where the trace ID starts in a traceparent. */
+    private static final int TRACE_ID_OFFSET = 3;
+
+    public SearchFilter {
+        Bounds.number("the number of labels", labels.size(), 0, MAX_LABELS);
+        Bounds.text("target", target, 0, MAX_CHARS);
+        Bounds.text("errorContains", errorContains, 0, MAX_CHARS);
+        Bounds.text("text", text, 0, MAX_CHARS);
+        Bounds.text("parent", parent, 0, Bounds.MAX_GID_CHARS);
+        if (!traceId.isEmpty() && !traceId.matches("\\p{XDigit}{32}")) {
+            throw ApiProblem.field("trace", ApiProblem.shown(traceId), "a trace ID of 32 hexadecimal digits");
+        }
+        labels = List.copyOf(labels);
+        target = target.isEmpty() ? target : TargetFilter.normalize("target", target);
+        traceId = traceId.toLowerCase(Locale.ROOT);
+    }
+
+    boolean matchesAll() {
+        return equals(NONE);
+    }
+
+    /** Whether no finished transaction can match. */
+    boolean requiresUnfinished() {
+        return !target.isEmpty() || !errorContains.isEmpty();
+    }
+
+    boolean matches(Transaction transaction, List<PendingCall> calls) {
+        Attributes attributes = transaction.terms().attributes();
+        return !(requiresUnfinished() && transaction.state().isFinished())
+                && attributes.labels().containsAll(labels)
+                && (traceId.isEmpty() || attributes.traceparent().startsWith(traceId, TRACE_ID_OFFSET))
+                && (parent.isEmpty() || parent.equals(parentOf(transaction)))
+                && (target.isEmpty() || OwedCall.urls(transaction).anyMatch(url -> TargetFilter.matches(target, url)))
+                && (errorContains.isEmpty() || OwedCall.hasError(transaction, calls, errorContains))
+                && (text.isEmpty() || hasText(transaction, calls));
+    }
+
+    private static String parentOf(Transaction transaction) {
+        Attributes attributes = transaction.terms().attributes();
+        String named = attributes.label(Beginning.PARENT_LABEL);
+        String parent = named.isEmpty() && !attributes.headers().isEmpty()
+                ? Baggage.parentId(TraceContext.of(attributes).baggage())
+                : named;
+        return parent.equals(transaction.gid()) ? "" : parent;
+    }
+
+    private boolean hasText(Transaction transaction, List<PendingCall> calls) {
+        String part = text.toLowerCase(Locale.ROOT);
+        Attributes attributes = transaction.terms().attributes();
+        boolean found = contains(transaction.gid(), part) || contains(attributes.businessKey(), part)
+                || contains(transaction.reason(), part) || contains(transaction.paused(), part)
+                // Only a whole trace ID counts, because a short number is part of many.
+                || (attributes.traceparent().startsWith(part, TRACE_ID_OFFSET)
+                        && attributes.traceparent().startsWith("-", TRACE_ID_OFFSET + part.length()));
+        for (Label label : attributes.labels()) {
+            found = found || contains(label.name() + "=" + label.value(), part);
+        }
+        for (Branch branch : transaction.branches()) {
+            found = found || contains(branch.lastError(), part);
+        }
+        for (PendingCall call : calls) {
+            found = found || contains(call.lastError(), part);
+        }
+        return found;
+    }
+
+    private static boolean contains(String value, String lowerCasePart) {
+        return value.toLowerCase(Locale.ROOT).contains(lowerCasePart);
+    }
+}
