@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.config.tls.Trust;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -19,7 +20,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.Iterator;
 import java.util.Locale;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +43,7 @@ public final class ServerClient implements AutoCloseable {
     /** The date of an answer has whole seconds, so a smaller difference is ignored. */
     private static final Duration CLOCKS_AGREE = Duration.ofSeconds(2);
     private static final int UNAUTHENTICATED = 401;
+    private static final String EVENT_DATA = "data: ";
 
     private final HttpClient http;
     private final URI server;
@@ -59,6 +70,11 @@ public final class ServerClient implements AutoCloseable {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
+    /** Returns {@code &name=value} for a query; empty if the value is null. */
+    public static String parameter(String name, @Nullable Object value) {
+        return value == null ? "" : "&" + name + "=" + encoded(value.toString());
+    }
+
     /** @throws ClientException if there is no answer, or a status other than 2xx */
     public JsonNode get(String path) throws ClientException, InterruptedException {
         return send(request(path).GET().build());
@@ -82,6 +98,36 @@ public final class ServerClient implements AutoCloseable {
         return send(request(path).DELETE().build());
     }
 
+    /**
+    * Passes the data of each server-sent event to {@code receiver}, until that returns false or the server ends the stream.
+    *
+    * @throws ClientException if the request is rejected, or the connection is lost or silent
+    */
+    public void events(String path, Predicate<JsonNode> receiver) throws ClientException, InterruptedException {
+        ExecutorService reader = Executors.newVirtualThreadPerTaskExecutor();
+        try {
+            HttpResponse<Stream<String>> response = http.send(request(path).GET().build(), BodyHandlers.ofLines());
+            if (!response.headers().firstValue("content-type").orElse("").startsWith("text/event-stream")) {
+                checked(response, response.body().collect(Collectors.joining()));
+                throw new ClientException(server + " did not respond with an event stream");
+            }
+            Iterator<String> lines = response.body().iterator();
+            while (reader.submit(lines::hasNext).get(ANSWER_LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+                String line = lines.next();
+                if (line.startsWith(EVENT_DATA)
+                        && !receiver.test(Json.MAPPER.readTree(line.substring(EVENT_DATA.length())))) {
+                    return;
+                }
+            }
+        } catch (IOException e) {
+            throw ClientException.noAnswer("no response from " + server + ": " + reason(e), e);
+        } catch (ExecutionException | TimeoutException | UncheckedIOException e) {
+            throw ClientException.noAnswer("the connection to " + server + " was lost", e);
+        } finally {
+            reader.shutdownNow();
+        }
+    }
+
     private HttpRequest.Builder request(String path) {
         HttpRequest.Builder request = HttpRequest.newBuilder(server.resolve(path)).timeout(ANSWER_LIMIT);
         if (token != null) {
@@ -97,8 +143,12 @@ public final class ServerClient implements AutoCloseable {
         } catch (IOException e) {
             throw ClientException.noAnswer("no response from " + server + ": " + reason(e), e);
         }
+        return checked(answer, answer.body());
+    }
+
+    private JsonNode checked(HttpResponse<?> answer, String text) throws ClientException {
         compareClocks(answer);
-        JsonNode body = body(answer);
+        JsonNode body = body(answer, text);
         int status = answer.statusCode();
         if (status == UNAUTHENTICATED) {
             throw new ClientException(status, "", server + (token == null ? " requires a token" : " rejected the token")
@@ -145,10 +195,10 @@ public final class ServerClient implements AutoCloseable {
                 + (state.isTextual() && !said.contains(state.asText()) ? " (state " + state.asText() + ")" : "");
     }
 
-    private JsonNode body(HttpResponse<String> answer) throws ClientException {
+    private JsonNode body(HttpResponse<?> answer, String text) throws ClientException {
         JsonNode body;
         try {
-            body = Json.MAPPER.readTree(answer.body());
+            body = Json.MAPPER.readTree(text);
         } catch (JsonProcessingException e) {
             body = null;
         }
@@ -160,7 +210,7 @@ public final class ServerClient implements AutoCloseable {
         return body;
     }
 
-    private void compareClocks(HttpResponse<String> answer) {
+    private void compareClocks(HttpResponse<?> answer) {
         String date = answer.headers().firstValue("date").orElse("");
         if (date.isEmpty()) {
             return;

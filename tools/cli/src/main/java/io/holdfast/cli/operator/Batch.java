@@ -54,6 +54,11 @@ final class Batch {
         String cursor = "";
         do {
             JsonNode answer = client.post(path, request(cursor).put("dryRun", true));
+            JsonNode refused = answer.path("refused").path(0);
+            if (!refused.isMissingNode()) {
+                throw new ClientException(
+                        "no changes were made: " + Words.text(refused, "gid") + ": " + Words.text(refused, "message"));
+            }
             answer.path("gids").forEach(gid -> gids.add(gid.asText()));
             pages.add(new Page(cursor, answer.path("matched").asInt()));
             cursor = answer.path("nextCursor").asText("");

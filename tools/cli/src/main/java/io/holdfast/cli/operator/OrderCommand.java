@@ -43,6 +43,9 @@ abstract class OrderCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "GID", description = "The transaction to act on. Omit it to select transactions with the filter options.")
     private @Nullable String gid;
 
+    @Option(names = "--gid", paramLabel = "GID", description = "Selects exactly this transaction instead of using a filter. Repeat the option for up to 1,000 transactions.")
+    private List<String> gids = List.of();
+
     @Mixin
     private FilterOptions filter = new FilterOptions();
 
@@ -141,7 +144,10 @@ abstract class OrderCommand implements Callable<Integer> {
         if (gid != null && some) {
             throw usage("Specify either a GID or a filter, not both");
         }
-        if (gid == null && !some) {
+        if (!gids.isEmpty() && (gid != null || some)) {
+            throw usage("--gid cannot be combined with a GID argument or a filter");
+        }
+        if (gid == null && gids.isEmpty() && !some) {
             throw usage("Specify a GID, or a filter such as --needs-attention or --target HOST:PORT");
         }
     }
@@ -267,7 +273,11 @@ abstract class OrderCommand implements Callable<Integer> {
         if (errorContains != null) {
             which.put("errorContains", errorContains);
         }
-        order.set("filter", which);
+        if (gids.isEmpty()) {
+            order.set("filter", which);
+        } else {
+            gids.forEach(order.putArray("gids")::add);
+        }
         Batch batch = new Batch(client, action(), order);
         Batch.Found found = batch.look();
         int count = found.gids().size();

@@ -43,6 +43,9 @@ final class TxListCommand implements Callable<Integer> {
     @Mixin
     private FilterOptions filter = new FilterOptions();
 
+    @Mixin
+    private SearchOptions search = new SearchOptions();
+
     @Option(names = "--business-key", paramLabel = "KEY", description = "Finds the transaction with this business key, such as an order number, even if it is finished.")
     private @Nullable String businessKey;
 
@@ -51,6 +54,12 @@ final class TxListCommand implements Callable<Integer> {
 
     @Option(names = "--all", description = "Includes finished transactions.")
     private boolean all;
+
+    @Option(names = "--newest", description = "Lists the newest transactions first.")
+    private boolean newest;
+
+    @Option(names = "--total", description = "Prints only the number of matches, or a lower bound if there are too many to count.")
+    private boolean total;
 
     @Option(names = "--limit", paramLabel = "N", description = "Maximum number of transactions to list, 1 to "
             + MAX_LIMIT + " (default: " + DEFAULT_LIMIT + "). With --group, the number to examine (default: "
@@ -67,6 +76,9 @@ final class TxListCommand implements Callable<Integer> {
     public Integer call() throws ClientException, InterruptedException {
         CommandLine commandLine = Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
         filter.check(commandLine);
+        if (total && (group || limit != null)) {
+            throw new ParameterException(commandLine, "--total cannot be combined with --group or --limit");
+        }
         int most = limit == null ? group ? DEFAULT_GROUP_LIMIT : DEFAULT_LIMIT : limit;
         if (most < 1 || most > MAX_LIMIT) {
             throw new ParameterException(commandLine,
@@ -74,11 +86,12 @@ final class TxListCommand implements Callable<Integer> {
         }
         PrintWriter out = commandLine.getOut();
         try (ServerClient client = server.open()) {
-            Summaries summaries = Summaries.read(client, query(), this::hasLabels, most);
-            if (group) {
-                groups(Groups.of(summaries), client.now(), out);
+            if (total) {
+                total(client.get("/api/v1/transactions?limit=1&total=true" + query()), out);
+            } else if (group) {
+                groups(Groups.of(Summaries.read(client, query(), any -> true, most)), client.now(), out);
             } else {
-                list(summaries, client.now(), out);
+                list(Summaries.read(client, query(), any -> true, most), client.now(), out);
             }
         }
         out.flush();
@@ -86,7 +99,9 @@ final class TxListCommand implements Callable<Integer> {
     }
 
     private String query() {
-        StringBuilder query = new StringBuilder(filter.query());
+        StringBuilder query = new StringBuilder(filter.query()).append(search.query())
+                .append(newest ? "&order=newest" : "");
+        labels.forEach((name, value) -> query.append(ServerClient.parameter("label", name + "=" + value)));
         if (businessKey != null) {
             query.append("&businessKey=").append(ServerClient.encoded(businessKey));
         }
@@ -101,16 +116,26 @@ final class TxListCommand implements Callable<Integer> {
 
     /** Whether finished transactions are left out by default. */
     private boolean isOfUnfinished() {
-        return filter.states().isEmpty() && !all && businessKey == null;
+        return filter.states().isEmpty() && !all && businessKey == null && !search.includesFinished();
     }
 
     private String none() {
         return "No " + (isOfUnfinished() ? "unfinished " : "") + "transaction matches.";
     }
 
-    private boolean hasLabels(JsonNode summary) {
-        return labels.entrySet().stream().allMatch(
-                label -> label.getValue().equals(summary.path("labels").path(label.getKey()).textValue()));
+    private String firstOnes() {
+        return newest ? "newest " : "oldest ";
+    }
+
+    private void total(JsonNode page, PrintWriter out) {
+        if (json) {
+            out.println(Words.json(page.<ObjectNode>deepCopy().retain("total", "totalExact", "searched")));
+        } else if (page.path("totalExact").asBoolean()) {
+            out.println(page.path("total").asInt());
+        } else {
+            out.println("At least " + page.path("total").asInt() + ": only "
+                    + page.at("/searched/transactions").asLong() + " transactions were examined.");
+        }
     }
 
     private void list(Summaries summaries, Instant now, PrintWriter out) {
@@ -122,7 +147,9 @@ final class TxListCommand implements Callable<Integer> {
             return;
         }
         if (summaries.found().isEmpty()) {
-            out.println(none());
+            out.println(summaries.more()
+                    ? "No match so far, but there are too many transactions to search them all."
+                    : none());
             return;
         }
         Table table = new Table("", "GID", "MODE", "KIND", "AGE", "STATE", "DECISION", "WAITS FOR");
@@ -136,7 +163,7 @@ final class TxListCommand implements Callable<Integer> {
         table.lines().forEach(out::println);
         if (summaries.more()) {
             out.println(
-                    "Showing only the oldest " + summaries.found().size()
+                    "Showing only the " + firstOnes() + summaries.found().size()
                             + ". Use --limit N to show more, or --group to count them by problem.");
         }
     }
@@ -172,7 +199,7 @@ final class TxListCommand implements Callable<Integer> {
         }
         table.lines().forEach(out::println);
         if (groups.more()) {
-            out.println("Only the oldest " + groups.looked() + " were examined. Use --limit N to include more.");
+            out.println("Only the " + firstOnes() + groups.looked() + " were examined. Use --limit N to include more.");
         }
     }
 }
