@@ -100,6 +100,7 @@ class RestQueriesTest {
                 List.of(State.TRYING, State.CONFIRMED), Mode.TCC, "k 1", from, from, true, false, "5", 2));
         assertThat(got.json().path("nextCursor").asText()).isEqualTo("17");
         assertThat(got.json().path("transactions")).extracting(t -> t.path("gid").asText()).containsExactly("g1", "g2");
+        server.coordinator.lists(new Page(List.of(), ""));
         // As the generated client in Python writes a time.
         server.get("/api/v1/transactions?from=2026-11-22T10:00:00.000000%2B0000");
         assertThat(server.coordinator.listQueries().getLast().createdFromWallMillis()).isEqualTo(from);
