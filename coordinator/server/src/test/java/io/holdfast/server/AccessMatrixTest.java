@@ -47,6 +47,8 @@ class AccessMatrixTest {
                     + GRPC + "(NewGids|Begin|Register|Bind|Decide|Heartbeat|Try|VerifyContext|Connect)"),
             new Row("service viewer operator tenants", "\\w+ /api/ping|GET /api/v1/transactions/x(/wait|/events)?|"
                     + DTM + "(version|query)|" + GRPC + "(Get|Wait|Watch)"),
+            new Row("viewer operator tenants", "GET /api/v1/(overview|events|audit)"),
+            new Row("operator tenants", "GET /api/v1/transactions/x/branches/x/(payload|tryResult)"),
             new Row("service worker operator tenants", "POST /holdfast.v1.Workers/Work"),
             new Row("viewer operator tenants", "GET /api/v1/(transactions|branches)|\\w+ /openapi.json|"
                     + DTM + "(all|scanKV|queryKV)|" + GRPC + "List"),

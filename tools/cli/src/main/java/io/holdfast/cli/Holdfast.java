@@ -2,6 +2,7 @@ package io.holdfast.cli;
 
 import io.holdfast.cli.check.CheckParticipantCommand;
 import io.holdfast.cli.cluster.ClusterCommand;
+import io.holdfast.cli.operator.AuditCommand;
 import io.holdfast.cli.operator.DoctorCommand;
 import io.holdfast.cli.operator.MembersCommands;
 import io.holdfast.cli.operator.NodesCommand;
@@ -77,6 +78,7 @@ public final class Holdfast implements Runnable {
         commands.put("server", () -> new ServerCommand(Nodes::start, Holdfast.class));
         commands.put("log", () -> new LogCommands());
         commands.put("store", () -> new StoreCommands());
+        commands.put("audit", () -> new AuditCommand());
         commands.put("tx", () -> TxCommands.commandLine());
         commands.put("cluster", () -> new ClusterCommand(Holdfast.class));
         commands.put("members", () -> new MembersCommands());

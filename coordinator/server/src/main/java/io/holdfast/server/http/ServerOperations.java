@@ -41,6 +41,8 @@ public final class ServerOperations {
             .with(LISTING, GET, REST, "transactions", "branches")
             .with(LISTING, POST, GRPC, "List")
             .with(LISTING, GET, REST, "transactions/:gid/branches/:branchId/steps")
+            .with(LISTING, GET, REST, "overview", "events", "audit")
+            .with(OPERATOR, GET, REST + "transactions/:gid/branches/:branchId/", "payload", "tryResult")
             .with(MONITORING, GET, REST, "settings")
             .with(MONITORING, Set.of(GET, HEAD), "/", "metrics")
             .with(LISTING, Set.of(GET, HEAD), "/", "openapi.json")

@@ -35,6 +35,7 @@ class OpenApiDocumentTest {
         try (TestServer server = TestServer.starting(null)) {
             for (String operation : TestServer.CONTRACT.operations()) {
                 String path = operation.substring(operation.indexOf(' ') + 1).replace("{gid}", "g")
+                        .replace("{branchId}", "b")
                         .replace("{action}", "retry").replace("{name}", "b").replace("{id}", "n");
                 String method = operation.substring(0, operation.indexOf(' '));
                 String answer = server.send(server.request(path).method(method, method.equals("POST")
