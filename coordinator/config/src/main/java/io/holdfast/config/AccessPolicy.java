@@ -1,6 +1,7 @@
 package io.holdfast.config;
 
 import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.RequestHeadersBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
@@ -13,7 +14,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the {@link Caller} of a request and checks that it is granted the operation. Also denies cross-origin requests and DNS
+ * Identifies the {@link Caller} of a request and checks that it is granted the operation. Also denies forged browser requests and DNS
  * rebinding. With a token any host name is accepted, because proxies forward the client's and a web page cannot know the token.
  * Thread-safe.
  */
@@ -32,6 +33,8 @@ public final class AccessPolicy {
     private static final AsciiString CLIENT_ADDRESS = AsciiString.cached("holdfast-client-address");
     /** Proves that a node has set {@link #CLIENT_ADDRESS}. It grants no access. */
     private static final AsciiString NODE_TOKEN = AsciiString.cached("holdfast-node-token");
+    /** A page of another origin cannot add this header, because no preflight request succeeds. */
+    private static final AsciiString CONSOLE = AsciiString.cached("x-holdfast-console");
     private static final Pattern CLAIMED_NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
 
     private static final String TOKEN_REQUIRED = "a valid token is required";
@@ -42,6 +45,7 @@ public final class AccessPolicy {
     private final boolean hasTls;
     private final OperationTable operations;
     private final @Nullable CredentialStore store;
+    private final SessionVerifier sessions;
 
     /**
      * @param token  the token that callers must send; null if none is required, which {@link ListenAddress} allows only on loopback
@@ -55,6 +59,13 @@ public final class AccessPolicy {
     /** @param store null if callers have no names */
     public AccessPolicy(@Nullable AccessToken token, TrustedNetworks trusted, boolean hasTls, OperationTable operations,
             @Nullable CredentialStore store) {
+        this(token, trusted, hasTls, operations, store, SessionVerifier.NONE);
+    }
+
+    /** A policy that also accepts the console's sessions. */
+    public AccessPolicy(@Nullable AccessToken token, TrustedNetworks trusted, boolean hasTls, OperationTable operations,
+            @Nullable CredentialStore store, SessionVerifier sessions) {
+        this.sessions = sessions;
         this.store = store;
         this.token = token;
         this.trusted = trusted;
@@ -77,8 +88,9 @@ public final class AccessPolicy {
             return new Denial(ErrorCode.FORBIDDEN, "this server listens on loopback, but the request names another"
                     + " host", "Host: localhost, 127.0.0.0/8 or [::1]; any once the server has a token");
         }
-        if (BrowserRequests.isCrossOrigin(headers)) {
-            return new Denial(ErrorCode.FORBIDDEN, "the request comes from a web page of another origin", null);
+        if (BrowserRequests.isCrossOrigin(headers) || isCrossSiteCommand(path, headers)) {
+            return new Denial(ErrorCode.FORBIDDEN, "the request comes from a web page of another origin",
+                    "pages of this server; a proxy must pass on the Host header unchanged, including the port");
         }
         if (caller.equals(Caller.ROOT)) {
             return null;
@@ -87,12 +99,32 @@ public final class AccessPolicy {
         if (operation == OperationClass.HEALTH || operation == OperationClass.PUBLIC) {
             return null;
         }
+        if (hasAmbientCredentials(caller, headers) && !headers.contains(CONSOLE, "1")) {
+            return new Denial(ErrorCode.FORBIDDEN,
+                    "a request with a browser session requires the X-Holdfast-Console header",
+                    "X-Holdfast-Console: 1");
+        }
         return switch (caller) {
             case Caller.Anonymous anonymous -> unauthenticated(anonymous.reason());
             case Caller.Authenticated known -> caller.equals(Caller.TRUSTED_PEER)
                     ? authorizeTrustedPeer(operation, headers)
                     : authorizeRole(known.principal(), operation);
         };
+    }
+
+    /** Some of dtm's commands use GET, which a link or an image sends without an Origin header. */
+    private boolean isCrossSiteCommand(String path, RequestHeaders headers) {
+        if (headers.method() != HttpMethod.GET || !BrowserRequests.isFromAnotherSite(headers)) {
+            return false;
+        }
+        OperationClass operation = operations.classify(HttpMethod.GET, path);
+        return operation == OperationClass.SUBSCRIPTION || operation == OperationClass.OPERATOR;
+    }
+
+    /** A browser sends a session cookie on its own, and a login proxy turns its own cookie into a JWT. */
+    private static boolean hasAmbientCredentials(Caller caller, RequestHeaders headers) {
+        return caller instanceof Caller.Authenticated known && known.principal().actor() != null
+                && (headers.contains(HttpHeaderNames.COOKIE) || BrowserRequests.identifyingHeader(headers) != null);
     }
 
     /** Returns why the role or tenant of a principal excludes an operation, or null if it is granted. */
@@ -133,11 +165,16 @@ public final class AccessPolicy {
         if (token == null) {
             return store == null ? Caller.ROOT : byClaimedName(path, headers);
         }
-        if (!hasCredentials(headers)) {
+        boolean hasToken = hasCredentials(headers);
+        Caller signedIn = hasToken ? null : sessions.authenticate(headers);
+        if (!hasToken && signedIn == null) {
             return byAddress(peer, headers);
         }
         if (hasTls && !peer.usesTls()) {
             return new Caller.Anonymous("tokens are accepted only over TLS");
+        }
+        if (signedIn != null) {
+            return signedIn;
         }
         String secret = Credentials.token(headers);
         if (token.matches(secret)) {
@@ -175,7 +212,8 @@ public final class AccessPolicy {
                 : NetUtil.toAddressString(peer.address());
     }
 
-    private static boolean hasCredentials(RequestHeaders headers) {
+    /** Whether the request has an Authorization header, which takes precedence over a session cookie. */
+    public static boolean hasCredentials(RequestHeaders headers) {
         return !headers.get(HttpHeaderNames.AUTHORIZATION, "").isBlank();
     }
 
@@ -195,7 +233,10 @@ public final class AccessPolicy {
             sent.set(CLIENT_ADDRESS, NetUtil.toAddressString(peer.address())).set(NODE_TOKEN, token.value());
         }
         if (!caller.equals(Caller.TRUSTED_PEER)) {
-            return sent.set(HttpHeaderNames.AUTHORIZATION, Credentials.BEARER + Credentials.token(headers));
+            // The receiver verifies a session cookie itself.
+            return hasCredentials(headers)
+                    ? sent.set(HttpHeaderNames.AUTHORIZATION, Credentials.BEARER + Credentials.token(headers))
+                    : sent;
         }
         if (store != null && store.hasTenants()) {
             sent.set(HAS_TENANTS, "true");

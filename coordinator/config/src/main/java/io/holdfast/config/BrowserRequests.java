@@ -29,6 +29,12 @@ final class BrowserRequests {
                 && headers.get(HttpHeaderNames.CONTENT_TYPE, "").startsWith("application/grpc");
     }
 
+    /** Includes other ports and subdomains of this site. Browsers report it only to HTTPS and loopback addresses. */
+    static boolean isFromAnotherSite(RequestHeaders headers) {
+        String site = headers.get(HttpHeaderNames.SEC_FETCH_SITE, "");
+        return site.equals("cross-site") || site.equals("same-site");
+    }
+
     /** Ignores the scheme, because a proxy in front of this server may have ended TLS. */
     static boolean isCrossOrigin(RequestHeaders headers) {
         return headers.contains(HttpHeaderNames.ORIGIN) && !headers.getAll(HttpHeaderNames.ORIGIN).stream().allMatch(

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param branches the branch names that are reserved for it
  * @param calls    the branch names that its transactions may call; null for all
  * @param topics   the prefixes of the topics to which it may subscribe
- * @param actor    the verified subject of a JWT; null for other credentials
+ * @param actor    the verified subject of a JWT, or the name given at sign-in to the console; null for other credentials
  */
 public record Principal(String name, Role role, @Nullable String tenant, Set<String> branches,
         @Nullable Set<String> calls, List<String> topics, @Nullable String actor) {
@@ -44,6 +44,11 @@ public record Principal(String name, Role role, @Nullable String tenant, Set<Str
     /** The subject of a verified JWT. */
     public static Principal person(String subject, Role role, @Nullable String tenant) {
         return new Principal(JWT, role, tenant, Set.of(), null, List.of(), subject);
+    }
+
+    /** The same grants, held by a person who has signed in to the console. */
+    public Principal signedInAs(String person) {
+        return new Principal(name, role, tenant, branches, calls, topics, person);
     }
 
     /** Whether it may run operator commands. */

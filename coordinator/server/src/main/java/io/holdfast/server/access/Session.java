@@ -132,7 +132,7 @@ public final class Session {
                 gid.lookingAt() ? List.of(gid.group(1)) : List.of(), null, "");
     }
 
-    /** @param claimedActor the person that the request names; a verified subject takes precedence */
+    /** @param claimedActor the person that the request names; the actor of a JWT or a console session takes precedence */
     public AuditEvent event(String command, List<String> gids, @Nullable String claimedActor, String reason) {
         if (caller instanceof Caller.Authenticated known) {
             String subject = known.principal().actor();
@@ -147,8 +147,8 @@ public final class Session {
         return path.startsWith("/api/v1/");
     }
 
-    @Nullable
-    Instant expiresAt() {
+    /** Null if the credentials are valid until they are removed. */
+    public @Nullable Instant expiresAt() {
         return caller instanceof Caller.Authenticated known ? known.expiresAt() : null;
     }
 }

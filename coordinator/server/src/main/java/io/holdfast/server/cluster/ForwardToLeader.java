@@ -65,6 +65,7 @@ public final class ForwardToLeader implements RequestFilter {
     private static final String GRPC_UNAVAILABLE = "14";
     /** Requests that each node answers for itself. */
     private static final Set<String> OWN = Set.of("/api/ping", "/api/metrics", "/api/v1/cluster",
+            "/api/v1/session", "/api/v1/nodes",
             WorkerEndpoints.WORKERS, WorkerEndpoints.BRANCHES, SettingsEndpoints.PATH, SettingsEndpoints.COPY_PATH);
     private static final String OWN_BACKUPS = "/api/v1/backups/";
     private static final String OWN_CLUSTER = "/api/v1/cluster/";

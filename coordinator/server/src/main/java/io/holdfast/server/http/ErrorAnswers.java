@@ -61,6 +61,9 @@ public final class ErrorAnswers implements ServerErrorHandler {
             case RuntimeException aborted when aborted.getCause() instanceof ClosedStreamException -> hungUp();
             // The framework has answered already, for example 413 before the body was complete.
             case ResponseCompleteException complete -> plain(HttpStatus.BAD_REQUEST, null);
+            // An endpoint can have a lower limit than the server.
+            case HttpStatusException status when status.getCause() instanceof ContentTooLargeException exceeded ->
+                error(ApiProblem.requestTooLarge((int) exceeded.maxContentLength()));
             case HttpStatusException status -> plain(status.httpStatus(), null);
             default -> internal(path, cause);
         };

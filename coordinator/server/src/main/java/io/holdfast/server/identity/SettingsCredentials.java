@@ -46,9 +46,9 @@ public final class SettingsCredentials implements CredentialStore {
 
     @Override
     public Caller authenticate(String secret) {
-        if (TOKEN.matcher(secret).matches()) {
+        if (isNamedToken(secret)) {
             // The timing of the lookup can reveal only the hash, not the token.
-            return byHash.getOrDefault(sha256(secret), Caller.UNKNOWN);
+            return withHash(sha256(secret));
         }
         if (!JwtVerifier.isJwt(secret)) {
             return Caller.UNKNOWN;
@@ -60,6 +60,15 @@ public final class SettingsCredentials implements CredentialStore {
         } catch (InvalidJwtException e) {
             return new Caller.Anonymous(String.valueOf(e.getMessage()));
         }
+    }
+
+    static boolean isNamedToken(String secret) {
+        return TOKEN.matcher(secret).matches();
+    }
+
+    /** The holder of the named token with this hash; anonymous if the current settings have none. */
+    Caller withHash(String hash) {
+        return byHash.getOrDefault(hash, Caller.UNKNOWN);
     }
 
     /** The hash by which the settings name a token. */

@@ -124,6 +124,15 @@ class CommandAuditTest {
                             Map.of("ops", Role.OPERATOR))));
             begin("g1");
             TestServer.eventually(() -> server.post(PAUSE, BY_ANN, bearer).status() == 200);
+
+            // A login proxy adds the JWT to every request that has its cookie.
+            assertThat(server.post(PAUSE, BY_ANN, bearer[0], bearer[1], "cookie", "proxy=1").status()).isEqualTo(403);
+            assertThat(server.get("/api/v1/session", bearer[0], bearer[1], "sec-fetch-site", "cross-site").status())
+                    .isEqualTo(403);
+            assertThat(
+                    server.get("/api/v1/session", bearer[0], bearer[1], "cookie", "proxy=1", "x-holdfast-console", "1")
+                            .json().path("authentication").asText())
+                    .isEqualTo("jwt");
         }
         assertThat(audit.lines.getLast()).containsEntry("actor", "bob");
         assertThat(trailActor()).isEqualTo("jwt/bob");

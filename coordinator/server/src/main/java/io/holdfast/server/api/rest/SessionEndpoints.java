@@ -1,0 +1,165 @@
+package io.holdfast.server.api.rest;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.Cookie;
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.config.AccessPolicy;
+import io.holdfast.config.OperationClass;
+import io.holdfast.config.Principal;
+import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.engine.operations.Bounds;
+import io.holdfast.protocol.Answers;
+import io.holdfast.server.access.Session;
+import io.holdfast.server.audit.AuditEvent;
+import io.holdfast.server.config.ConsoleConfig;
+import io.holdfast.server.config.ServerConfig;
+import io.holdfast.server.http.RequestBodies;
+import io.holdfast.server.http.ServerMetrics;
+import io.holdfast.server.identity.ConsoleSessions;
+import io.holdfast.server.identity.SignInLimit;
+import io.holdfast.server.process.Version;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Signs people in to the console and out of it. Each node responds itself, so a cluster without a leader can be inspected. Thread-safe. */
+public final class SessionEndpoints {
+
+    private static final String PATH = "/api/v1/session";
+    /** With a token name and a slash, it fits the actor of an audit line. */
+    private static final int MAX_ACTOR_CHARS = 63;
+    /** Fits the longest name and token, even if each character is escaped. */
+    private static final int MAX_BODY_BYTES = 8 << 10;
+    private static final int MAX_BUFFERED_BYTES = 128 * MAX_BODY_BYTES;
+    private static final long BODY_MILLIS = 5_000;
+
+    private enum Authentication {
+        NONE, TOKEN, JWT, COOKIE
+    }
+
+    private final ServerConfig config;
+    private final @Nullable ConsoleSessions sessions;
+    private final SignInLimit limit = new SignInLimit(InstantSource.system());
+    /** Anyone can attempt to sign in, so these requests do not share the limits of the API. */
+    private final RequestBodies bodies = new RequestBodies(MAX_BUFFERED_BYTES, BODY_MILLIS);
+
+    /** @param sessions null on a server without a token */
+    public SessionEndpoints(ServerConfig config, @Nullable ConsoleSessions sessions) {
+        this.config = config;
+        this.sessions = sessions;
+    }
+
+    public void bind(ServerBuilder server, ServerMetrics metrics) {
+        server.route().get(PATH).build(metrics.measured("v1_getSession", this::current));
+        server.route().post(PATH).maxRequestLength(MAX_BODY_BYTES).build(metrics.measured("v1_signIn", this::receive));
+        server.route().delete(PATH).build(metrics.measured("v1_signOut",
+                (context, request) -> withCookie(Answers.object(), request.headers(), "", Duration.ZERO)));
+    }
+
+    private HttpResponse current(ServiceRequestContext context, HttpRequest request) {
+        Session session = Session.of(context);
+        return Answers.response(HttpStatus.OK,
+                json(authentication(session.principal(), request.headers()), session.principal(), session.expiresAt()));
+    }
+
+    private Authentication authentication(Principal principal, RequestHeaders headers) {
+        if (sessions == null) {
+            return Authentication.NONE;
+        }
+        if (!AccessPolicy.hasCredentials(headers)) {
+            return Authentication.COOKIE;
+        }
+        return principal.actor() == null ? Authentication.TOKEN : Authentication.JWT;
+    }
+
+    private HttpResponse receive(ServiceRequestContext context, HttpRequest request) {
+        return HttpResponse.of(bodies.receive(context, request).thenApply(whole -> {
+            try {
+                return signIn(context, whole);
+            } catch (ApiProblem problem) {
+                if (problem.code() == ErrorCode.UNAUTHENTICATED || problem.code() == ErrorCode.FORBIDDEN) {
+                    Session.of(context).recordDenial(problem.code(), problem.said());
+                }
+                return Answers.error(problem.code(), problem.said(), problem.allowed()).toHttpResponse();
+            }
+        }));
+    }
+
+    private HttpResponse signIn(ServiceRequestContext context, AggregatedHttpRequest request) {
+        ConsoleSessions issuer = requireSessions(context, request.headers());
+        JsonBody body = JsonBody.parse(request.content().array(), Set.of("actor", "token"));
+        String actor = Bounds.text("actor", body.text("actor").strip(), 1, MAX_ACTOR_CHARS);
+        Session caller = Session.of(context);
+        if (limit.isExceededBy(caller.address())) {
+            return tooManyFailures();
+        }
+        ConsoleSessions.Issued issued = issuer.issue(actor, body.text("token").strip());
+        if (issued == null) {
+            limit.recordFailure(caller.address());
+            throw new ApiProblem(ErrorCode.UNAUTHENTICATED, "the token is not valid",
+                    "a named token or the server's token; a JWT must come from a login proxy", null);
+        }
+        AccessPolicy.Denial denial = AccessPolicy.authorizeRole(issued.principal(), OperationClass.LISTING);
+        if (denial != null) {
+            throw new ApiProblem(denial.code(), denial.message(), denial.allowed(), null);
+        }
+        caller.audit(log -> log.finished(
+                new AuditEvent(caller.address(), issued.principal().name(), actor, "sign-in", List.of(), ""), "ok"));
+        return withCookie(json(Authentication.COOKIE, issued.principal(), issued.expiresAt()), request.headers(),
+                issued.cookie(), ConsoleSessions.LIFETIME);
+    }
+
+    /** Refuses a sign-in whose cookie later requests could not use. */
+    private ConsoleSessions requireSessions(ServiceRequestContext context, RequestHeaders headers) {
+        if (sessions == null) {
+            throw new ApiProblem(ErrorCode.INVALID, "this server has no token, so it needs no sign-in", null, null);
+        }
+        if (config.tls() != null && !context.sessionProtocol().isTls()) {
+            throw new ApiProblem(ErrorCode.UNAUTHENTICATED, "tokens are accepted only over TLS", "https", null);
+        }
+        if (AccessPolicy.hasCredentials(headers)) {
+            throw new ApiProblem(ErrorCode.INVALID,
+                    "the request has an Authorization header, which would override the session",
+                    "a proxy that removes the header, or sends a valid JWT in it", null);
+        }
+        return sessions;
+    }
+
+    private static HttpResponse tooManyFailures() {
+        return Answers.error(ErrorCode.OVERLOADED, "too many failed sign-ins from this address; retry in a minute",
+                SignInLimit.MAX_FAILURES + " failures per minute").toHttpResponse()
+                .mapHeaders(headers -> headers.toBuilder()
+                        .setLong(HttpHeaderNames.RETRY_AFTER, SignInLimit.WINDOW.toSeconds()).build());
+    }
+
+    /** Without a Path attribute, the browser limits the cookie to {@code /api/v1} below whatever prefix a proxy adds. */
+    private HttpResponse withCookie(ObjectNode body, RequestHeaders request, String value, Duration lifetime) {
+        boolean isSecure = config.tls() != null || request.get(HttpHeaderNames.ORIGIN, "").startsWith("https:");
+        Cookie cookie = Cookie.secureBuilder(ConsoleSessions.COOKIE, value).httpOnly(true).sameSite("Strict")
+                .secure(isSecure).maxAge(lifetime.toSeconds()).build();
+        return Answers.response(HttpStatus.OK, body).mapHeaders(headers -> headers.toBuilder().cookie(cookie).build());
+    }
+
+    private ObjectNode json(Authentication authentication, Principal principal, @Nullable Instant expiresAt) {
+        ObjectNode body = Answers.object().put("authentication", JsonBody.Names.of(authentication))
+                .put("actor", principal.actor()).put("tokenName", principal.name())
+                .put("role", principal.role().wireName())
+                .put("tenant", principal.tenant()).put("expiresAt", expiresAt == null ? null : expiresAt.toString())
+                .put("version", Version.CURRENT);
+        ConsoleConfig console = config.console();
+        body.putObject("links").put("trace", console.traceLink()).put("logs", console.logsLink())
+                .put("migration", principal.tenant() == null ? console.migrationLink() : null).removeNulls();
+        return body.removeNulls();
+    }
+}
