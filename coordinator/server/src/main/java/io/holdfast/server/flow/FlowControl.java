@@ -86,6 +86,15 @@ public final class FlowControl {
         }
     }
 
+    /** Returns the usage of each rule. Locks for one limiter at a time, so that a large table does not delay begins. */
+    public List<RuleUsage> usage() {
+        return table.usage(this::usageOf);
+    }
+
+    private synchronized long usageOf(Limiter limiter) {
+        return limiter.usage(clock.nanos());
+    }
+
     RuleTable table() {
         return table;
     }

@@ -19,6 +19,9 @@ sealed interface Limiter permits RateLimiter, UnfinishedLimiter {
 
     void charge(FlowRule rule, long nowNanos);
 
+    /** Returns the current value of the quantity that the rule's count limits. */
+    long usage(long nowNanos);
+
     /** Reports that the engine has replied to a begin that was charged. */
     default void release() {
     }

@@ -27,6 +27,9 @@ final class RateLimiter implements Limiter {
     private double warmth;
     private long windowStartNanos;
     private long admittedInWindow;
+    private long second;
+    private long admittedInSecond;
+    private long admittedInPreviousSecond;
 
     RateLimiter(long nowNanos) {
         lastSlotNanos = nowNanos - MAX_INTERVAL_NANOS;
@@ -60,8 +63,25 @@ final class RateLimiter implements Limiter {
     public void charge(FlowRule rule, long nowNanos) {
         lastSlotNanos = nowNanos + untilNextSlot(rule, nowNanos);
         admittedInWindow++;
+        advanceSecond(nowNanos);
+        admittedInSecond++;
         // The mean interval of a warm-up is twice the final one, so the period holds half as many begins.
         warmth = Math.min(2, warmth + 2 / (warmUpSeconds(rule) * rule.count()));
+    }
+
+    @Override
+    public long usage(long nowNanos) {
+        advanceSecond(nowNanos);
+        return admittedInPreviousSecond;
+    }
+
+    private void advanceSecond(long nowNanos) {
+        long current = Math.floorDiv(nowNanos, SECOND_NANOS);
+        if (current != second) {
+            admittedInPreviousSecond = current == second + 1 ? admittedInSecond : 0;
+            admittedInSecond = 0;
+            second = current;
+        }
     }
 
     /** Negative if the slot is in the past. */

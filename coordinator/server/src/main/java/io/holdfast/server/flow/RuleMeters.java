@@ -17,6 +17,10 @@ record RuleMeters(Counter passed, Counter waited, Counter refused) {
                 .tag("result", result).register(registry);
     }
 
+    RuleUsage.Begins totals() {
+        return new RuleUsage.Begins((long) passed.count(), (long) waited.count(), (long) refused.count());
+    }
+
     void removeFrom(MeterRegistry registry) {
         registry.remove(passed);
         registry.remove(waited);

@@ -12,6 +12,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Indexes the rules of one settings document by token and tenant. Immutable once it is published, apart from its limiters. */
@@ -106,6 +108,19 @@ final class RuleTable {
             }
         }
         return found;
+    }
+
+    /** Returns the usage of each rule, ordered by name. */
+    List<RuleUsage> usage(ToLongFunction<Limiter> measure) {
+        Map<String, RuleUsage> byName = new TreeMap<>();
+        limits.forEach((scope, ofScope) -> {
+            for (Limit limit : ofScope) {
+                byName.computeIfAbsent(limit.rule().name(),
+                        name -> new RuleUsage(limit.rule(), limit.meters().totals(), new ArrayList<>()))
+                        .scopes().add(new RuleUsage.Scope(scope.tenant(), measure.applyAsLong(limit.limiter())));
+            }
+        });
+        return List.copyOf(byName.values());
     }
 
     Set<String> tenants() {

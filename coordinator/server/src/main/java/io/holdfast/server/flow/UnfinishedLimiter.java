@@ -27,6 +27,11 @@ final class UnfinishedLimiter implements Limiter {
         return used() + 1 <= rule.count() + Math.max(MIN_OVERDRAFT, rule.count());
     }
 
+    @Override
+    public long usage(long nowNanos) {
+        return unfinished.getAsInt();
+    }
+
     private int used() {
         // In this order, a begin that is being applied may be counted twice but is never missed.
         return inFlight.get() + unfinished.getAsInt();

@@ -37,6 +37,11 @@ final class TenantMetrics {
             return refused;
         }
 
+        TenantUsage.Begins totals() {
+            return new TenantUsage.Begins((long) passed.count(), (long) repeated.count(), (long) refused.count(),
+                    (long) unknown.count());
+        }
+
         void removeFrom(MeterRegistry registry) {
             List.of(unfinished, passed, repeated, refused, unknown).forEach(registry::remove);
         }
@@ -55,6 +60,13 @@ final class TenantMetrics {
         });
         byTenant.keySet().retainAll(tenants);
         tenants.forEach(tenant -> byTenant.computeIfAbsent(tenant, this::register));
+    }
+
+    List<TenantUsage> usage() {
+        return byTenant.entrySet().stream().sorted(Map.Entry.comparingByKey())
+                .map(entry -> new TenantUsage(entry.getKey(), counts.count(null, entry.getKey()),
+                        entry.getValue().totals()))
+                .toList();
     }
 
     private Meters register(String tenant) {

@@ -7,6 +7,7 @@ import io.holdfast.server.settings.Settings;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,11 @@ public final class Tenants {
 
     public UnfinishedCounts unfinished() {
         return unfinished;
+    }
+
+    /** Returns the declared tenants, ordered by name. */
+    public List<TenantUsage> usage() {
+        return metrics.usage();
     }
 
     /** Follows the engine and the settings. Call it once, before requests are served. */

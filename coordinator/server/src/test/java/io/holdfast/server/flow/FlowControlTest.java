@@ -80,6 +80,14 @@ class FlowControlTest {
     }
 
     @Test
+    void usageIsTheRateOfTheLastFullSecond() {
+        rules("{resource: shop, count: 1500}");
+        offer(200, 3);
+        assertThat(control.usage().getFirst().scopes()).containsExactly(new RuleUsage.Scope(null, 200));
+        assertThat(control.table().limiters()).allMatch(limiter -> limiter.usage(clock.nanos() + 2 * SECOND) == 0);
+    }
+
+    @Test
     void lowDemandCoolsARuleDown() {
         rules(WARM_UP);
         offer(2_000, 50);
