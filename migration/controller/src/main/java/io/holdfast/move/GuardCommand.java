@@ -35,7 +35,9 @@ final class GuardCommand implements Callable<Integer> {
             CountDownLatch stopped = new CountDownLatch(1);
             Runtime.getRuntime().addShutdownHook(new Thread(stopped::countDown));
             guard.start();
-            options.print(List.of("watching " + context.settings().service() + ": " + page.url()),
+            options.print(
+                    List.of("watching " + context.settings().service() + ": " + page.url(),
+                            "console: " + page.consoleUrl()),
                     new Listening(page.url()));
             stopped.await();
             return ExitCode.OK;

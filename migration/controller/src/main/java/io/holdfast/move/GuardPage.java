@@ -1,5 +1,10 @@
 package io.holdfast.move;
 
+import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import io.holdfast.console.ConsoleFiles;
 import io.holdfast.move.data.OpenRow;
 import io.holdfast.move.etcd.EtcdStatus;
 import io.holdfast.move.json.JsonCodec;
@@ -16,21 +21,38 @@ import java.util.stream.Stream;
 final class GuardPage implements AutoCloseable {
 
     private static final List<String> PATHS = List.of("/", "/status.json", "/metrics");
+    private static final String MIGRATION_PAGE = "migration.html";
     private static final int PROBLEMS = 50;
     private static final int MOST_BYTES = 1_024;
 
     private final Guard guard;
     private final Context context;
+    private final ConsoleFiles console = new ConsoleFiles();
     private final WebServer server;
 
     GuardPage(Guard guard, Context context, ListenOptions listen, int port) throws IOException {
         this.guard = guard;
         this.context = context;
-        server = new WebServer(listen, port, MOST_BYTES, this::answer);
+        server = new WebServer(listen, port, MOST_BYTES, this::serve);
     }
 
     String url() {
         return server.url() + "/";
+    }
+
+    String consoleUrl() {
+        return server.url() + ConsoleFiles.PATH + MIGRATION_PAGE;
+    }
+
+    private HttpResponse serve(String path, AggregatedHttpRequest request) {
+        boolean isRead = request.method() == HttpMethod.GET || request.method() == HttpMethod.HEAD;
+        if (!isRead || !ConsoleFiles.covers(path)) {
+            return WebServer.answer(this::answer, request);
+        }
+        // The console's other pages need the API of a coordinator.
+        return path.equals(ConsoleFiles.PATH) || path.equals(ConsoleFiles.PATH + "index.html")
+                ? HttpResponse.ofRedirect(HttpStatus.FOUND, MIGRATION_PAGE)
+                : console.serve(path, request.headers());
     }
 
     private Reply answer(Request request) {
@@ -39,7 +61,7 @@ final class GuardPage implements AutoCloseable {
         }
         String path = String.valueOf(request.uri().getPath());
         if (!PATHS.contains(path)) {
-            return text(404, "allowed: " + String.join(", ", PATHS));
+            return text(404, "allowed: " + String.join(", ", PATHS) + ", " + ConsoleFiles.PATH);
         }
         Situation now = guard.latest();
         if (now == null) {
@@ -79,7 +101,7 @@ final class GuardPage implements AutoCloseable {
         return """
                 <!doctype html><html lang="en"><meta charset="utf-8"><meta http-equiv="refresh" content="5">
                 <title>%s: %s</title><style>body{font:15px/1.6 ui-monospace,monospace;margin:2em;color-scheme:light dark}</style>
-                <pre>%s</pre></html>
+                <p><a href="console/">Open in the console</a></p><pre>%s</pre></html>
                 """
                 .formatted(escaped(now.settings().service()), now.step() == null ? "back" : now.step(), text);
     }

@@ -8,12 +8,15 @@ import io.holdfast.move.gate.Verdict;
 import io.holdfast.move.settings.Step;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** The JSON form of the status, printed by {@code status --json} and served at {@code /status.json}. */
 record StatusDocument(String service, String step, long revision, String changedBy, String reason, long sinceMillis,
         long switchMillis, Traffic old, @JsonProperty("new") Traffic fresh, long mismatches, boolean guard,
         long goodMillis, List<Gate> gates, List<String> obstacles, List<RouterInstance> instances,
-        List<Problem> problems, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Traffic> upstreams) {
+        List<Problem> problems, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Traffic> upstreams,
+        List<String> steps, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String nextStep, long holdMillis,
+        long windowMillis) {
 
     record Traffic(String name, long requests, long failed, long undecided, long notTaken, long p50Millis,
             long p95Millis) {
@@ -44,6 +47,8 @@ record StatusDocument(String service, String step, long revision, String changed
                 now.instances().stream().map(one -> new RouterInstance(one.name(), one.rules(), one.requests()))
                         .toList(),
                 problems.stream().map(row -> new Problem(row.gid(), String.valueOf(row.problem()))).toList(),
-                now.others().stream().map(Traffic::of).toList());
+                now.others().stream().map(Traffic::of).toList(),
+                now.settings().steps().stream().map(Step::toString).toList(), next == null ? null : next.toString(),
+                step == null ? 0 : now.settings().holdAt(step).toMillis(), now.settings().gates().window().toMillis());
     }
 }

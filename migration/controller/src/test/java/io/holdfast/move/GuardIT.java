@@ -12,12 +12,17 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import picocli.CommandLine;
 
 class GuardIT {
 
@@ -114,6 +119,29 @@ class GuardIT {
 
             assertThat(journal.context.rules().latest().revision()).isEqualTo(2);
             assertThat(journal.context.rules().latest().reason()).contains("failed on third");
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void consoleFilesArePublicButTheStatusRequiresTheToken(@TempDir Path directory) throws Exception {
+        String token = "correct-horse-battery";
+        ListenOptions listen = CommandLine.populateCommand(new ListenOptions(), "--token-file",
+                Files.writeString(directory.resolve("token"), token).toString());
+        try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "console", "");
+                Guard guard = new Guard(journal.context);
+                GuardPage page = new GuardPage(guard, journal.context, listen, 0)) {
+            journal.requests("holdfast", 30, "unknown", 10, 0);
+            guard.judge();
+            URI console = URI.create(page.consoleUrl());
+
+            assertThat(HTTP.send(HttpRequest.newBuilder(console.resolve(".")).build(), BodyHandlers.discarding())
+                    .headers().firstValue("location").map(console::resolve)).contains(console);
+            assertThat(answer(HttpRequest.newBuilder(console.resolve("lib/lit-html/lit-html.js")))).startsWith("200 ");
+            HttpRequest.Builder status = HttpRequest.newBuilder(console.resolve("../status.json"));
+            assertThat(answer(status)).startsWith("401 ");
+            assertThat(answer(status.header("authorization", "Bearer " + token))).startsWith("200 ")
+                    .contains("\"requests\":30", "\"nextStep\"");
         }
     }
 

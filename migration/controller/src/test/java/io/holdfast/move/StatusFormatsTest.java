@@ -36,7 +36,8 @@ class StatusFormatsTest {
                         "new":{"name":"holdfast","requests":9,"failed":3,"undecided":2,"notTaken":1,"p50Millis":7,"p95Millis":7},\
                         "mismatches":4,"guard":false,"goodMillis":0,\
                         "gates":[{"gate":"sql","level":"good","text":"x"},{"gate":"sql","level":"bad_at_once","text":"y"}],\
-                        "obstacles":["y"],"instances":[{"name":"a","revision":5,"requests":6}],"problems":[]}""");
+                        "obstacles":["y"],"instances":[{"name":"a","revision":5,"requests":6}],"problems":[],\
+                        "steps":["0%","1%","5%","20%","50%","100%","drain"],"nextStep":"1%","holdMillis":600000,"windowMillis":60000}""");
     }
 
     @Test

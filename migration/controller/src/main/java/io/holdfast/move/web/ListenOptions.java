@@ -1,10 +1,12 @@
 package io.holdfast.move.web;
 
+import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.holdfast.config.AccessPolicy;
 import io.holdfast.config.AccessToken;
 import io.holdfast.config.ConfigException;
 import io.holdfast.config.ListenAddress;
+import io.holdfast.config.OperationClass;
 import io.holdfast.config.OperationTable;
 import io.holdfast.config.TrustedNetworks;
 import io.holdfast.config.tls.ServerCertificate;
@@ -13,6 +15,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -56,7 +59,8 @@ public sealed class ListenOptions permits RouteListenOptions {
     }
 
     OperationTable operations() {
-        return OperationTable.EMPTY;
+        return OperationTable.EMPTY.with(OperationClass.PUBLIC, Set.of(HttpMethod.GET, HttpMethod.HEAD), "/", "console",
+                "console/*");
     }
 
     private static ServerCertificate readCertificate(Path certificate, Path key) {

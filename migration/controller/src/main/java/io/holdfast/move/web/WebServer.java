@@ -54,11 +54,6 @@ public final class WebServer implements AutoCloseable {
      * @throws io.holdfast.config.ConfigException if the options do not fit together
      * @throws IOException                               if the port is taken
      */
-    public WebServer(ListenOptions options, int port, int mostBytes, Handler handler) throws IOException {
-        this(options, port, mostBytes, (path, request) -> answer(handler, request));
-    }
-
-    /** Listens with a handler that needs headers or binary bodies. */
     public WebServer(ListenOptions options, int port, int mostBytes, RawHandler handler) throws IOException {
         Place place = options.place();
         ServerBuilder builder = Server.builder().maxRequestLength(mostBytes).requestTimeout(ANSWER_LIMIT)
@@ -100,7 +95,8 @@ public final class WebServer implements AutoCloseable {
         return AggregatedHttpRequest.of(headers.build(), request.content());
     }
 
-    private static HttpResponse answer(Handler handler, AggregatedHttpRequest request) {
+    /** Responds with a handler that needs neither headers nor binary bodies. */
+    public static HttpResponse answer(Handler handler, AggregatedHttpRequest request) {
         Reply reply;
         try {
             reply = handler.answer(

@@ -37,8 +37,9 @@ class WebServerTest {
     private static WebServer open(String... options) throws IOException {
         ListenOptions listen = new ListenOptions();
         new CommandLine(CommandSpec.create()).addMixin("listen", listen).parseArgs(options);
-        return new WebServer(listen, 0, 10, request -> new Reply(200, "text/plain", request.method() + " "
-                + request.uri() + " " + request.body()));
+        return new WebServer(listen, 0, 10,
+                (path, whole) -> WebServer.answer(request -> new Reply(200, "text/plain", request.method() + " "
+                        + request.uri() + " " + request.body()), whole));
     }
 
     @Test
@@ -88,7 +89,8 @@ class WebServerTest {
     void aPortThatIsTakenIsNamed() throws Exception {
         try (WebServer server = open()) {
             int port = URI.create(server.url()).getPort();
-            assertThatThrownBy(() -> new WebServer(new ListenOptions(), port, 10, request -> new Reply(200, "", "")))
+            assertThatThrownBy(() -> new WebServer(new ListenOptions(), port, 10,
+                    (path, whole) -> WebServer.answer(request -> new Reply(200, "", ""), whole)))
                     .isInstanceOf(IOException.class).hasMessageContaining(port + " cannot be used")
                     .hasMessageContaining("--port");
         }
