@@ -38,6 +38,6 @@ final class CoordinatorStack {
             stack = tenants.withoutCredentials(stack);
         }
 
-        return hasSettings ? new AuthorizedCoordinator(stack, principal) : stack;
+        return hasSettings || principal.actor() != null ? new AuthorizedCoordinator(stack, principal) : stack;
     }
 }

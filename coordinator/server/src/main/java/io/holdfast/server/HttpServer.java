@@ -18,6 +18,8 @@ import io.holdfast.server.api.grpc.HelloReplies;
 import io.holdfast.server.api.rest.MonitoringEndpoints;
 import io.holdfast.server.api.rest.RestEndpoints;
 import io.holdfast.server.api.rest.StepEndpoints;
+import io.holdfast.server.api.rest.TenantEndpoints;
+import io.holdfast.server.api.rest.TopicEndpoints;
 import io.holdfast.server.audit.AuditLog;
 import io.holdfast.server.backup.BackupEndpoints;
 import io.holdfast.server.backup.BackupSource;
@@ -207,16 +209,16 @@ public final class HttpServer implements AutoCloseable {
         X509TrustManager trust = group == null ? null : group.trust();
         members = new MemberEndpoints(config.token(), trust);
         members.bind(builder, traffic, bodies, metrics);
+        new TopicEndpoints().bind(builder, entrance);
+        new TenantEndpoints(settings, tenants, flow).bind(builder, entrance);
+        SettingsCredentials credentials = settings.isConfigured() ? new SettingsCredentials(settings, jwt) : null;
         AccessPolicy policy = new AccessPolicy(config.token(), config.trusted(), tls != null, ServerOperations.TABLE,
-                settings.isConfigured() ? new SettingsCredentials(settings, jwt) : null);
+                credentials, new ConsoleEndpoints(config, credentials).bind(builder, metrics));
         AuditLog activeAudit = settings.isConfigured() ? audit : null;
         access = new AccessControl(policy, lifecycle::coordinator, stack::build, activeAudit, metrics.registry());
         // After the listeners of credentials and decorators, whose new state it reads.
         settings.onChange(changed -> access.refresh());
         jwt.onKeysChanged(access::refresh);
-        if (config.console().isEnabled()) {
-            new ConsoleEndpoints().bind(builder);
-        }
         forward = new ForwardToLeader(traffic, bodies, LEADER_WAIT_MILLIS, trust, policy);
         DirectRequests direct = new RequestPipeline(List.of(
                 // First, so that it also formats the rejections of the other filters.

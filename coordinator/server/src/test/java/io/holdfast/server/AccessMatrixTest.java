@@ -41,6 +41,7 @@ class AccessMatrixTest {
     /** The table of docs/operations/access.md, stated independently of the server's. */
     private static final List<Row> TABLE = List.of(
             new Row("service worker viewer operator tenants", ServerOperationsTest.OPEN + "|" + GRPC + "Hello"),
+            new Row("viewer operator tenants", "GET /api/v1/(session|topics|tenants)"),
             new Row("service operator tenants", "POST /api/json-rpc"
                     + "|POST /api/v1/(gids|sagas|heartbeats|transactions(/x/(branches|decision|block))?)|"
                     + DTM + "(newGid|prepare(Workflow)?|submit|abort|register\\w*Branch|(un)?subscribe)|"

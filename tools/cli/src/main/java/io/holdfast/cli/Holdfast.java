@@ -8,6 +8,8 @@ import io.holdfast.cli.operator.MembersCommands;
 import io.holdfast.cli.operator.NodesCommand;
 import io.holdfast.cli.operator.ParticipantsCommand;
 import io.holdfast.cli.operator.StatisticsCommand;
+import io.holdfast.cli.operator.TenantsCommand;
+import io.holdfast.cli.operator.TopicsCommand;
 import io.holdfast.cli.operator.TxCommands;
 import io.holdfast.cli.worker.WorkerCommand;
 import io.holdfast.move.MoveCommand;
@@ -84,6 +86,8 @@ public final class Holdfast implements Runnable {
         commands.put("members", () -> new MembersCommands());
         commands.put("nodes", () -> new NodesCommand());
         commands.put("participants", () -> new ParticipantsCommand());
+        commands.put("topics", () -> new TopicsCommand());
+        commands.put("tenants", () -> new TenantsCommand());
         commands.put("statistics", () -> new StatisticsCommand());
         commands.put("doctor", () -> new DoctorCommand());
         commands.put("migrate", () -> new MoveCommand());

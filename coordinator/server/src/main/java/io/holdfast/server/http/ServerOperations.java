@@ -31,6 +31,8 @@ public final class ServerOperations {
     public static final OperationTable TABLE = DtmOperationClasses.TABLE
             .with(HEALTH, Set.of(GET, HEAD, OPTIONS), "/health/", "live", "ready")
             .with(PUBLIC, Set.of(GET, HEAD), "/", "console", "console/*")
+            .with(PUBLIC, Set.of(POST, DELETE), REST, "session")
+            .with(LISTING, GET, REST, "session", "topics", "tenants")
             .with(TRANSACTION, POST, REST, "gids", "transactions", "sagas", "heartbeats", "transactions/:gid/branches",
                     "transactions/:gid/decision", "transactions/:gid/block")
             .with(QUERY, GET, REST, "transactions/:gid", "transactions/:gid/wait", "transactions/:gid/events")

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class OpenApiDocumentTest {
 
     private static final Set<String> REQUESTS = Set.of("BeginRequest", "SagaRequest", "CallPolicy", "Branch",
-            "RegisterRequest",
+            "RegisterRequest", "SignInRequest",
             "DecisionRequest", "HeartbeatRequest", "OperatorRequest", "OperatorBatchRequest", "OperatorFilter");
 
     @Test
