@@ -16,7 +16,7 @@ export const bytes = orDash(value => {
 
 export const duration = orDash(millis => {
   if (millis < 1000) return t('{0} ms', Math.max(0, Math.round(millis)));
-  if (millis < 60_000) return t('{0} s', Number((millis / 1000).toFixed(millis < 10_000 ? 1 : 0)));
+  if (millis < 120_000) return t('{0} s', Number((millis / 1000).toFixed(millis < 10_000 ? 1 : 0)));
   const minutes = Math.floor(millis / 60_000);
   if (minutes < 120) return t('{0} min', minutes);
   const hours = Math.floor(minutes / 60);

@@ -12,6 +12,9 @@ const CSRF_HEADER = { 'X-Holdfast-Console': '1' };
 
 export const SERVER_URL = new URL('..', location.href).href.replace(/\/$/, '');
 
+/** The value of --server in suggested commands. The command line accepts no path prefix, so the user has to name a node instead. */
+export const CLI_SERVER = SERVER_URL === location.origin ? SERVER_URL : 'NODE_URL';
+
 export class ApiError extends Error {
   /** @param {number} status the HTTP status, or 0 if there was no response @param {string} message */
   constructor(status, message) {
@@ -63,7 +66,7 @@ export const get = (path, query = {}, timeoutMillis = READ_TIMEOUT_MILLIS) =>
 
 /**
  * Calls the listener whenever a server-sent event stream delivers data, until it ends. EventSource cannot send the CSRF header.
- * @param {string} path @param {AbortSignal} signal @param {() => void} listener
+ * @param {string} path @param {AbortSignal} signal @param {() => Promise<void>} listener
  */
 export async function listen(path, signal, listener) {
   const response = await fetch(`${SERVER_URL}/api/v1/${path}`, {
@@ -73,5 +76,5 @@ export async function listen(path, signal, listener) {
   });
   if (!response.ok || !response.body) return;
   const reader = response.body.getReader();
-  while (!(await reader.read()).done) listener();
+  while (!(await reader.read()).done) await listener();
 }

@@ -6,7 +6,7 @@ export function queryString(query) {
   const parameters = new URLSearchParams();
   for (const [name, values] of Object.entries(query)) {
     for (const value of [values].flat()) {
-      if (value) parameters.append(name, String(value));
+      if (value !== undefined && value !== '') parameters.append(name, String(value));
     }
   }
   const encoded = parameters.toString();

@@ -3,6 +3,8 @@ import { isUnavailable, listen } from './http.js';
 import { Resource } from './resource.js';
 
 const RECONNECT_MILLIS = 3000;
+/** Limits the requests that a burst of events causes. */
+const MIN_REFRESH_MILLIS = 250;
 
 /** @param {number} millis */
 const sleep = millis => new Promise(resolve => setTimeout(resolve, millis));
@@ -61,6 +63,10 @@ export class Scope {
    * @param {string} path @param {{refresh: () => unknown}} resource
    */
   watch(path, resource, isFinal = () => false) {
+    const refresh = async () => {
+      if (!document.hidden) await resource.refresh();
+      await sleep(MIN_REFRESH_MILLIS);
+    };
     this.#repeat(async () => {
       if (!isFinal()) {
         const connection = new AbortController();
@@ -68,7 +74,7 @@ export class Scope {
         const disconnect = () => connection.abort();
         document.addEventListener('visibilitychange', disconnect, { signal });
         this.#lifetime.signal.addEventListener('abort', disconnect, { signal });
-        await listen(path, signal, () => document.hidden || resource.refresh()).then(disconnect, disconnect);
+        await listen(path, signal, refresh).then(disconnect, disconnect);
       }
       await sleep(RECONNECT_MILLIS);
     });

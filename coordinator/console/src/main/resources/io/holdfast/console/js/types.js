@@ -1,7 +1,6 @@
 // Shared types. scripts/lint.sh generates "holdfast-openapi" from the server's OpenAPI document, so the type check fails when the
 // console and the API disagree. The browser never loads this file.
 /** @import { components, paths } from 'holdfast-openapi' */
-/** @import { Scope } from './scope.js' */
 
 /**
  * The response to a GET request.
@@ -37,7 +36,7 @@
 
 /**
  * @callback OpenPage
- * @param {Scope} scope closed when the user leaves the page
+ * @param {import('./scope.js').Scope} scope closed when the user leaves the page
  * @param {{id: string, parameters: URLSearchParams}} route
  * @param {() => Overview | undefined} overview shared with the navigation bar
  * @returns {Page}

@@ -28,8 +28,9 @@ const COMMANDS = /** @type {const} */ ({
 /** @param {number} count */
 const transactionCount = count => plural(count, '{0} transaction', '{0} transactions');
 
-/** @param {Action} action @param {Filter} filter */
-async function dryRun(action, filter) {
+/** Only resume applies to paused transactions. @param {Action} action @param {Filter} criteria */
+async function dryRun(action, criteria) {
+  const filter = { ...criteria, paused: action === 'resume' };
   const pages = [];
   let cursor;
   do {

@@ -1,5 +1,5 @@
 // Parts that the dialogs for operator commands share.
-import { ApiError, messageOf, SERVER_URL } from '../http.js';
+import { ApiError, CLI_SERVER, messageOf } from '../http.js';
 import { t } from '../i18n.js';
 import { html } from '../lit.js';
 import { shellQuote } from '../text.js';
@@ -11,11 +11,14 @@ export const reasonField = required => html`
   </label>`;
 
 /** @param {string} action @param {string[]} selection the arguments that select the transactions */
-export const commandLine = (action, selection) => html`
-  <p class="cli">
-    <span class="quiet">${t('On the command line')}</span>
-    <code>holdfast tx ${[action, '--server', SERVER_URL, '--reason', 'TEXT', ...selection].map(shellQuote).join(' ')}</code>
-  </p>`;
+export function commandLine(action, selection) {
+  const words = [action, '--server', CLI_SERVER, '--reason', 'TEXT', ...selection];
+  return html`
+    <p class="cli">
+      <span class="quiet">${t('On the command line')}</span>
+      <code>holdfast tx${words.map(word => html` <span>${shellQuote(word)}</span>`)}</code>
+    </p>`;
+}
 
 /** Only a client error proves that a command had no effect. @param {unknown} error */
 export function commandFailure(error) {

@@ -24,12 +24,18 @@ const cancelEffects = ({ mode, paused }) => [
   t('This cannot be undone.'),
 ];
 
+const MANUAL_WORK = /** @type {const} */ ({
+  confirm: 'You must confirm these branches yourself: {0}.',
+  cancel: 'You must roll back these branches yourself: {0}.',
+  undecided: 'You must complete or roll back these branches yourself: {0}.',
+});
+
 /** @param {Transaction} transaction */
 const settleEffects = ({ decision, held, kind }) => [
   t('Participants are no longer called. Settle only if the transaction can never finish otherwise.'),
   decision ? t('The decision remains: {0}.', operationName(decision)) : t('No decision is recorded.'),
-  held.length > 0 && rich('You must complete or roll back these branches yourself: {0}.', html`<strong>${text(held.join(', '))}</strong>`),
-  kind === 'xa' && html`<em>${t('Prepared XA branches keep their database locks until you commit or roll them back.')}</em>`,
+  held.length > 0 && rich(MANUAL_WORK[decision ?? 'undecided'], html`<strong>${text(held.join(', '))}</strong>`),
+  kind === 'xa' && html`<em>${t('Prepared XA branches keep their database locks until you resolve them in the database.')}</em>`,
   kind === 'message' && t('Pending messages are never delivered.'),
   t('This cannot be undone.'),
 ];

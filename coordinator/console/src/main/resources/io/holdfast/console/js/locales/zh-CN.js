@@ -131,9 +131,11 @@ export const CHINESE = {
     '将不再调用参与方。请仅在事务无法以其他方式结束时使用。',
   'The decision remains: {0}.': '决议保持不变：{0}。',
   'No decision is recorded.': '不会记录任何决议。',
+  'You must confirm these branches yourself: {0}.': '你必须自行确认以下分支：{0}。',
+  'You must roll back these branches yourself: {0}.': '你必须自行回滚以下分支：{0}。',
   'You must complete or roll back these branches yourself: {0}.': '你必须自行完成或回滚以下分支：{0}。',
-  'Prepared XA branches keep their database locks until you commit or roll them back.':
-    '已 prepare 的 XA 分支会一直持有数据库锁，直到你手动提交或回滚。',
+  'Prepared XA branches keep their database locks until you resolve them in the database.':
+    '已 prepare 的 XA 分支会一直持有数据库锁，直到你在数据库中手动处理。',
   'Pending messages are never delivered.': '待投递的消息将不再投递。',
   'The name does not match this transaction.': '名称与该事务不符。',
   'Type {0} to confirm': '输入 {0} 以确认',
@@ -279,7 +281,7 @@ export const CHINESE = {
   'Subscribers': '订阅者',
   'Updated': '更新时间',
   'There are no topics. The first subscription creates one.': '暂无主题。首次订阅时会自动创建。',
-  'All callers together': '所有调用方合计',
+  'All tenants together': '所有租户合计',
   'Each other tenant': '其他每个租户',
   'Reject': '快速失败',
   'Warm up': '预热',

@@ -85,7 +85,7 @@ const commands = ({ finished, step, nextStep, obstacles }) => finished ? nothing
   <section class="move">
     <h2>${t('Next step')} <span class="quiet">${nextStep && stepName(nextStep)}</span></h2>
     <ul class="effects">${obstacles.map(obstacle => html`<li>${serverText(obstacle)}</li>`)}</ul>
-    ${block(`holdfast migrate ${nextStep ? 'advance' : 'finish'}`)}
+    ${block(`holdfast migrate ${nextStep ? 'advance' : 'finish --key FILE'}`)}
     ${step === 'back' ? nothing : html`<h2>${t('Rollback')}</h2>${block('holdfast migrate rollback')}`}
   </section>`;
 

@@ -4,7 +4,7 @@
 import * as api from '../api.js';
 import { detail, emphasized, hint, lead } from '../components.js';
 import { time } from '../format.js';
-import { SERVER_URL } from '../http.js';
+import { CLI_SERVER } from '../http.js';
 import { language, rich, t } from '../i18n.js';
 import { html, nothing } from '../lit.js';
 import { block, serverText, shellQuote, text } from '../text.js';
@@ -38,7 +38,7 @@ const findingView = ({ subject, message, advice, command, usesServer }) => html`
     <p><strong>${text(subject)}</strong></p>
     <p>${serverText(message)}</p>
     ${hint(serverText(advice))}
-    ${command && block(usesServer ? `${command} --server ${shellQuote(SERVER_URL)}` : command)}
+    ${command && block(usesServer ? `${command} --server ${shellQuote(CLI_SERVER)}` : command)}
   </div>`;
 
 /** @param {HealthCheck} check */

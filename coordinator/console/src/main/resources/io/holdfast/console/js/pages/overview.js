@@ -21,14 +21,22 @@ const RECENT_ROWS = 12;
 
 /** @param {Cause} cause */
 function describe({ waitsFor, target, error }) {
+  const participant = html`<strong>${text(target)}</strong>`;
+  /** @param {string} title */
+  const withTarget = title => target ? rich('{0}: {1}', title, participant) : title;
   switch (waitsFor) {
     case 'operator':
-      return { title: t('Paused by an operator'), query: { show: 'paused' }, button: batchButton('resume', { paused: true }) };
+      return {
+        title: withTarget(t('Paused by an operator')),
+        query: { show: 'paused', target },
+        // No filter selects only the transactions without a target, so the button would resume the other rows too.
+        button: target ? batchButton('resume', { paused: true, target }) : nothing,
+      };
     case 'caller':
-      return { title: t("Waiting for the caller's decision"), query: { show: 'undecided' }, button: nothing };
+      return { title: withTarget(t("Waiting for the caller's decision")), query: { show: 'undecided', target, error }, button: nothing };
     default:
       return {
-        title: rich('Waiting for {0}', target ? html`<strong>${text(target)}</strong>` : t('a participant')),
+        title: rich('Waiting for {0}', target ? participant : t('a participant')),
         query: { target, error },
         button: target ? batchButton('retry', { target, errorContains: error }) : nothing,
       };
@@ -102,13 +110,15 @@ function statisticsSection(samples) {
       <dd>${current}</dd>
       <dd class="chart">${columnChart(name, perMinute(samples, series), highlighted && perMinute(samples, highlighted))}</dd>
     </div>`;
+  /** @type {Series} */
+  const failedCalls = sample => sample.callsPerMinute * (sample.failedCallRatio ?? 0);
   const calls = html`${count(last.callsPerMinute)} <small>${t('{0} failed', percent(last.failedCallRatio ?? 0))}</small>`;
   return html`
     <section class="figures">
       <h2>${t('Last hour')}</h2>
       <dl>
         ${chart(t('Transactions per minute'), count(last.begunPerMinute), sample => sample.begunPerMinute)}
-        ${chart(t('Calls per minute'), calls, sample => sample.callsPerMinute, sample => sample.callsPerMinute * (sample.failedCallRatio ?? 0))}
+        ${chart(t('Calls per minute'), calls, sample => sample.callsPerMinute, failedCalls)}
         ${chart(t('Unfinished'), count(last.unfinished), sample => sample.unfinished, sample => sample.needAttention)}
         ${chart(t('Log sync latency, p99'), duration(last.syncP99Millis), sample => sample.syncP99Millis)}
       </dl>

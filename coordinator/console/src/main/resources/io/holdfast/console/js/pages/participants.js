@@ -12,8 +12,9 @@ import { seesWholeServer } from '../session.js';
 import { text } from '../text.js';
 import { resultName } from '../vocabulary.js';
 
-/** @param {Participant} participant */
-const isFailing = ({ breaker, failingSince }) => breaker === 'open' || Boolean(failingSince);
+/** The last call alone would hide a participant that fails only for some transactions. @param {Participant} participant */
+const isFailing = ({ breaker, failingSince, pendingCalls, failedLastMinute }) =>
+  breaker === 'open' || Boolean(failingSince) || (pendingCalls > 0 && failedLastMinute > 0);
 
 /** @param {Participant} participant */
 function state({ breaker, nextProbeAt, failingSince, lastResult, lastError }) {
@@ -75,7 +76,9 @@ const instanceSection = ({ instances = [], instancesTruncated }) => html`
       {
         title: t('Branches'),
         cell: row => row.branches.map(branch => html`
-          <div>${text(branch.name)} <span class="quiet">${text(branch.fenceKind)} ${branch.deprecated ? t('deprecated') : ''}</span></div>`),
+          <div>
+            ${text(branch.name)} <span class="quiet">${text(branch.fenceKind)} ${branch.deprecated ? t('deprecated') : ''}</span>
+          </div>`),
       },
       { title: t('Version'), cell: row => text(row.clientVersion ?? '–') },
       { title: t('Calls / slots'), style: 'number', cell: row => `${count(row.callsInFlight)} / ${count(row.slots)}` },

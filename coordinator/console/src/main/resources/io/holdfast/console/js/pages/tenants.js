@@ -9,7 +9,7 @@ import { pageHref } from '../routes.js';
 import { text } from '../text.js';
 import { names, roleName } from '../vocabulary.js';
 
-const appliesTo = names({ default: 'All callers together', other: 'Each other tenant' });
+const appliesTo = names({ default: 'All tenants together', other: 'Each other tenant' });
 
 const behaviorName = names({
   DEFAULT: 'Reject',

@@ -29,7 +29,10 @@ const summary = transaction => [
   location.href,
 ].map(line => visible(line.trimEnd(), Infinity)).join('\n');
 
-/** Reports what the participants did after a retry, because an accepted retry may fail. @param {Transaction} before @param {Transaction} after */
+/**
+ * Reports what the participants did after a retry, because an accepted retry may fail.
+ * @param {Transaction} before @param {Transaction} after
+ */
 function retryOutcome(before, after) {
   if (after.finished) return t('The transaction has finished: {0}.', stateName(after.state));
   const earlier = new Map(pendingCalls(before).map(call => [call.branchId, call.attempts - Number(call.inFlight)]));

@@ -14,16 +14,19 @@ import { workflowView } from './workflow.js';
 function attemptTable(history, branchId) {
   const attempts = history.attempts.filter(attempt => attempt.branchId === branchId).reverse();
   const completed = history.completedCalls?.filter(call => call.branchId === branchId) ?? [];
+  const calls = table('calls', attempts, [
+    { title: t('Time'), cell: attempt => timestamp(attempt.at) },
+    { title: t('Operation'), cell: attempt => operationName(attempt.operation) },
+    { title: t('Result'), cell: attempt => [resultName(attempt.result), detail(text(attempt.error, 160))] },
+    { title: t('Duration'), style: 'number', cell: attempt => duration(attempt.tookMillis) },
+  ]);
   return html`
-    ${table('calls', attempts, [
-      { title: t('Time'), cell: attempt => timestamp(attempt.at) },
-      { title: t('Operation'), cell: attempt => operationName(attempt.operation) },
-      { title: t('Result'), cell: attempt => [resultName(attempt.result), detail(text(attempt.error, 48))] },
-      { title: t('Duration'), style: 'number', cell: attempt => duration(attempt.tookMillis) },
-    ])}
+    ${attempts.length ? html`<div class="attempts" tabindex="0" role="group" aria-label=${t('Attempts')}>${calls}</div>` : nothing}
     ${completed.map(call => hint(t('{0}: {1}', operationName(call.operation), plural(call.attempts, '{0} attempt', '{0} attempts'))))}
     ${attempts.length || completed.length ? nothing : hint(t('No calls are recorded. Try calls are not listed.'))}
-    ${history.complete ? nothing : hint(t('Earlier attempts may be missing. The leader has kept the latest since {0}.', time(history.since)))}`;
+    ${history.complete
+      ? nothing
+      : hint(t('Earlier attempts may be missing. The leader has kept the latest since {0}.', time(history.since)))}`;
 }
 
 /** @param {Scope} scope @param {Transaction} transaction @param {Branch} selected */
