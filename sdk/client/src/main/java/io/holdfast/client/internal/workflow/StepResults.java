@@ -49,12 +49,9 @@ public record StepResults<T extends @Nullable Object>(String name, Class<T> type
 
     /** The JSON in a stored text, for display. The text may be truncated. */
     public static String json(String stored) {
-        try {
-            String text = StepInputs.json(stored);
-            return text.substring(jsonStart(text));
-        } catch (IndexOutOfBoundsException endsBeforeJson) {
-            return "";
-        }
+        // Ends a header line that was cut.
+        String text = StepInputs.json(stored + "\n");
+        return text.substring(jsonStart(text)).strip();
     }
 
     private static int jsonStart(String text) {
