@@ -576,6 +576,22 @@ class RedisFenceIT {
         }
     }
 
+    @Test
+    void aChangeOfTheEvictionPolicyIsReported() throws Exception {
+        try (RedisFence other = new RedisFence(client, null)) {
+            assertThat(other.evictionPolicy()).isEmpty();
+            other.id();
+            assertThat(other.evictionPolicy()).contains("noeviction");
+            commands.configSet("maxmemory-policy", "allkeys-lru");
+            commands.configSet("maxmemory", "100mb");
+            Eventually.holds("the policy is reported",
+                    () -> other.evictionPolicy().orElseThrow().equals("allkeys-lru"));
+        } finally {
+            commands.configSet("maxmemory", "0");
+            commands.configSet("maxmemory-policy", "noeviction");
+        }
+    }
+
     private static void awaitCluster(RedisServer node) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (!node.command("CLUSTER", "INFO").contains("cluster_state:ok")) {

@@ -15,11 +15,13 @@ import io.holdfast.client.TenantSource;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.Workflow;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Contract;
 import io.holdfast.client.internal.caller.OutcomeCallback;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.fence.internal.workflow.StepPage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -401,5 +403,30 @@ class RoutingTest extends TwoTenants {
 
     private static void inTask(Runnable task) {
         CompletableFuture.runAsync(TransactionContext.propagating(task), work -> new Thread(work).start()).join();
+    }
+
+    @Test
+    void stepsAreReadFromTheRecordedRouteWithoutATenantSource() {
+        Applications.with(HoldfastAutoConfiguration.class, RoutingAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=test", "holdfast.branches.payment.fence=steps")
+                .withBean(DataSource.class, () -> router(true)).withBean(Payments.class, () -> new Payments(usual) {
+                    @Override
+                    public void pay(String item) {
+                        Workflow.step("quote", Long.class, () -> 1050L);
+                    }
+                }).run(context -> {
+                    ClientRuntime client = context.getBean(ClientRuntime.class);
+                    KEY.set("acme");
+                    BranchAddress address = BranchAddress.parse(client.address(Contract.of(Payment.class)));
+                    String gid = client.saga().then(context.getBean(Payment.class)::pay, "tea").start();
+                    KEY.remove();
+                    settle(context);
+
+                    BranchRequest action = new BranchRequest(gid, "payment.1", Operation.ACTION,
+                            address.withRoute(address.origin()).toString(), new byte[0], Duration.ofMinutes(1));
+                    assertThat(client.introspection().describe(action, new StepPage.Query(0, 10, true)).orElseThrow()
+                            .steps())
+                            .extracting(StepPage.Step::result).containsExactly("1050");
+                });
     }
 }

@@ -22,6 +22,9 @@ import io.holdfast.rpc.v1.BeginRequest;
 import io.holdfast.rpc.v1.BindRequest;
 import io.holdfast.rpc.v1.Branch;
 import io.holdfast.rpc.v1.CoordinatorGrpc;
+import io.holdfast.rpc.v1.DescribeReply;
+import io.holdfast.rpc.v1.DescribeRequest;
+import io.holdfast.rpc.v1.InstanceReport;
 import io.holdfast.rpc.v1.OfferedBranch;
 import io.holdfast.rpc.v1.PoolFrame;
 import io.holdfast.rpc.v1.RegisterRequest;
@@ -337,5 +340,46 @@ class ConnectedServicesTest {
     void aCoordinatorWithoutTokensVouchesForNoSignature() {
         assertThat(api.verifyContext(VerifyContextRequest.newBuilder().setContent("g;1;1").setSignature("0").build())
                 .getValid()).isFalse();
+    }
+
+    private synchronized Future<WorkflowSteps.Result> describe() {
+        return server.workers.workflowSteps().describe(Objects.requireNonNull(core.find("g")),
+                DescribeRequest.newBuilder().setUrl(STOCK + "@a").build());
+    }
+
+    private Instance describing(String fence) {
+        Instance instance = new Instance("wallet", fence, 8);
+        instance.send(WorkerFrame.newBuilder().setReport(InstanceReport.newBuilder().setSupportsDescribe(true)));
+        eventually(() -> server.workers.instances(null).stream().allMatch(InstanceView::reported));
+        return instance;
+    }
+
+    @Test
+    void anOlderClientIsListedButNeverQueried() throws Exception {
+        Instance old = new Instance("wallet", "a", 8);
+        beginSaga();
+
+        assertThat(await(describe())).extracting("reason").isEqualTo(WorkflowSteps.Reason.UNSUPPORTED);
+        assertThat(old.queries).isEmpty();
+        assertThat(server.workers.instances(null).getFirst().branches())
+                .containsExactly(new InstanceView.ImplementedBranch("stock", "a", null, null, null, null, null));
+    }
+
+    @Test
+    void aQueryFailsOverOnlyToAnInstanceWithTheSameDatabase() throws Exception {
+        Instance other = describing("b");
+        Instance first = describing("a");
+        Instance second = describing("a");
+        beginSaga();
+
+        Future<WorkflowSteps.Result> result = describe();
+        eventually(() -> !first.queries.isEmpty());
+        first.disconnect();
+        eventually(() -> !second.queries.isEmpty());
+        second.send(WorkerFrame.newBuilder().setDescription(
+                DescribeReply.newBuilder().setRequestId(second.queries.remove().getRequestId()).setState("running")));
+
+        assertThat(await(result)).isInstanceOf(WorkflowSteps.Available.class);
+        assertThat(other.queries).isEmpty();
     }
 }

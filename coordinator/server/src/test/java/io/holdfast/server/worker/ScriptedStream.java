@@ -5,6 +5,7 @@ import static io.holdfast.server.testing.TestServer.eventually;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.rpc.v1.DescribeRequest;
 import io.holdfast.rpc.v1.PoolFrame;
 import io.holdfast.rpc.v1.WorkerCall;
 import io.holdfast.rpc.v1.WorkerFrame;
@@ -25,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 class ScriptedStream implements StreamObserver<PoolFrame> {
 
     final BlockingQueue<WorkerCall> calls = new LinkedBlockingQueue<>();
+    final BlockingQueue<DescribeRequest> queries = new LinkedBlockingQueue<>();
     final CompletableFuture<Status> end = new CompletableFuture<>();
     private final StreamObserver<WorkerFrame> to;
     private final Future<?> pinging;
@@ -40,7 +42,7 @@ class ScriptedStream implements StreamObserver<PoolFrame> {
         eventually(() -> isReady || end.isDone());
     }
 
-    private synchronized void send(WorkerFrame.Builder frame) {
+    synchronized void send(WorkerFrame.Builder frame) {
         to.onNext(frame.build());
     }
 
@@ -66,6 +68,9 @@ class ScriptedStream implements StreamObserver<PoolFrame> {
     public void onNext(PoolFrame frame) {
         if (frame.getHeardPing() > 0) {
             isReady = true;
+        }
+        if (frame.hasDescribe()) {
+            queries.add(frame.getDescribe());
         }
         calls.addAll(frame.getCallsList());
     }

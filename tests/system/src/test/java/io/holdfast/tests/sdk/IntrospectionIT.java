@@ -164,8 +164,9 @@ class IntrospectionIT {
             Trip trip = shop.register(Trip.class, new Service(IntrospectionIT::book), Fence.steps(db, CREATE));
             tenants.callAs("acme",
                     () -> shop.saga().gid(gid).deadline(Duration.ofHours(2)).then(trip::book, "wait").start());
-            String rejected = stepsOf(tenants.callAs("zeta", () -> shop.saga().then(trip::book, "reject").start()),
-                    "trip");
+            // This gid has no tenant, so the branch id carries it.
+            String switched = tenants.callAs("zeta", () -> shop.saga().then(trip::book, "reject").start());
+            String rejected = "transactions/" + switched + "/branches/trip.1:tenant:zeta:/steps";
 
             JsonNode waiting = await(path, page -> page.hasNonNull("waitsUntil") && page.path("steps").size() == 3);
             assertThat(waiting.path("steps").findValuesAsText("state")).containsExactly("done", "done", "started");

@@ -7,7 +7,10 @@ import io.holdfast.tests.process.ApiWire;
 import io.holdfast.tests.process.Cli;
 import io.holdfast.tests.process.ServerProcess;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,14 +32,14 @@ final class TenantServer implements AutoCloseable {
     private final ApiWire api;
     private final Cli cli;
 
-    TenantServer(Path directory, String... options) throws Exception {
+    TenantServer(Path directory) throws Exception {
         this.directory = directory;
         StringBuilder settings = new StringBuilder("tenants: [acme, zeta]\ntokens:\n");
         TOKENS.forEach((name, grants) -> settings
                 .append("  %s: {%s, sha256: \"%s\"}\n".formatted(name, grants, sha256(token(name)))));
         Path file = Files.writeString(directory.resolve("settings.yaml"), settings + "version: 1\n");
         server = ServerProcess.start(directory.resolve("data"), FreePort.choose(),
-                with(options, "--settings", file.toString(), "--token-file", tokenFile("root")));
+                "--settings", file.toString(), "--token-file", tokenFile("root"));
         server.awaitListening();
         api = new ApiWire(server.url());
         cli = new Cli(directory);
@@ -59,8 +62,25 @@ final class TenantServer implements AutoCloseable {
         }
     }
 
+    void dtm(String operation, String body) throws Exception {
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            String response = http.send(HttpRequest.newBuilder(URI.create(server.url() + "/api/dtmsvr/" + operation))
+                    .version(HttpClient.Version.HTTP_1_1).header("Authorization", "Bearer " + token("root"))
+                    .POST(HttpRequest.BodyPublishers.ofString(body)).build(), HttpResponse.BodyHandlers.ofString())
+                    .body();
+            if (!response.contains("SUCCESS")) {
+                throw new AssertionError(operation + ": " + response);
+            }
+        }
+    }
+
     Cli.Outcome run(String name, String... arguments) throws Exception {
-        return cli.run(with(arguments, "--server", server.url(), "--token-file", tokenFile(name)));
+        return cli.run(options(name, arguments));
+    }
+
+    /** Appends the options that connect a command to this server. */
+    String[] options(String name, String... arguments) throws IOException {
+        return with(arguments, "--server", server.url(), "--token-file", tokenFile(name));
     }
 
     private static String[] with(String[] first, String... rest) {

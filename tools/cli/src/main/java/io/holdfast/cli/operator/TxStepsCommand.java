@@ -3,6 +3,7 @@ package io.holdfast.cli.operator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.Json;
 import io.holdfast.cli.client.ServerClient;
@@ -55,7 +56,7 @@ final class TxStepsCommand implements Callable<Integer> {
         try (ServerClient client = server.open()) {
             JsonNode transaction = Cases.byGidOrKey(client, gid);
             for (String id : branch == null
-                    ? transaction.path("branches").findValuesAsText("branchId")
+                    ? javaBranches(transaction)
                     : List.of(branch)) {
                 JsonNode workflow = read(client, transaction.path("gid").asText(), id);
                 if (branch != null || !workflow.path("status").asText().equals("not_workflow")) {
@@ -74,6 +75,12 @@ final class TxStepsCommand implements Callable<Integer> {
         }
         out.flush();
         return workflows.stream().allMatch(workflow -> CONCLUSIVE.contains(workflow.path("status").asText())) ? 0 : 1;
+    }
+
+    private static List<String> javaBranches(JsonNode transaction) {
+        return transaction.path("branches").valueStream()
+                .filter(one -> BranchAddress.hasScheme(one.at("/forward/url").asText()))
+                .map(one -> one.path("branchId").asText()).toList();
     }
 
     /** Returns the last page, with the steps of all pages. */

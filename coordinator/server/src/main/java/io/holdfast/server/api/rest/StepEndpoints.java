@@ -52,7 +52,7 @@ public final class StepEndpoints {
         DescribeRequest.Builder page = DescribeRequest.newBuilder().setBranchId(request.path("branchId"))
                 .setAfter(fields.number("after", 0, 0, Integer.MAX_VALUE))
                 .setLimit(fields.number("limit", DEFAULT_LIMIT, 1, MAX_LIMIT))
-                .setIncludeResults(request.received().session().principal().isOperator());
+                .setIncludeResults(request.caller().isOperator());
         return api.operations().find(request.coordinator(), request.gid()).thenCompose(view -> {
             Transaction transaction = view.transaction();
             int index = indexOf(transaction, page.getBranchId());

@@ -155,7 +155,7 @@ public final class RoutingTargets implements Consumer<DataSource> {
         }
     }
 
-    static boolean isReadOnly(Connection connection) throws SQLException {
+    public static boolean isReadOnly(Connection connection) throws SQLException {
         String query = switch (DialectDetection.of(connection)) {
             case POSTGRESQL -> "select pg_is_in_recovery()";
             case MARIADB -> "select @@read_only";

@@ -1,6 +1,7 @@
 package io.holdfast.fence.internal.xa;
 
 import io.holdfast.fence.BranchCall;
+import io.holdfast.fence.Dialect;
 import io.holdfast.fence.internal.BranchState;
 import io.holdfast.fence.internal.DialectDetection;
 import io.holdfast.fence.internal.FenceTable;
@@ -28,6 +29,13 @@ public abstract sealed class XaDatabase permits PostgresXa, MariaDbXa, H2Xa {
             case MARIADB -> MariaDbXa.on(connection);
             case H2 -> new H2Xa();
         };
+    }
+
+    /** Lists prepared transactions for a tool. On MariaDB and MySQL, those of the whole server. */
+    public static Set<Xid> listPrepared(Connection connection) throws SQLException {
+        boolean isDisabled = DialectDetection.of(connection) == Dialect.POSTGRESQL
+                && number(connection, "show max_prepared_transactions").orElse(0) == 0;
+        return isDisabled ? Set.of() : of(connection).prepared(connection);
     }
 
     /** Called before a framework gets the connection. */

@@ -28,6 +28,11 @@ public record XaDecision(XaDatabase xa, Xid xid, FenceTable rows, BranchCall cal
         return connections.decide(xid, this::end, this::verify);
     }
 
+    /** Uses one connection in auto-commit mode. */
+    public FenceResult applyOn(Connection connection) throws SQLException {
+        return verify(connection, end(connection));
+    }
+
     private FenceResult verify(Connection connection, boolean wasPrepared) throws SQLException {
         FenceResult result = call.operation() == Operation.CONFIRM
                 ? verifyCommit(connection, wasPrepared)

@@ -23,7 +23,15 @@ public record Xid(String gid, String branch) {
 
     public static Xid of(BranchCall call, String table) {
         String suffix = "@" + table;
-        return new Xid(part(call.gid(), MAX_CHARS), part(call.branchId(), MAX_CHARS - suffix.length()) + suffix);
+        return new Xid(gidPart(call.gid()), part(call.branchId(), MAX_CHARS - suffix.length()) + suffix);
+    }
+
+    public static String gidPart(String gid) {
+        return part(gid, MAX_CHARS);
+    }
+
+    public boolean hasGidDigest() {
+        return gid.startsWith(DIGEST);
     }
 
     private static String part(String id, int maxChars) {

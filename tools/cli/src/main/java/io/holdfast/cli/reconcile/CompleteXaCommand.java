@@ -1,0 +1,84 @@
+package io.holdfast.cli.reconcile;
+
+import io.holdfast.api.Decision;
+import io.holdfast.api.OngoingException;
+import io.holdfast.cli.client.ClientException;
+import io.holdfast.cli.client.ServerClient;
+import io.holdfast.cli.client.ServerOptions;
+import io.holdfast.fence.FenceSettings;
+import io.holdfast.fence.JdbcFence;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code holdfast tx complete-xa}. It takes no decision as an argument, so it cannot contradict the coordinator. */
+@Command(name = "complete-xa", mixinStandardHelpOptions = true, description = {
+        "Commits or rolls back an XA branch that a finished transaction has left prepared.",
+        "Applies the recorded decision, and refuses if there is none. 'holdfast doctor --fence' finds such branches."})
+public final class CompleteXaCommand implements Callable<Integer> {
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Mixin
+    private ServerOptions server = new ServerOptions();
+
+    @Option(names = "--fence", paramLabel = "JDBC_URL", required = true, description = "The database of the branch. Reads the password from "
+            + DatabaseUrl.PASSWORD_VARIABLE + ".")
+    private String urlText = "";
+
+    @Option(names = "--fence-table", paramLabel = "TABLE", description = "The fence table (default: ${DEFAULT-VALUE}).")
+    private String table = JdbcFence.DEFAULT_TABLE;
+
+    @Option(names = "--xid", paramLabel = "NAME", required = true, description = "The name of the prepared branch, as doctor prints it.")
+    private String name = "";
+
+    @Override
+    public Integer call() throws ClientException, InterruptedException {
+        CommandLine commandLine = Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
+        DatabaseUrl url;
+        FenceSettings settings;
+        try {
+            url = new DatabaseUrl(urlText);
+            settings = FenceSettings.defaults().withTable(table);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(commandLine, e.getMessage());
+        }
+        try (ServerClient client = server.open(); Connection connection = url.connect()) {
+            Decision decision = complete(ParticipantDatabase.on(connection, url, settings.table()),
+                    new TransactionLookup(client));
+            commandLine.getOut().println((decision == Decision.CONFIRM ? "Committed " : "Rolled back ") + name);
+            commandLine.getOut().flush();
+            return 0;
+        } catch (OngoingException e) {
+            throw new ClientException("another session is using " + name + "; run the command again");
+        } catch (SQLException | IllegalStateException | IllegalArgumentException e) {
+            throw new ClientException(url.describe(e));
+        }
+    }
+
+    private Decision complete(ParticipantDatabase database, TransactionLookup coordinator)
+            throws SQLException, ClientException, InterruptedException {
+        PreparedBranch branch = PreparedBranch.listIn(database).stream()
+                .filter(one -> one.isRecognized() && one.name().equals(name))
+                .findFirst().orElseThrow(() -> new ClientException(
+                        "no Holdfast or dtm branch named " + name + " is prepared at " + database.url()));
+        String gid = branch.gid(PreparedBranch.gidsByDigest(List.of(branch), coordinator));
+        StoredTransaction.PhaseTwo call = Optional.ofNullable(coordinator.find(gid)).flatMap(branch::missingCall)
+                .orElseThrow(() -> new ClientException("nothing was changed: transaction " + gid
+                        + " is unknown or unfinished, or has no decision that certainly applies to this branch in this database"));
+        branch.complete(gid, call);
+        return call.decision();
+    }
+}

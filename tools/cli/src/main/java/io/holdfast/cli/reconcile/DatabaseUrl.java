@@ -1,0 +1,78 @@
+package io.holdfast.cli.reconcile;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A JDBC URL that may contain credentials, which must not reach a report. */
+final class DatabaseUrl {
+
+    static final String PASSWORD_VARIABLE = "HOLDFAST_FENCE_PASSWORD";
+
+    private static final Pattern URL = Pattern
+            .compile("jdbc:(postgresql|mariadb|mysql)://([\\w.,:\\[\\]-]+/[^?;@=&\\s]+)(?:\\?(.*))?");
+    private static final Pattern SECRET = Pattern.compile("(?i)[^=]*(password|pwd|secret|token)[^=]*=(.*)");
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    /** Longer than the timeout of a query. */
+    private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(90);
+
+    private final boolean isPostgres;
+    private final String name;
+    private final List<String> parameters;
+
+    DatabaseUrl(String text) {
+        Matcher url = URL.matcher(text);
+        if (!url.matches()) {
+            throw new IllegalArgumentException(
+                    "--fence is not a supported URL; allowed: jdbc:postgresql://HOST:PORT/DATABASE?user=NAME,"
+                            + " or the same with jdbc:mariadb or jdbc:mysql");
+        }
+        isPostgres = url.group(1).equals("postgresql");
+        name = url.group(2);
+        parameters = url.group(3) == null ? List.of() : List.of(url.group(3).split("&", -1));
+    }
+
+    Connection connect() throws SQLException {
+        Properties properties = new Properties();
+        long unitMillis = isPostgres ? 1_000 : 1;
+        properties.setProperty("connectTimeout", Long.toString(CONNECT_TIMEOUT.toMillis() / unitMillis));
+        properties.setProperty("socketTimeout", Long.toString(NETWORK_TIMEOUT.toMillis() / unitMillis));
+        String password = System.getenv(PASSWORD_VARIABLE);
+        if (password != null) {
+            properties.setProperty("password", password);
+        }
+        return DriverManager.getConnection(with(parameters), properties);
+    }
+
+    String withoutSecrets() {
+        return with(parameters.stream().filter(SECRET.asMatchPredicate().negate()).toList());
+    }
+
+    /** The MariaDB driver also serves MySQL. */
+    private String with(List<String> query) {
+        return (isPostgres ? "jdbc:postgresql://" : "jdbc:mariadb://") + name
+                + (query.isEmpty() ? "" : "?" + String.join("&", query));
+    }
+
+    /** Drivers repeat a URL that they cannot parse. */
+    String describe(Exception failure) {
+        String message = String.valueOf(failure.getMessage());
+        for (String parameter : parameters) {
+            Matcher secret = SECRET.matcher(parameter);
+            if (secret.matches() && !secret.group(2).isEmpty()) {
+                message = message.replace(secret.group(2), "***");
+            }
+        }
+        return name + ": " + message;
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,57 @@
+package io.holdfast.cli.reconcile;
+
+import io.holdfast.api.internal.Durations;
+import io.holdfast.cli.client.ServerClient;
+import io.holdfast.server.health.CheckResult;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options of {@code holdfast doctor} that reconcile participants' databases with the coordinator. Read-only. */
+public final class FenceOptions {
+
+    private static final Duration MAX_GRACE = Duration.ofDays(1);
+
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec spec;
+
+    @Option(names = "--fence", paramLabel = "JDBC_URL", description = "Checks this PostgreSQL, MariaDB or MySQL database for reservations and"
+            + " prepared XA branches that no transaction will complete. Repeatable. Reads the password from "
+            + DatabaseUrl.PASSWORD_VARIABLE + ".")
+    private List<String> urls = new ArrayList<>();
+
+    @Option(names = "--fence-table", paramLabel = "TABLE", description = "The fence table (default: holdfast_fence, if it exists).")
+    private @Nullable String fenceTable;
+
+    @Option(names = "--barrier-table", paramLabel = "TABLE", description = "dtm's barrier table (default: dtm_barrier.barrier, if it exists).")
+    private @Nullable String barrierTable;
+
+    @Option(names = "--fence-grace", paramLabel = "DURATION", description = "Ignores rows and transactions that changed within this time (default: 1m).")
+    private @Nullable String graceText;
+
+    /** Returns one result for each risk, or none without {@code --fence}. */
+    public List<CheckResult> check(ServerClient client) throws InterruptedException {
+        Reconciliation reconciliation;
+        List<DatabaseUrl> databases;
+        try {
+            if (urls.isEmpty() && (fenceTable != null || barrierTable != null || graceText != null)) {
+                throw new IllegalArgumentException(
+                        "--fence-table, --barrier-table and --fence-grace require --fence JDBC_URL");
+            }
+            databases = urls.stream().map(DatabaseUrl::new).toList();
+            reconciliation = new Reconciliation(client, fenceTable, barrierTable,
+                    Durations.parse("--fence-grace", Objects.requireNonNullElse(graceText, "1m"), Duration.ZERO,
+                            MAX_GRACE));
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(Objects.requireNonNull(spec, "picocli sets the spec").commandLine(),
+                    e.getMessage());
+        }
+        return databases.isEmpty() ? List.of() : reconciliation.run(databases);
+    }
+}

@@ -1,0 +1,132 @@
+package io.holdfast.cli.reconcile;
+
+import io.holdfast.api.Decision;
+import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.cli.client.ClientException;
+import io.holdfast.fence.internal.BranchState;
+import io.holdfast.fence.internal.FenceIds;
+import io.holdfast.fence.internal.MessageMarkers;
+import io.holdfast.server.health.CheckResult;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the open rows of one table that no call will complete. A transaction finishes only after its participants have committed, so a row
+ * is reported only if it is still open after the coordinator has responded.
+ *
+ * @param grace how long a row or transaction is left alone after a change
+ */
+record ReservationCheck(ReservationTable table, TransactionLookup coordinator, Duration grace,
+        CheckResult.Builder result) {
+
+    /** A row that precedes its transaction by more belongs to an earlier use of the gid. */
+    private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
+
+    private record Suspect(OpenRow row, Instant changedAt, @Nullable StoredTransaction transaction) {}
+
+    void run() throws SQLException, ClientException, InterruptedException {
+        List<Suspect> suspects = suspects();
+        if (suspects.isEmpty()) {
+            return;
+        }
+        Set<OpenRow> stillOpen = table.openRows().stream().map(OpenRow::withoutAge).collect(Collectors.toSet());
+        String fenceId = FenceIds.find(table.layout(), table.database().connection());
+        Instant historyStart = isBarrier() && coordinator.seesAllTenants() ? coordinator.historyStart() : Instant.MIN;
+        for (Suspect suspect : suspects) {
+            if (!stillOpen.contains(suspect.row().withoutAge())) {
+                continue;
+            }
+            if (suspect.transaction() == null) {
+                reportUnknown(suspect, historyStart);
+            } else {
+                reportFinished(suspect, suspect.transaction(), fenceId);
+            }
+        }
+    }
+
+    private List<Suspect> suspects() throws SQLException, ClientException, InterruptedException {
+        Instant now = coordinator.now();
+        List<OpenRow> rows = table.openRows();
+        if (rows.size() == ReservationTable.MAX_ROWS) {
+            result.incomplete(location() + ": only the oldest " + rows.size() + " open rows were checked.");
+        }
+        List<Suspect> suspects = new ArrayList<>();
+        for (OpenRow row : rows) {
+            // A row from another time zone can have a negative age.
+            if (row.age().abs().compareTo(grace) >= 0) {
+                StoredTransaction transaction = coordinator.find(row.gid());
+                if (transaction == null || transaction.isFinishedBy(now.minus(grace))) {
+                    suspects.add(new Suspect(row, now.minus(row.age()), transaction));
+                }
+            }
+        }
+        return suspects;
+    }
+
+    private void reportUnknown(Suspect suspect, Instant historyStart) {
+        if (!coordinator.seesAllTenants()) {
+            result.incomplete(location()
+                    + ": this token cannot see the transactions of some open rows. Use a viewer token without a tenant.");
+        } else if (suspect.changedAt().isBefore(historyStart)) {
+            result.skip(location()
+                    + ": some Trys without a Confirm or Cancel row predate the coordinator's history, and cannot be verified.");
+        } else {
+            report(suspect.row(), "is unknown to this coordinator",
+                    "If another coordinator uses this database, look it up there. Otherwise it has expired or was lost in a restore, and"
+                            + " may have been confirmed: determine the outcome from the other participants before you change anything.");
+        }
+    }
+
+    private void reportFinished(Suspect suspect, StoredTransaction transaction, @Nullable String fenceId) {
+        OpenRow row = suspect.row();
+        StoredTransaction.PhaseTwo call = transaction.phaseTwo(row.branchId()::equals).orElse(null);
+        if (call != null && call.url().isEmpty() && row.state() == BranchState.TRIED) {
+            // The branch was registered without this operation.
+            return;
+        }
+        if (call != null && call.isAcknowledged() && isBarrier() && !BranchAddress.hasScheme(call.url())) {
+            result.skip(location()
+                    + ": some acknowledged Confirms or Cancels have no row. Their handlers may not use the barrier,"
+                    + " so they cannot be verified.");
+        } else if (row.branchId().equals(MessageMarkers.BRANCH_ID) && !transaction.isTcc()) {
+            report(row, transaction.describe(),
+                    "The sender of this message has committed. Check whether its receivers have processed it.");
+        } else if (call == null || !call.mayUse(fenceId)
+                || suspect.changedAt().isBefore(transaction.createdAt().minus(CLOCK_TOLERANCE))) {
+            report(row, transaction.describe(),
+                    "No decision is recorded for this row: the transaction has none, or the row comes from"
+                            + " another database or another use of the gid. Determine the outcome from the other participants.");
+        } else if (row.state() != BranchState.TRIED || !transaction.isTcc()) {
+            report(row, transaction.describe(),
+                    "An operation was interrupted, and may be partly applied. Review the business data.");
+        } else {
+            // Not offered as a command: alone, the statement would hide the reservation without completing it.
+            report(row, transaction.describe(),
+                    "In one database transaction, run the following statement and, only if it changes one row,"
+                            + " apply whatever is still missing of the participant's "
+                            + (call.decision() == Decision.CONFIRM ? "Confirm" : "Cancel")
+                            + ". Check for earlier manual corrections first. SQL: "
+                            + table.completionSql(row, call.decision()));
+        }
+    }
+
+    private void report(OpenRow row, String outcome, String advice) {
+        result.find(row.gid(), "Branch " + row.branchId() + " is still " + row.state().column() + " in " + location()
+                + ", but the transaction " + outcome + ".", advice);
+    }
+
+    /** A dtm participant may use the barrier in its Try only, so there a missing row does not prove an open reservation. */
+    private boolean isBarrier() {
+        return table instanceof ReservationTable.Barrier;
+    }
+
+    private String location() {
+        return table.layout().table() + " at " + table.database().url();
+    }
+}

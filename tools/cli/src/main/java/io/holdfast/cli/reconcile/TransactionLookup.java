@@ -1,0 +1,96 @@
+package io.holdfast.cli.reconcile;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Ids;
+import io.holdfast.api.State;
+import io.holdfast.cli.client.ClientException;
+import io.holdfast.cli.client.ServerClient;
+import io.holdfast.server.worker.WorkerEndpoints;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the transactions of database rows, and determines what it means if there is none. For one thread. */
+final class TransactionLookup {
+
+    private static final String TRANSACTIONS = "/api/v1/transactions";
+    /** Of 1,000 transactions each. */
+    private static final int MAX_PAGES = 200;
+
+    private final ServerClient client;
+    private final boolean seesAllTenants;
+
+    TransactionLookup(ServerClient client) throws ClientException, InterruptedException {
+        this.client = client;
+        seesAllTenants = isServerWide(client);
+    }
+
+    private static boolean isServerWide(ServerClient client) throws ClientException, InterruptedException {
+        try {
+            client.get(WorkerEndpoints.WORKERS);
+            return true;
+        } catch (ClientException e) {
+            if (e.code().equals(ErrorCode.FORBIDDEN.wireName())) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** Whether "not found" proves that the coordinator does not have a transaction. */
+    boolean seesAllTenants() {
+        return seesAllTenants;
+    }
+
+    Instant now() {
+        return client.now();
+    }
+
+    @Nullable
+    StoredTransaction find(String gid) throws ClientException, InterruptedException {
+        try {
+            return new StoredTransaction(client.get(TRANSACTIONS + "/~?gid=" + ServerClient.encoded(gid)));
+        } catch (ClientException e) {
+            if (e.code().equals(ErrorCode.NOT_FOUND.wireName())
+                    || e.code().equals(ErrorCode.INVALID.wireName()) && !Ids.gidProblem(gid).isEmpty()) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    /** A time after which no confirmed transaction has expired, because one that finished then is still stored. */
+    Instant historyStart() throws ClientException, InterruptedException {
+        JsonNode oldest = client.get(TRANSACTIONS + "?state=CONFIRMED&limit=1").at("/transactions/0/finishedAt");
+        return oldest.isTextual() ? Instant.parse(oldest.asText()) : Instant.MAX;
+    }
+
+    /** The gids of the unfinished and the manually settled transactions. */
+    List<String> unresolvedGids() throws ClientException, InterruptedException {
+        List<String> gids = list(state -> !state.isFinished());
+        gids.addAll(list(state -> state == State.SETTLED_BY_HAND));
+        return gids;
+    }
+
+    private List<String> list(Predicate<State> states) throws ClientException, InterruptedException {
+        String query = TRANSACTIONS + "?limit=1000"
+                + Stream.of(State.values()).filter(states).map(state -> "&state=" + state)
+                        .collect(Collectors.joining());
+        List<String> gids = new ArrayList<>();
+        String cursor = "";
+        for (int pages = 0; pages < MAX_PAGES; pages++) {
+            JsonNode page = client.get(query + cursor);
+            page.path("transactions").forEach(transaction -> gids.add(transaction.path("gid").asText()));
+            if (!page.hasNonNull("nextCursor")) {
+                return gids;
+            }
+            cursor = "&cursor=" + ServerClient.encoded(page.path("nextCursor").asText());
+        }
+        throw new ClientException("the search for a gid did not end within " + MAX_PAGES + " pages of transactions");
+    }
+}
