@@ -55,7 +55,8 @@ final class Production implements ImportOption {
                     Set.of("api", "core", "wire", "rpc", "engine", "log", "raft", "store", "server", "client", "fence",
                             "testkit")),
             Map.entry("cli",
-                    Set.of("api", "discovery", "check", "move", "core", "wire", "rpc", "engine", "files", "log",
+                    Set.of("api", "discovery", "check", "fence", "move", "core", "wire", "rpc", "engine", "files",
+                            "log",
                             "store", "server",
                             "config")));
 

@@ -1,6 +1,7 @@
 package io.holdfast.cli.operator;
 
 import io.holdfast.cli.client.CommandGroup;
+import io.holdfast.cli.reconcile.CompleteXaCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -19,7 +20,7 @@ public final class TxCommands extends CommandGroup {
     static CommandLine commandLine(Prompt prompt) {
         return new CommandLine(new TxCommands()).addSubcommand(new TxListCommand()).addSubcommand(new TxShowCommand())
                 .addSubcommand(new TxAttemptsCommand())
-                .addSubcommand(new TxStepsCommand())
+                .addSubcommand(new TxStepsCommand()).addSubcommand(new CompleteXaCommand())
                 .addSubcommand(new TxRetryCommand(prompt)).addSubcommand(new TxPauseCommand(prompt))
                 .addSubcommand(new TxResumeCommand(prompt)).addSubcommand(new TxSettleCommand(prompt))
                 .addSubcommand(new TxOverviewCommand()).addSubcommand(new TxEventsCommand())
