@@ -338,7 +338,9 @@ public final class Dispatcher {
                             ? schedule.remainingNanos(task)
                             : task.phase == Task.Phase.WAITING ? task.dueNanos - now : 0);
             long ago = task.attempts == 0 ? -1 : (now - task.startedAtNanos) / 1_000_000;
-            calls.add(new PendingCall(task.branchIndex, task.operation.wireName(), task.attempts, task.lastError, ago,
+            boolean isBlocked = task.phase == Task.Phase.QUEUED && task.target.isOpen();
+            String error = isBlocked ? task.target.connectError : task.lastError;
+            calls.add(new PendingCall(task.branchIndex, task.operation.wireName(), task.attempts, error, ago,
                     wait / 1_000_000, task.phase == Task.Phase.IN_FLIGHT,
                     task.phase == Task.Phase.QUEUED && !task.target.isOpen() && !hasRoom()));
         }
@@ -544,6 +546,10 @@ public final class Dispatcher {
                 // This says nothing about the target.
                 case NO_BODY, WORKER_LOST -> false;
                 case NOT_CONNECTED, NOT_ALLOWED -> {
+                    // Other transactions show this text, and a rejection may quote the whole address.
+                    target.connectError = unknown.trouble() == Participants.Trouble.NOT_CONNECTED
+                            ? loggable(unknown.detail())
+                            : errorClass(unknown);
                     target.notConnected(task.probe, clock.nanos(), random);
                     yield false;
                 }
@@ -585,6 +591,8 @@ public final class Dispatcher {
                 && task.transaction.terms().attributes().isOfDtm()) {
             // The retry limit of dtm's clients counts every answer that is not final.
             outbox.propose(new Command.AttemptFailed(task.gid(), task.branchIndex, "ongoing"));
+        } else if (result instanceof Result.Ongoing && !task.isCallback()) {
+            replaceLoggedError(task);
         }
         switch (result) {
             case Result.Success success -> answer(task, true, success.alreadyDone(), "");
@@ -627,6 +635,7 @@ public final class Dispatcher {
         task.lastError = detail;
         CallPolicy policy = task.transaction.terms().policy();
         if (task.operation == Operation.ACTION && policy.retryLimit() > 0) {
+            task.notedError = detail;
             outbox.propose(new Command.AttemptFailed(task.gid(), task.branchIndex, detail));
         } else if (!task.isCallback()) {
             noteError(task, errorClass);
@@ -656,6 +665,16 @@ public final class Dispatcher {
             task.notedError = errorClass;
             task.notedAtNanos = now;
             outbox.propose(new Command.ErrorNoted(task.gid(), task.branchIndex, task.operation, errorClass));
+        }
+    }
+
+    /** The participant responds again, so filters and the next leader must not see its earlier error. */
+    private void replaceLoggedError(Task task) {
+        String logged = task.notedError.isEmpty() ? task.branch().lastError() : task.notedError;
+        if (!logged.isEmpty() && !logged.equals(PendingCall.ONGOING)) {
+            task.notedError = PendingCall.ONGOING;
+            task.notedAtNanos = clock.nanos();
+            outbox.propose(new Command.ErrorNoted(task.gid(), task.branchIndex, task.operation, PendingCall.ONGOING));
         }
     }
 

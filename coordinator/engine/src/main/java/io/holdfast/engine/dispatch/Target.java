@@ -57,6 +57,8 @@ final class Target {
     boolean inRound;
     /** Whether the dispatcher knows that tasks wait for a place. */
     boolean isCrowded;
+    /** The last failure to connect, which explains the calls that wait behind an open breaker. */
+    String connectError = "";
 
     Target(String name, String url, DispatchOptions options) {
         this.name = name;

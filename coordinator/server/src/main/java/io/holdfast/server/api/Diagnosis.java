@@ -186,6 +186,10 @@ public final class Diagnosis {
             return what
                     + " is waiting for a free slot: all workers are busy, none is connected, or the server is paused";
         }
+        if (waitsForBreaker(call)) {
+            return what + " has not been called yet, because the participant's circuit breaker is open: "
+                    + oneLine(call.lastError());
+        }
         if (call.attempts() == 0) {
             return what + " has not been called yet";
         }
@@ -197,6 +201,11 @@ public final class Diagnosis {
         return what + " has not succeeded after " + counted(call.attempts(), "attempt", "attempts")
                 + "; the last error was: "
                 + oneLine(call.lastError());
+    }
+
+    /** Without an attempt of its own, a call can only have the error that opened the breaker. */
+    private static boolean waitsForBreaker(PendingCall call) {
+        return call.attempts() == 0 && !call.lastError().isEmpty();
     }
 
     private String others() {
@@ -247,6 +256,9 @@ public final class Diagnosis {
         long next = calls.stream().mapToLong(PendingCall::nextAttemptInMillis).min().orElse(0);
         if (calls.stream().anyMatch(PendingCall::waitsForRoom)) {
             return "as soon as a worker has a free slot";
+        }
+        if (!calls.isEmpty() && calls.stream().allMatch(Diagnosis::waitsForBreaker)) {
+            return "as soon as the participant is reachable";
         }
         return underWay || next == 0
                 ? "now"

@@ -62,6 +62,14 @@ class DiagnosisTest {
     }
 
     @Test
+    void callBehindAnOpenBreakerNamesTheCause() {
+        PendingCall blocked = new PendingCall(0, "confirm", 0, "no connection", -1, 0, false);
+        Diagnosis diagnosis = of(State.CONFIRMING, "", 0, List.of(blocked), owed("01"));
+        assertThat(diagnosis.whyStuck()).endsWith("circuit breaker is open: no connection.");
+        assertThat(diagnosis.ifNothingIsDone()).startsWith("Confirm is called as soon as the participant is reachable");
+    }
+
+    @Test
     void aCallThatWaitsTellsWhenItIsMadeAgain() {
         assertThat(of(State.CONFIRMING, "", 0, List.of(FAILING), done("01"), owed("02")).ifNothingIsDone())
                 .startsWith("Confirm is called again in 1 min 5 s, then retried with a backoff");
